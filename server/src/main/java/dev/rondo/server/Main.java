@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import dev.rondo.server.node.RondoServer;
 import dev.rondo.server.cli.NodeStarter;
 import dev.rondo.server.cli.RondoCli;
 import java.net.InetSocketAddress;

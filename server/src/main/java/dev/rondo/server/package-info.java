@@ -1,7 +1,5 @@
 /**
- * A whole node. {@link dev.rondo.server.Main} starts the process, {@link
- * dev.rondo.server.RondoServer} creates all parts and connects them, and {@link
- * dev.rondo.server.ClusterMember} adds what a member of a cluster needs.
+ * A whole node. {@link dev.rondo.server.Main} starts the process, and {@code node} creates all parts and connects them.
  *
  * <p>The way of a command: {@code net} receives it, the dispatcher in {@code command} checks it,
  * {@code routing} sends it to another node if necessary, and a handler in a package below {@code
@@ -9,12 +7,11 @@
  *
  * <p>Around that: {@code session} and {@code consistency} hold what a client has set; {@code
  * config} the settings; {@code metrics} and {@code load} what can be observed; {@code blocking},
- * {@code tracking}, {@code events}, {@code script}, {@code functions}, {@code eviction} and {@code
+ * {@code tracking}, {@code events}, {@code script}, {@code functions}, {@code eviction}, {@code acl}, {@code tls}, {@code migration} and {@code
  * backup} one feature each; {@code cli} the command line; {@code text}, {@code rdb} and {@code lua}
  * algorithms, formats and the script interpreter.
  *
- * <p>The classes of this package may use all others. No other package except {@code cli} uses this
- * one.
+ * <p>This package uses {@code cli} and {@code node}, and no other package uses it.
  */
 @NullMarked
 package dev.rondo.server;

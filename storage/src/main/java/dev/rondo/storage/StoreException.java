@@ -1,5 +1,6 @@
 package dev.rondo.storage;
 
+import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /** A failure of a store; {@link #kind} says what a caller can do about it. */

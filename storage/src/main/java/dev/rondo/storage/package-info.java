@@ -1,16 +1,7 @@
 /**
- * One node's data: what an entry is, how two versions of it are compared and merged, its form in
- * bytes, and the interface of the store.
+ * One node's data. This package has only what all others of the module share: the {@link dev.rondo.storage.Completion} of an operation, and its failure.
  *
- * <p>The main types are {@link dev.rondo.storage.Entry} with its {@link
- * dev.rondo.storage.VectorClock}, {@link dev.rondo.storage.EntryCodec} (specified in {@code
- * storage/FORMAT.md}), {@link dev.rondo.storage.Store}, and {@link dev.rondo.storage.HintStore} for
- * writes that other nodes miss. The implementation on disk is in {@code dev.rondo.storage.rocksdb}.
- * No package of this module uses the protocol, the network or other nodes.
- *
- * <p>A change is a {@link dev.rondo.storage.Mutation}, applied under the key's lock. Entries are
- * immutable. A change is durable after the next {@link dev.rondo.storage.Store#commit commit},
- * which every event loop calls once in an iteration, before it sends replies.
+ * <p>{@code key}, {@code version}, {@code entry} and {@code stream} define the data. {@code store} and {@code hint} are the interfaces that other modules use, and {@code rocksdb} implements them on disk, with {@code log} and {@code tree}. No package of this module uses the Redis protocol, the network or other nodes.
  */
 @NullMarked
 package dev.rondo.storage;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.clock;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.clock.ClockVote.PeerClock;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.membership.Member;

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.transport.Message;

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.Copies;
+import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

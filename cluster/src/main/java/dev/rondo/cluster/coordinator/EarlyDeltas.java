@@ -1,9 +1,9 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.EntryDelta;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.EntryCodec;
-import dev.rondo.storage.EntryDelta;
-import dev.rondo.storage.EntryDeltaCodec;
-import dev.rondo.storage.StoredRow;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.StoredRow;
 
 /**
  * An entry to send, with its bytes, which are encoded once for all replicas.

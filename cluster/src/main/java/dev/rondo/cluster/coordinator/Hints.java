@@ -1,7 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ public interface Hints {
   /**
    * Stores that a node misses a write.
    *
-   * @param row the entry as {@link dev.rondo.storage.EntryCodec} writes it, if this node is no
+   * @param row the entry as {@link dev.rondo.storage.entry.EntryCodec} writes it, if this node is no
    *     replica of the key; null when this node's own row can be sent
    * @return false when it was dropped
    */

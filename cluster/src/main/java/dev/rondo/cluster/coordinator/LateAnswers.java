@@ -2,9 +2,9 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message.ReadKind;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import org.jspecify.annotations.Nullable;
 
 /**

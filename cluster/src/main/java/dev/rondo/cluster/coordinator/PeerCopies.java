@@ -2,12 +2,12 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.OtherCopies;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.OtherCopies;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

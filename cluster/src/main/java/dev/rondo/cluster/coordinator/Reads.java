@@ -2,13 +2,13 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.ClusterException.Kind;
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;

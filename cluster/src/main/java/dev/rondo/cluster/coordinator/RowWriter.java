@@ -2,7 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /** Writes rows to the copies of other nodes and of this one. */

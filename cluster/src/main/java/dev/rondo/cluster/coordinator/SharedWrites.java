@@ -2,7 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.RowWriter.Outcome;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

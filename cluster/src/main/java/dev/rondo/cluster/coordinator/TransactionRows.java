@@ -16,7 +16,7 @@ import java.util.Map;
  * (8); then the rows, each as a {@link KeyedRow} with an entry or its changed part, as in {@link
  * EncodedEntry}.
  *
- * @param flushed as in {@link dev.rondo.cluster.AppliedTransaction#flushed}
+ * @param flushed as in {@link dev.rondo.cluster.replica.AppliedTransaction#flushed}
  */
 record TransactionRows(Map<Integer, Long> flushed, List<KeyedRow> rows) {
   /** The most bytes of one message; a frame may have a little more. */

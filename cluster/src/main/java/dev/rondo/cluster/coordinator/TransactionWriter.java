@@ -4,7 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ final class TransactionWriter implements RowWriter {
   private boolean isSent;
 
   /**
-   * @param flushed as in {@link dev.rondo.cluster.AppliedTransaction#flushed}
+   * @param flushed as in {@link dev.rondo.cluster.replica.AppliedTransaction#flushed}
    */
   TransactionWriter(ReplicaClient client, ClusterState state, Map<Integer, Long> flushed) {
     this.client = client;

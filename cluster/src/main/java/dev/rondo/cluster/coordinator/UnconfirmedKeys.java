@@ -1,10 +1,10 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Slots;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

@@ -5,7 +5,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.LeaseEndedException;
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;

@@ -2,7 +2,7 @@ package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

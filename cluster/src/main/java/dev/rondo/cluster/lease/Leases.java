@@ -1,7 +1,7 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
@@ -9,8 +9,8 @@ import dev.rondo.cluster.coordinator.SlotLeases;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.storage.Slots;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.lease;
 
-import dev.rondo.storage.HybridClock;
+import dev.rondo.storage.version.HybridClock;
 
 /**
  * The duration of leases. The holder counts from before it sent its request, and the replica from

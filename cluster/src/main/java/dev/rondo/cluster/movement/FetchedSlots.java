@@ -1,7 +1,7 @@
 package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.ring.SlotRun;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;

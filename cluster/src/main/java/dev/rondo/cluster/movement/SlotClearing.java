@@ -3,7 +3,7 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

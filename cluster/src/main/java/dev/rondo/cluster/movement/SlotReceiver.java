@@ -1,7 +1,7 @@
 package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.coordinator.ClusterState;
@@ -11,7 +11,7 @@ import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.cluster.ring.Topology;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

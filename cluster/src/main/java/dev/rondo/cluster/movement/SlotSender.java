@@ -1,14 +1,14 @@
 package dev.rondo.cluster.movement;
 
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.StoreException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

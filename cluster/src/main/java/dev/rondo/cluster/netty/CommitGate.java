@@ -1,6 +1,6 @@
 package dev.rondo.cluster.netty;
 
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

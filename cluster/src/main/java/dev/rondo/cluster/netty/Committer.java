@@ -1,6 +1,6 @@
 package dev.rondo.cluster.netty;
 
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.StoreException;
 
 /** Makes changes durable before their replies are sent; in service {@code store::commit}. */

@@ -2,7 +2,7 @@ package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

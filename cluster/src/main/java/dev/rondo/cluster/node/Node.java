@@ -1,8 +1,8 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.Keyspace;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.clock.ClockComparison;
@@ -36,8 +36,8 @@ import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
-import dev.rondo.storage.HintStore;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;

@@ -1,16 +1,16 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.HintStore;
-import dev.rondo.storage.Slots;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.Store;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

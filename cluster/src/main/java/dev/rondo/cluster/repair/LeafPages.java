@@ -2,9 +2,9 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.SlotLeaves;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.Store;
 import java.util.List;
 
 /** Reads this node's rows of a leaf, page by page. */

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.HintStore;
-import dev.rondo.storage.HybridClock;
+import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.version.HybridClock;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;

@@ -2,12 +2,12 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Mutation;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.SlotLeaves;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.Store;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

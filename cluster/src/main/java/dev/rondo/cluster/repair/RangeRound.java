@@ -2,7 +2,7 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.SlotLeaves;
+import dev.rondo.storage.store.SlotLeaves;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.repair;
 
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** What to do when two replicas have different versions of a key. Pure. */
@@ -21,7 +21,7 @@ enum RepairAction {
   /**
    * The state of a slot on both nodes.
    *
-   * @param mySettledUpTo see {@link dev.rondo.storage.MerkleStore#settledUpTo(int)}
+   * @param mySettledUpTo see {@link dev.rondo.storage.store.MerkleStore#settledUpTo(int)}
    * @param theirSettledUpTo the same for the other node
    * @param nowMillis since 1970
    */

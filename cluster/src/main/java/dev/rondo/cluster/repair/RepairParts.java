@@ -1,8 +1,8 @@
 package dev.rondo.cluster.repair;
 
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 
 /** What a comparison uses. */
 record RepairParts(

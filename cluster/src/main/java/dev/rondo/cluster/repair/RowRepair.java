@@ -2,8 +2,8 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

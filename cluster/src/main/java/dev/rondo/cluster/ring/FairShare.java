@@ -1,6 +1,6 @@
 package dev.rondo.cluster.ring;
 
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package dev.rondo.cluster.ring;
 
 import static dev.rondo.cluster.ring.ArcRing.NO_OWNER;
 
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

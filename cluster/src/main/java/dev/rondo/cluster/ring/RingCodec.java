@@ -1,7 +1,7 @@
 package dev.rondo.cluster.ring;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

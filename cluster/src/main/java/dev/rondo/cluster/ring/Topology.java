@@ -2,7 +2,7 @@ package dev.rondo.cluster.ring;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Plan.Phase;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

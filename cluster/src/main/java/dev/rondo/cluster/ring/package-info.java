@@ -31,7 +31,7 @@
  * dev.rondo.cluster.ring.Plan} that changes it; {@link dev.rondo.cluster.ring.TopologyCodec}
  * encodes it.
  *
- * <p>The package may use {@link dev.rondo.cluster.NodeId} and {@link dev.rondo.storage.Slots}, and
+ * <p>The package may use {@link dev.rondo.cluster.NodeId} and {@link dev.rondo.storage.key.Slots}, and
  * nothing else of this project.
  */
 @NullMarked

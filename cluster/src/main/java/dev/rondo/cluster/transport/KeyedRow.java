@@ -1,6 +1,6 @@
 package dev.rondo.cluster.transport;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.rondo.cluster.transport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +46,9 @@ public sealed interface Message {
    * The reply to a {@link Read} or a {@link ReadChanges}.
    *
    * @param status the outcome; unless it is OK there is no entry
-   * @param row the row as {@link dev.rondo.storage.EntryCodec} writes it, or its version if only
+   * @param row the row as {@link dev.rondo.storage.entry.EntryCodec} writes it, or its version if only
    *     that was requested; null when the replica has none. For ReadChanges the changes, as {@link
-   *     dev.rondo.storage.EntryDeltaCodec} writes them, or the entry; null when nothing is missing
+   *     dev.rondo.storage.entry.EntryDeltaCodec} writes them, or the entry; null when nothing is missing
    */
   record ReadReply(long id, Status status, byte @Nullable [] row) implements Reply {}
 
@@ -56,7 +56,7 @@ public sealed interface Message {
    * Asks a replica for what the sender's copy misses.
    *
    * @param epoch the sender's ring
-   * @param version of the sender's copy, as {@link dev.rondo.storage.EntryCodec#encodeVersion}
+   * @param version of the sender's copy, as {@link dev.rondo.storage.entry.EntryCodec#encodeVersion}
    *     writes it; nothing when it has none
    */
   record ReadChanges(long id, long epoch, Key key, byte[] version) implements Request {
@@ -68,8 +68,8 @@ public sealed interface Message {
    * Merges an entry into a replica's copy.
    *
    * @param epoch the sender's ring
-   * @param row the entry, as {@link dev.rondo.storage.EntryCodec} writes it; or only its changed
-   *     part, as {@link dev.rondo.storage.EntryDeltaCodec} writes it, if the receiver is a replica
+   * @param row the entry, as {@link dev.rondo.storage.entry.EntryCodec} writes it; or only its changed
+   *     part, as {@link dev.rondo.storage.entry.EntryDeltaCodec} writes it, if the receiver is a replica
    *     itself
    * @param hintFor the unreachable node for which the receiver keeps this write; null when the
    *     receiver is a replica itself
@@ -274,7 +274,7 @@ public sealed interface Message {
    * The reply to {@link Versions}.
    *
    * @param nextCursor where to continue; 0 at the end
-   * @param settledUpTo see {@link dev.rondo.storage.MerkleStore#settledUpTo(int)}
+   * @param settledUpTo see {@link dev.rondo.storage.store.MerkleStore#settledUpTo(int)}
    * @param rows as {@code dev.rondo.cluster.repair.RowList} writes them; empty unless OK
    */
   record VersionsReply(long id, Status status, long nextCursor, long settledUpTo, byte[] rows)

@@ -3,13 +3,13 @@ package dev.rondo.cluster.coordinator;
 import static dev.rondo.cluster.coordinator.TestPeers.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,14 +2,14 @@ package dev.rondo.cluster.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.EntryCodec;
-import dev.rondo.storage.StoredRow;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.StoredRow;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.rondo.cluster.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.storage.Completion;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import java.util.List;
 import java.util.Map;

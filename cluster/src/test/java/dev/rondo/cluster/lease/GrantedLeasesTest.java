@@ -3,7 +3,7 @@ package dev.rondo.cluster.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.storage.HybridClock;
+import dev.rondo.storage.version.HybridClock;
 import java.util.BitSet;
 import org.junit.jupiter.api.Test;
 

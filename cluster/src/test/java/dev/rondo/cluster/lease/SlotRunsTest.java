@@ -3,7 +3,7 @@ package dev.rondo.cluster.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.Random;

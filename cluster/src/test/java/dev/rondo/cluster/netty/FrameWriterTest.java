@@ -6,7 +6,7 @@ import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Write;
 import dev.rondo.cluster.transport.MessageCodec;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;

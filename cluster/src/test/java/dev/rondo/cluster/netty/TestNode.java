@@ -9,7 +9,7 @@ import dev.rondo.cluster.transport.Message.Reply;
 import dev.rondo.cluster.transport.Message.Request;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;

@@ -3,7 +3,7 @@ package dev.rondo.cluster.ring;
 import static dev.rondo.cluster.ring.Rings.ALLOCATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.rondo.cluster.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

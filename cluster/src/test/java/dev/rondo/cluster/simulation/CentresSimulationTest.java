@@ -2,7 +2,7 @@ package dev.rondo.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.ForgetResult;
 import dev.rondo.cluster.simulation.SimClient.Habit;
 import dev.rondo.cluster.simulation.SimCommand.Kind;

@@ -2,11 +2,11 @@ package dev.rondo.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.SimClient.Habit;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.storage.Dot;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.SingleElement;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.linearizability.Call;
-import dev.rondo.storage.Dot;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

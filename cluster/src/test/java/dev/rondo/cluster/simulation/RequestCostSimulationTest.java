@@ -3,10 +3,10 @@ package dev.rondo.cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

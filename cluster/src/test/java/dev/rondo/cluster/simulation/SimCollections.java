@@ -1,13 +1,13 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HashFields;
-import dev.rondo.storage.ListPositions;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.Scores;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.ListPositions;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.Scores;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

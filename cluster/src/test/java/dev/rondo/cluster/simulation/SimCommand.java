@@ -1,12 +1,12 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Level;
-import dev.rondo.cluster.Update;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.linearizability.Command;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;

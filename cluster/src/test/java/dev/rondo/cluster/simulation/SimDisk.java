@@ -2,11 +2,11 @@ package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.StateFile;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Hint;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.RowKey;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.hint.Hint;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;

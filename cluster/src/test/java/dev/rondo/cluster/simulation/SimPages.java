@@ -1,9 +1,9 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.EntryCodec;
-import dev.rondo.storage.StoredRow;
-import dev.rondo.storage.TreeElements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.tree.PageTree;

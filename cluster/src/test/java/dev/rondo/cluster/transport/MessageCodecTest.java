@@ -32,7 +32,7 @@ import dev.rondo.cluster.transport.Message.VersionsReply;
 import dev.rondo.cluster.transport.Message.Write;
 import dev.rondo.cluster.transport.Message.WriteAll;
 import dev.rondo.cluster.transport.Message.WriteReply;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;

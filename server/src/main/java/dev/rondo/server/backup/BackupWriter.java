@@ -56,7 +56,7 @@ public final class BackupWriter {
   /**
    * @param staging a directory on the disk of the data that exists only while a backup is written
    * @param checkpoint writes a copy of the data into a directory that does not exist yet, see
-   *     {@link dev.rondo.storage.Store#checkpoint}
+   *     {@link dev.rondo.storage.store.Store#checkpoint}
    * @param functions gives the payload of FUNCTION DUMP
    */
   public BackupWriter(

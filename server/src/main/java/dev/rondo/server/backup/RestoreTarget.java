@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The node or cluster that a backup is restored into. */
 public interface RestoreTarget {
-  /** A key and its row, as {@link dev.rondo.storage.EntryCodec} writes it. */
+  /** A key and its row, as {@link dev.rondo.storage.entry.EntryCodec} writes it. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Row(byte[] key, byte[] row) {
     /** How many bytes it takes on its way, about. */

@@ -1,13 +1,13 @@
 package dev.rondo.server.blocking;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.PutListener;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package dev.rondo.server.blocking;
 
-import dev.rondo.cluster.PutListener;
+import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.server.blocking.BlockedClient.End;
 import dev.rondo.server.blocking.BlockedClient.State;
@@ -11,9 +11,9 @@ import dev.rondo.server.command.ErrorReplies;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

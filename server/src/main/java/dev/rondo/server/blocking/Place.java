@@ -1,7 +1,7 @@
 package dev.rondo.server.blocking;
 
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.key.Key;
 
 /** A condition to wait for: a key holds something of a type. */
 public record Place(Key key, DataType type) {}

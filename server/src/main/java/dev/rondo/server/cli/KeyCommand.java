@@ -2,7 +2,7 @@ package dev.rondo.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;

@@ -6,7 +6,7 @@ import dev.rondo.server.migration.Migration;
 import dev.rondo.server.migration.Problems;
 import dev.rondo.server.migration.Progress;
 import dev.rondo.server.migration.Progress.Phase;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package dev.rondo.server.cli;
 
-import dev.rondo.server.Version;
+import dev.rondo.server.config.Version;
 import dev.rondo.server.metrics.RedisCompatibility;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.server.session.Session;
 
 /** Has other nodes run what they have to run. Called on the session's event loop. */

@@ -1,7 +1,7 @@
 package dev.rondo.server.command;
 
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

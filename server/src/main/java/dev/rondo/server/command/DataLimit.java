@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 
 /** The limit of the stored data for commands: {@code maxmemory}. Thread-safe. */
 public interface DataLimit {

@@ -13,8 +13,8 @@ import static dev.rondo.server.command.CommandFlag.SKIP_MONITOR;
 import static dev.rondo.server.command.CommandFlag.SPEAKS_OF_NEXT;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Keyspace;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;

@@ -1,9 +1,9 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

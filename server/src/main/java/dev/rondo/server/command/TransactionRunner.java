@@ -1,10 +1,10 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Keyspace;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

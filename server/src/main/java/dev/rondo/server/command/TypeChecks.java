@@ -1,8 +1,8 @@
 package dev.rondo.server.command;
 
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
 import org.jspecify.annotations.Nullable;
 
 /** What an entry holds, as a command on one type sees it. */

@@ -1,7 +1,7 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.text.LongDouble;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.storage.DataType;
+import dev.rondo.storage.entry.DataType;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

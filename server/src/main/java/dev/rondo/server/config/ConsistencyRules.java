@@ -1,6 +1,6 @@
 package dev.rondo.server.config;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyRule;
 import java.util.ArrayList;

@@ -32,11 +32,11 @@ package dev.rondo.server.config;
  * @param nodeBytes M, the bound of the whole process
  * @param heapBytes the Java heap, for {@code -Xmx}
  * @param directBytes direct buffers, for {@code -XX:MaxDirectMemorySize}
- * @param blockCacheBytes for {@link dev.rondo.storage.StoreSettings#blockCacheBytes}
+ * @param blockCacheBytes for {@link dev.rondo.storage.store.StoreSettings#blockCacheBytes}
  * @param nativeBytes other native memory of RocksDB
  * @param scriptBytes for all interpreters together
  * @param runtimeBytes the Java runtime's own memory
- * @param entryCacheBytes for {@link dev.rondo.storage.StoreSettings#cacheBytes}; part of the heap
+ * @param entryCacheBytes for {@link dev.rondo.storage.store.StoreSettings#cacheBytes}; part of the heap
  * @param payloadBytes for the budget of request payloads; part of the heap
  */
 public record MemoryPlan(

@@ -1,6 +1,6 @@
 package dev.rondo.server.config;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;

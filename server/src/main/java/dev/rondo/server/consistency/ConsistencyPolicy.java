@@ -1,7 +1,7 @@
 package dev.rondo.server.consistency;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.text.GlobPattern;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;

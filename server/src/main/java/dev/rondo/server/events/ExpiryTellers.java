@@ -1,7 +1,7 @@
 package dev.rondo.server.events;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 
 /** Decides whether this node publishes an expiry. Thread-safe. */
 @FunctionalInterface

@@ -2,9 +2,9 @@ package dev.rondo.server.events;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.rondo.server.events;
 
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 
 /**

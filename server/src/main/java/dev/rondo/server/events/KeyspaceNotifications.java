@@ -1,11 +1,11 @@
 package dev.rondo.server.events;
 
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.KeyEventListener;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.server.config.KeyspaceEvents;
 import dev.rondo.server.session.Subscriptions;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 
 /**
  * Publishes the events of keys that {@code notify-keyspace-events} selects. Thread-safe; the events
@@ -13,7 +13,7 @@ import dev.rondo.storage.Key;
  */
 public final class KeyspaceNotifications implements KeyEventListener {
   private final Subscriptions subscriptions;
-  private final OtherNodes others;
+  private final RemoteSubscribers others;
   private final ExpiryTellers tellers;
   private volatile EventChoice choice = EventChoice.NOTHING;
 
@@ -21,7 +21,7 @@ public final class KeyspaceNotifications implements KeyEventListener {
    * @param subscriptions of this node's clients
    */
   public KeyspaceNotifications(
-      Subscriptions subscriptions, OtherNodes others, ExpiryTellers tellers) {
+      Subscriptions subscriptions, RemoteSubscribers others, ExpiryTellers tellers) {
     this.subscriptions = subscriptions;
     this.others = others;
     this.tellers = tellers;

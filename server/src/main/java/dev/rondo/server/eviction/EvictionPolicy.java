@@ -1,6 +1,6 @@
 package dev.rondo.server.eviction;
 
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 
 /** Redis's policies: which keys may be evicted, and in which order. */
 public enum EvictionPolicy {

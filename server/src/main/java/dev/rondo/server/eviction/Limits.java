@@ -1,8 +1,8 @@
 package dev.rondo.server.eviction;
 
 import dev.rondo.server.text.GlobPattern;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

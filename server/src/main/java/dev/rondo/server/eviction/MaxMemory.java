@@ -1,9 +1,9 @@
 package dev.rondo.server.eviction;
 
-import dev.rondo.cluster.Keyspace;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.command.DataLimit;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,8 +1,8 @@
 package dev.rondo.server.eviction;
 
 import dev.rondo.server.eviction.EvictionPolicy.Order;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

@@ -1,6 +1,6 @@
 package dev.rondo.server.eviction;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;

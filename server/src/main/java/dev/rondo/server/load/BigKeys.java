@@ -1,10 +1,10 @@
 package dev.rondo.server.load;
 
-import dev.rondo.cluster.PutListener;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.MapElements;
+import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.rondo.server.load;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

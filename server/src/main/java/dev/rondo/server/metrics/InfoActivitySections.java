@@ -3,7 +3,7 @@ package dev.rondo.server.metrics;
 import dev.rondo.server.acl.AccessLog.Reason;
 import dev.rondo.server.config.Percentiles;
 import dev.rondo.server.metrics.NodeFigures.Database;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import java.util.Locale;
 import java.util.stream.Collectors;
 

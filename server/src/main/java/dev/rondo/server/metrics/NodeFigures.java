@@ -3,7 +3,7 @@ package dev.rondo.server.metrics;
 import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.config.Percentiles;
 import dev.rondo.server.tls.TlsReport;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

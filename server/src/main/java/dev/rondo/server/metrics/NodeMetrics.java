@@ -1,7 +1,7 @@
 package dev.rondo.server.metrics;
 
 import dev.rondo.server.metrics.NodeFigures.Clients;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

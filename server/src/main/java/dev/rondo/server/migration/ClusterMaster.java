@@ -1,6 +1,6 @@
 package dev.rondo.server.migration;
 
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.LinkedHashMap;

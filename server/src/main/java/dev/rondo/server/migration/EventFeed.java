@@ -2,7 +2,7 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

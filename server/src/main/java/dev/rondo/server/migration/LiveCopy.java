@@ -2,7 +2,7 @@ package dev.rondo.server.migration;
 
 import dev.rondo.server.backup.Restore.Pace;
 import dev.rondo.server.migration.Progress.Phase;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package dev.rondo.server.migration;
 
 import dev.rondo.server.backup.Restore.Pace;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package dev.rondo.server.migration;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import dev.rondo.cluster.netty.NettyTransport;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 import java.net.BindException;
 import java.security.SecureRandom;
 

@@ -14,7 +14,7 @@ import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

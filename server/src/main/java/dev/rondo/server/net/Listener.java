@@ -3,7 +3,7 @@ package dev.rondo.server.net;
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.cluster.netty.KeepAlive;
 import dev.rondo.server.tls.Tls;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.store.Store;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

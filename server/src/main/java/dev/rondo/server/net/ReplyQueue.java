@@ -5,7 +5,7 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.Deque;

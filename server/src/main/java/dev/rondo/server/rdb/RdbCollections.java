@@ -7,7 +7,7 @@ import dev.rondo.server.rdb.RestoredValue.SetValue;
 import dev.rondo.server.rdb.RestoredValue.SortedSetValue;
 import dev.rondo.server.text.InvalidValueException;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.rondo.server.rdb;
 
 import dev.rondo.server.rdb.RestoredValue.StreamValue;
-import dev.rondo.storage.StreamConsumer;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamConsumer;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

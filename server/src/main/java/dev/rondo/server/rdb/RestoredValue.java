@@ -1,11 +1,11 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.StreamConsumer;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamFigures;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.stream.StreamConsumer;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamFigures;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
 import java.util.List;
 import java.util.Map;
 
@@ -42,7 +42,7 @@ public sealed interface RestoredValue {
     /**
      * A field of a hash.
      *
-     * @param expireAtMillis {@link dev.rondo.storage.Entry#NO_EXPIRY} for never
+     * @param expireAtMillis {@link dev.rondo.storage.entry.Entry#NO_EXPIRY} for never
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Field(byte[] name, byte[] value, long expireAtMillis) {

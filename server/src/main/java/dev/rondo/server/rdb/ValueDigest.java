@@ -6,9 +6,9 @@ import dev.rondo.server.rdb.RestoredValue.SetValue;
 import dev.rondo.server.rdb.RestoredValue.SortedSetValue;
 import dev.rondo.server.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.rdb.RestoredValue.StringValue;
-import dev.rondo.storage.StreamConsumer;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamConsumer;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamId;
 import java.util.List;
 import java.util.Map;
 

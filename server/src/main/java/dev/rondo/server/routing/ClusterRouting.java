@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Level;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
@@ -16,7 +16,7 @@ import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.server.session.LastWrite;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.function.LongSupplier;
 

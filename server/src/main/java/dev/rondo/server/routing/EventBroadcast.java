@@ -4,7 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.server.events.KeyNotification;
-import dev.rondo.server.events.OtherNodes;
+import dev.rondo.server.events.RemoteSubscribers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Sends notifications to the other live nodes, in batches and in their order; see {@link Outbox}.
  * Thread-safe.
  */
-public final class EventBroadcast implements OtherNodes {
+public final class EventBroadcast implements RemoteSubscribers {
   private static final Logger LOG = LoggerFactory.getLogger(EventBroadcast.class);
   private static final int EVENT_BYTES = 100;
   private static final Outbox.Format<KeyNotification> FORMAT =

@@ -1,6 +1,6 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Keyspace;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.resp.ReplyBuffer;

@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.ClusterException.Kind;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.storage.Completion;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
@@ -11,11 +11,11 @@ import dev.rondo.server.events.KeyNotification;
 import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

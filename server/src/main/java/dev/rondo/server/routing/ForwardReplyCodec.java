@@ -1,11 +1,11 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.EntryCodec;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.ForeignAccounts;
@@ -80,7 +80,7 @@ sealed interface ForwardRequest {
       implements ForwardRequest {}
 
   /**
-   * Some of the live keys that the node holds; answered with a {@link dev.rondo.storage.ScanPage}.
+   * Some of the live keys that the node holds; answered with a {@link dev.rondo.storage.store.ScanPage}.
    *
    * @param cursor where to begin
    * @param maxKeys about how many keys

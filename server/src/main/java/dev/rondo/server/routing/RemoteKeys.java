@@ -1,6 +1,6 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
@@ -8,7 +8,7 @@ import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.server.blocking.AwaitedKeys;
 import dev.rondo.server.blocking.Place;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.DataType;
+import dev.rondo.storage.entry.DataType;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.PutListener;
+import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

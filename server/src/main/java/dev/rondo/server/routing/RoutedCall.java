@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.OtherAttempt;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;

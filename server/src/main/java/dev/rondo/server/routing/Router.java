@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.server.command.CommandFlag;
@@ -9,8 +9,8 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.ErrorReplies;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.util.List;
 import java.util.Locale;
 

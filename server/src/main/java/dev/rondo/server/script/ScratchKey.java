@@ -1,15 +1,15 @@
 package dev.rondo.server.script;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.session.WatchedKeys;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.EditedElements;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.StoreTransaction;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.EditedElements;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.store.StoreTransaction;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

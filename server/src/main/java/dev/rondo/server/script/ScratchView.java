@@ -1,16 +1,16 @@
 package dev.rondo.server.script;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.KeyEventListener;
-import dev.rondo.cluster.RecordedEvents;
-import dev.rondo.cluster.Replica;
-import dev.rondo.cluster.Transaction;
-import dev.rondo.cluster.Update;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.StoreTransaction;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.cluster.replica.RecordedEvents;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

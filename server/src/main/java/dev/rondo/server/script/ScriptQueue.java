@@ -1,6 +1,6 @@
 package dev.rondo.server.script;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,15 +1,15 @@
 package dev.rondo.server.script;
 
-import dev.rondo.cluster.Claims;
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Keyspace;
-import dev.rondo.cluster.Replica;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.replica.Claims;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.StoreTransaction;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreTransaction;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

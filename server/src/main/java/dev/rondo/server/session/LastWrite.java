@@ -1,7 +1,7 @@
 package dev.rondo.server.session;
 
-import dev.rondo.cluster.Level;
-import dev.rondo.storage.Key;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
 

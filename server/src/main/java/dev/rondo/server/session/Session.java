@@ -1,7 +1,7 @@
 package dev.rondo.server.session;
 
-import dev.rondo.cluster.Level;
-import dev.rondo.cluster.OtherAttempt;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.consistency.ConsistencyChoice;

@@ -1,8 +1,8 @@
 package dev.rondo.server.session;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

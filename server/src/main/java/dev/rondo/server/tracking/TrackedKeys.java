@@ -1,13 +1,13 @@
 package dev.rondo.server.tracking;
 
-import dev.rondo.cluster.PutListener;
+import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.session.ReadTracker;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.TrackingOptions;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

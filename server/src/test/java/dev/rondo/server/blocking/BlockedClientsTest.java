@@ -2,9 +2,9 @@ package dev.rondo.server.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Deletions;
-import dev.rondo.cluster.Replica;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.replica.Deletions;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
@@ -30,10 +30,10 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.HybridClock;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.rocksdb.RocksStore;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

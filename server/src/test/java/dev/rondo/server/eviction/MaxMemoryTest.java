@@ -2,17 +2,17 @@ package dev.rondo.server.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Deletions;
-import dev.rondo.cluster.Replica;
-import dev.rondo.cluster.Update;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.replica.Deletions;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HybridClock;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.rocksdb.RocksStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

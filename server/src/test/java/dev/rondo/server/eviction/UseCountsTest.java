@@ -3,7 +3,7 @@ package dev.rondo.server.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandHarness.SettableClock;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;

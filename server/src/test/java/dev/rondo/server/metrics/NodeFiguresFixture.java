@@ -9,7 +9,7 @@ import dev.rondo.server.metrics.NodeFigures.Limits;
 import dev.rondo.server.metrics.NodeFigures.Node;
 import dev.rondo.server.metrics.NodeFigures.StoredData;
 import dev.rondo.server.tls.TlsReport;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.rondo.server.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.rondo.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.session.Session.ReplyMode;
-import dev.rondo.storage.Store.Commit;
+import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.StoreException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

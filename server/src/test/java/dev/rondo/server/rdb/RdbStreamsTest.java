@@ -4,9 +4,9 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.rdb.RestoredValue.StreamValue;
-import dev.rondo.storage.StreamConsumer;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamConsumer;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

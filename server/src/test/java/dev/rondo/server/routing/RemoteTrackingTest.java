@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.PutListener;
+import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.rondo.server.routing.FrontEnds.Mishap;
 import dev.rondo.server.routing.FrontEnds.Node;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

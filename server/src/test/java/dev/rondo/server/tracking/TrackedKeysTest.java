@@ -9,7 +9,7 @@ import dev.rondo.server.routing.RecordingConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.TrackingOptions;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

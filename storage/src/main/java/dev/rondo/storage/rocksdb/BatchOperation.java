@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.HintCodec;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.hint.HintCodec;
+import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,7 @@ sealed interface BatchOperation
   /**
    * Slots are settled up to an event.
    *
-   * @param upTo see {@link dev.rondo.storage.Store#settledUpTo}; 0 for not at all
+   * @param upTo see {@link dev.rondo.storage.store.Store#settledUpTo}; 0 for not at all
    */
   record SettleSlots(BitSet slots, long upTo) implements OfMeta {
     @Override
@@ -80,7 +80,7 @@ sealed interface BatchOperation
     }
   }
 
-  /** A hint; see {@link dev.rondo.storage.Hint}. */
+  /** A hint; see {@link dev.rondo.storage.hint.Hint}. */
   @SuppressWarnings("ArrayRecordComponent") // written once, never compared
   record AddHint(long target, long sequence, Key key, byte @Nullable [] row) implements OfMeta {
     @Override

@@ -1,9 +1,9 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Store.Commit;
-import dev.rondo.storage.Store.CommitListener;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.StoreSettings.Fsync;
+import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -110,7 +110,7 @@ final class CommitQueue implements AutoCloseable {
     return fsync;
   }
 
-  /** See {@link dev.rondo.storage.Store#commit}. */
+  /** See {@link dev.rondo.storage.store.Store#commit}. */
   Commit commit(CommitListener whenCommitted) {
     // the order matters: a batch leaves the open one only after writing was set
     if (isIdle()) {

@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.RowKey;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
 import java.nio.ByteBuffer;
 
 /**

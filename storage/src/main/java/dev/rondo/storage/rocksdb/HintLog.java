@@ -1,12 +1,12 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Hint;
-import dev.rondo.storage.HintCodec;
-import dev.rondo.storage.HintLimits;
-import dev.rondo.storage.HintStore;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Store.Commit;
+import dev.rondo.storage.hint.Hint;
+import dev.rondo.storage.hint.HintCodec;
+import dev.rondo.storage.hint.HintLimits;
+import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.rocksdb.StoreThreads.Task;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.RowKey;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.SlotLeaves;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.EntryDelta;
-import dev.rondo.storage.EntryDeltaCodec;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.RowKey;
-import dev.rondo.storage.StoredRow;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.log.LogReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

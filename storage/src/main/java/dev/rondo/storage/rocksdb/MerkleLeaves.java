@@ -1,11 +1,11 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.RowKey;
-import dev.rondo.storage.SlotLeaves;
-import dev.rondo.storage.Slots;
-import dev.rondo.storage.StoredRow;
-import dev.rondo.storage.VersionHash;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.store.VersionHash;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

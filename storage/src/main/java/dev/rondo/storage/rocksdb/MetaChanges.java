@@ -1,6 +1,6 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.HintCodec;
+import dev.rondo.storage.hint.HintCodec;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.rocksdb.BatchOperation.OfMeta;
 import java.util.Queue;

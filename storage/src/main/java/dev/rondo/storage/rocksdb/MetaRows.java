@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.SlotLeaves;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.Arrays;

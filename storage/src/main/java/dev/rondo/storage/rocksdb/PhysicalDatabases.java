@@ -1,6 +1,6 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 
 /** The present map of databases. */
 final class PhysicalDatabases {

@@ -1,6 +1,6 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

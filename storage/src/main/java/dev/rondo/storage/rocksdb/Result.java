@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.StoredRow;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 
 /**
  * Extensions of a store by its node.

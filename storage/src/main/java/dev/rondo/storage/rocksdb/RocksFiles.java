@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

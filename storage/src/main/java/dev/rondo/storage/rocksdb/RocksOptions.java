@@ -1,6 +1,6 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.store.StoreSettings;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;

@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.log.CommitLog;
 import dev.rondo.storage.log.DiskReserve;
 import dev.rondo.storage.log.LogFile;

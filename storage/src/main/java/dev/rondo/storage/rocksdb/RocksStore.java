@@ -1,17 +1,17 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HintStore;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Mutation;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.SlotLeaves;
-import dev.rondo.storage.Store;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.StoreSettings;
-import dev.rondo.storage.StoreStatistics;
-import dev.rondo.storage.StoreTransaction;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.store.StoreStatistics;
+import dev.rondo.storage.store.StoreTransaction;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.BitSet;

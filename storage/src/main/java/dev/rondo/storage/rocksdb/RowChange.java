@@ -1,13 +1,13 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Elements;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.EntryDelta;
-import dev.rondo.storage.EntryDeltaCodec;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Mutation.Outcome;
-import dev.rondo.storage.StoredRow;
-import dev.rondo.storage.TreeElements;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation.Outcome;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Slots;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The event up to which each slot is settled; see {@link dev.rondo.storage.Store#settledUpTo}. On
+ * The event up to which each slot is settled; see {@link dev.rondo.storage.store.Store#settledUpTo}. On
  * disk in the column family {@code meta}.
  */
 final class SettledSlots {

@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.RowKey;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.rocksdb.SlotCounts.Counting;
 import java.util.BitSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.rocksdb.PageScanner.Range;
 import dev.rondo.storage.rocksdb.RowLookup.Loaded;
 

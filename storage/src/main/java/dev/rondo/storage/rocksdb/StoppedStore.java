@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.StoreSettings;
-import dev.rondo.storage.StoreSettings.Fsync;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

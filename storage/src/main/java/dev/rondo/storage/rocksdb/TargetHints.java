@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.HintCodec;
-import dev.rondo.storage.HintLimits;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.hint.HintCodec;
+import dev.rondo.storage.hint.HintLimits;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ final class TargetHints {
     this.open = open;
   }
 
-  /** See {@link dev.rondo.storage.HintStore#add}. */
+  /** See {@link dev.rondo.storage.hint.HintStore#add}. */
   synchronized boolean add(Key key, byte @Nullable [] row) {
     if (row == null && recent.contains(key)) {
       return true;
@@ -91,7 +91,7 @@ final class TargetHints {
     }
   }
 
-  /** See {@link dev.rondo.storage.HintStore#remove}. */
+  /** See {@link dev.rondo.storage.hint.HintStore#remove}. */
   synchronized void removeUpTo(long sequence) {
     if (counts.count() == 0 || sequence < counts.first()) {
       return;
@@ -103,7 +103,7 @@ final class TargetHints {
     }
   }
 
-  /** See {@link dev.rondo.storage.HintStore#giveUp}. */
+  /** See {@link dev.rondo.storage.hint.HintStore#giveUp}. */
   synchronized void giveUp(long upToSequence) {
     if (counts.count() > 0 && upToSequence >= counts.first()) {
       drop();
@@ -116,7 +116,7 @@ final class TargetHints {
     recent.forgetUpTo(upToSequence);
   }
 
-  /** See {@link dev.rondo.storage.HintStore#repaired}. */
+  /** See {@link dev.rondo.storage.hint.HintStore#repaired}. */
   synchronized void repaired(long droppedBefore) {
     if (overflown
         && dropped == droppedBefore

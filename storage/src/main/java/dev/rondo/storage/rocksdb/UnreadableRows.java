@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -71,7 +71,7 @@ final class UnreadableRows {
   /**
    * Rows between two positions cannot be read.
    *
-   * @param from see {@link dev.rondo.storage.ScanPage#cursorAt}
+   * @param from see {@link dev.rondo.storage.store.ScanPage#cursorAt}
    * @param to from this position on rows can be read
    */
   void foundDamage(long from, long to) {

@@ -1,7 +1,7 @@
 package dev.rondo.storage.tree;
 
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.Varint;
+import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.nio.BufferUnderflowException;

@@ -1,6 +1,6 @@
 package dev.rondo.storage.tree;
 
-import dev.rondo.storage.Varint;
+import dev.rondo.storage.bytes.Varint;
 import java.nio.ByteBuffer;
 
 /**

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.StoreSettings;
-import dev.rondo.storage.StoreSettings.Fsync;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

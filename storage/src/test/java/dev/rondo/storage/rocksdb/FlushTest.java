@@ -4,8 +4,8 @@ import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.StoreTransaction;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.store.StoreTransaction;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,7 +2,7 @@ package dev.rondo.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.Hint;
+import dev.rondo.storage.hint.Hint;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package dev.rondo.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

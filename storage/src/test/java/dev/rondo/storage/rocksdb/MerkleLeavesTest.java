@@ -3,10 +3,10 @@ package dev.rondo.storage.rocksdb;
 import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.SlotLeaves;
-import dev.rondo.storage.Slots;
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;

@@ -3,8 +3,8 @@ package dev.rondo.storage.rocksdb;
 import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

@@ -3,11 +3,11 @@ package dev.rondo.storage.rocksdb;
 import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.StoreSettings;
-import dev.rondo.storage.StoreSettings.Fsync;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

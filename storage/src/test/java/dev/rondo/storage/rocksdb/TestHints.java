@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.Hint;
-import dev.rondo.storage.HintStore;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.hint.Hint;
+import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -68,7 +68,7 @@ public final class Checkpoints {
   /**
    * @param directory where the checkpoints go; made when it is missing
    * @param copier writes a copy of the data into a directory that does not exist yet, see {@link
-   *     dev.rondo.storage.Store#checkpoint}
+   *     dev.rondo.storage.store.Store#checkpoint}
    * @param executor writes them
    */
   public Checkpoints(

@@ -12,7 +12,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.load.BigKeys;
 import dev.rondo.server.load.LoadMeter;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Locale;
 

@@ -2,7 +2,7 @@ package dev.rondo.server.command.admin;
 
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.metrics.ProcessFigures;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -4,7 +4,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.metrics.NodeFigures.Database;
 import dev.rondo.server.metrics.ProcessFigures;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.bitmaps;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Transaction;
-import dev.rondo.cluster.Update;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
@@ -10,8 +10,8 @@ import dev.rondo.server.command.strings.Strings;
 import dev.rondo.server.command.strings.ValueLimit;
 import dev.rondo.server.text.BitOps;
 import dev.rondo.server.text.BitOps.Operator;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

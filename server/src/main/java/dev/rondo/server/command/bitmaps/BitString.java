@@ -4,7 +4,7 @@ import dev.rondo.server.command.strings.Strings;
 import dev.rondo.server.text.BitOps;
 import dev.rondo.server.text.BitOps.Unit;
 import dev.rondo.server.text.Ranges;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** The bits of a stored string, of which only the needed range is read, one block at a time. */

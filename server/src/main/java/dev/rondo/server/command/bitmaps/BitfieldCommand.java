@@ -1,6 +1,6 @@
 package dev.rondo.server.command.bitmaps;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
@@ -8,7 +8,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.Strings;
 import dev.rondo.server.command.strings.ValueLimit;
 import dev.rondo.server.text.Bitfield;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

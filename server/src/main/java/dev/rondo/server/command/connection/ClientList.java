@@ -1,13 +1,13 @@
 package dev.rondo.server.command.connection;
 
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;

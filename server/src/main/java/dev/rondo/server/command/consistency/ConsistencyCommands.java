@@ -9,7 +9,7 @@ import static dev.rondo.server.command.CommandFlag.SKIP_SLOWLOG;
 import static dev.rondo.server.command.CommandFlag.STALE;
 import static dev.rondo.server.command.CommandGroup.RONDO;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Dispatcher.Verdict;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.consistency;
 
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.version.VectorClock;
 
 /**
  * A vector clock as clients carry it from SIBLINGS to RESOLVE: {@code actor:counter} in hexadecimal

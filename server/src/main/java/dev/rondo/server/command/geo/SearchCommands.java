@@ -1,7 +1,7 @@
 package dev.rondo.server.command.geo;
 
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
@@ -9,8 +9,8 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.geo.GeoSearch.Match;
 import dev.rondo.server.command.sortedsets.ScoredMember;
 import dev.rondo.server.command.sortedsets.SortedSet;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

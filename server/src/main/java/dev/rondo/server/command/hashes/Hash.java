@@ -2,11 +2,11 @@ package dev.rondo.server.command.hashes;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.TypeChecks;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HashFields;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.hashes;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
@@ -8,10 +8,10 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.text.InvalidValueException;
 import dev.rondo.server.text.LongDouble;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HashFields;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.server.command.streams.StreamDump;
 import dev.rondo.server.rdb.RestoredValue;
@@ -10,12 +10,12 @@ import dev.rondo.server.rdb.RestoredValue.SetValue;
 import dev.rondo.server.rdb.RestoredValue.SortedSetValue;
 import dev.rondo.server.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.rdb.RestoredValue.StringValue;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HashFields;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.Scores;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.Scores;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;

@@ -3,7 +3,7 @@ package dev.rondo.server.command.keys;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.MapElements;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 

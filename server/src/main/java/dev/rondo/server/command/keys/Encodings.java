@@ -1,10 +1,10 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HashFields;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 

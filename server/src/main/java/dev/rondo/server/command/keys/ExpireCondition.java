@@ -2,7 +2,7 @@ package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.util.Locale;
 
 /**

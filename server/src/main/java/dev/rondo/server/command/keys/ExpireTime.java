@@ -1,7 +1,7 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 
 /**
  * How a command says when a key ends.

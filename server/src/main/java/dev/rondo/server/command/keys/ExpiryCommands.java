@@ -5,13 +5,13 @@ import static dev.rondo.server.command.CommandFlag.READONLY;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.LongUnaryOperator;

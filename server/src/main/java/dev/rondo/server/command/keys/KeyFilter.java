@@ -1,7 +1,7 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.text.GlobPattern;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.store.ScanPage;
 import org.jspecify.annotations.Nullable;
 
 /** Which keys, or elements, KEYS and MATCH show. Immutable. */

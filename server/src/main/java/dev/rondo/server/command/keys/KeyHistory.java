@@ -1,6 +1,6 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 
 /** When and how often keys were used, for OBJECT. Safe on any thread. */
 @FunctionalInterface

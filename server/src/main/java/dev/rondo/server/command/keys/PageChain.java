@@ -1,8 +1,8 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.cluster.Keyspace;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.store.ScanPage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 

@@ -2,9 +2,9 @@ package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
-import dev.rondo.storage.Slots;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

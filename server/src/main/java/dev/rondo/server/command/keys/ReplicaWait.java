@@ -1,11 +1,11 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.cluster.Copies;
+import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.LastWrite;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.VectorClock;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;

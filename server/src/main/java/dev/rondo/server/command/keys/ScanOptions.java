@@ -3,7 +3,7 @@ package dev.rondo.server.command.keys;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.store.ScanPage;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -1,16 +1,16 @@
 package dev.rondo.server.command.lists;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.server.text.Ranges;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.command.KeySpec.Index;
 import dev.rondo.server.command.KeySpec.KeyCount;
-import dev.rondo.storage.DataType;
+import dev.rondo.storage.entry.DataType;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -2,12 +2,12 @@ package dev.rondo.server.command.lists;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.TypeChecks;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.ListPositions;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.SingleElement;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.ListPositions;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.lists;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Counts;
@@ -12,10 +12,10 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.PopOptions;
 import dev.rondo.server.command.Popped;
 import dev.rondo.server.command.WaitTimeout;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

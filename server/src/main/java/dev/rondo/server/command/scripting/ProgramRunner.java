@@ -1,6 +1,6 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -19,7 +19,7 @@ import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

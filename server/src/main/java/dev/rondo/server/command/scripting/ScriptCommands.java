@@ -22,7 +22,7 @@ import dev.rondo.server.script.Execution;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

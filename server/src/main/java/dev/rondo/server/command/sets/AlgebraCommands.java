@@ -1,17 +1,17 @@
 package dev.rondo.server.command.sets;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Transaction;
-import dev.rondo.cluster.Update;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,18 +1,18 @@
 package dev.rondo.server.command.sets;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.server.command.keys.ElementScan;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

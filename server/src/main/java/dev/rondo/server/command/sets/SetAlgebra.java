@@ -1,6 +1,6 @@
 package dev.rondo.server.command.sets;
 
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.MapElements;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

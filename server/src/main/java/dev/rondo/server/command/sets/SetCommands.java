@@ -5,7 +5,7 @@ import static dev.rondo.server.command.CommandFlag.FAST;
 import static dev.rondo.server.command.CommandFlag.READONLY;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 
-import dev.rondo.cluster.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandGroup;
 import dev.rondo.server.command.CommandSpec;

@@ -1,10 +1,10 @@
 package dev.rondo.server.command.sort;
 
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.HashFields;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

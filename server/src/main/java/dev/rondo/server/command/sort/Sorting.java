@@ -1,14 +1,14 @@
 package dev.rondo.server.command.sort;
 
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.server.command.sortedsets.SortedSet;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.MapElements;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,14 +1,14 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.NumberedKeys;
 import dev.rondo.server.command.sortedsets.CombineOptions.Kind;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.RealFormat;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
@@ -10,10 +10,10 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.RandomElements;
 import dev.rondo.server.command.keys.ElementScan;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.Scores;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.Scores;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

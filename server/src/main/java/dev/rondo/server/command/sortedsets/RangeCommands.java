@@ -1,8 +1,8 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
@@ -10,9 +10,9 @@ import dev.rondo.server.command.sortedsets.RangeQuery.Form;
 import dev.rondo.server.command.sortedsets.SortedSetRange.ByMember;
 import dev.rondo.server.command.sortedsets.SortedSetRange.ByRank;
 import dev.rondo.server.command.sortedsets.SortedSetRange.ByScore;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 
 /** Commands about a range of a sorted set: to show it, to count it, to remove it, to store it. */

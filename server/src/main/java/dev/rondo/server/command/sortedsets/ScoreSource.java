@@ -1,10 +1,10 @@
 package dev.rondo.server.command.sortedsets;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.Scores;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.Scores;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 

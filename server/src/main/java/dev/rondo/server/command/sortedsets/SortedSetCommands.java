@@ -16,7 +16,7 @@ import dev.rondo.server.command.KeySpec.Index;
 import dev.rondo.server.command.KeySpec.KeyCount;
 import dev.rondo.server.command.sortedsets.CombineOptions.Kind;
 import dev.rondo.server.command.sortedsets.RangeQuery.Form;
-import dev.rondo.storage.DataType;
+import dev.rondo.storage.entry.DataType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

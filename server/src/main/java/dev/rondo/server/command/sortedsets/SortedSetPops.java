@@ -1,6 +1,6 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Counts;
@@ -10,8 +10,8 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.PopOptions;
 import dev.rondo.server.command.Popped;
 import dev.rondo.server.command.WaitTimeout;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

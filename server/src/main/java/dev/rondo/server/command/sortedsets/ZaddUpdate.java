@@ -1,13 +1,13 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Update;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Scores;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.Scores;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

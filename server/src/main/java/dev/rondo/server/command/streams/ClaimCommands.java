@@ -1,14 +1,14 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Pending;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.StreamFigures;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamFigures;
+import dev.rondo.storage.stream.StreamId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

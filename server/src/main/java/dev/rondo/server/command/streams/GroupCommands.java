@@ -1,6 +1,6 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
@@ -8,11 +8,11 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.StreamConsumer;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
-import dev.rondo.storage.StreamKeys;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.stream.StreamConsumer;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamKeys;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.Events;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.StreamConsumer;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
-import dev.rondo.storage.StreamKeys;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.stream.StreamConsumer;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamKeys;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.streams.StreamView.Span;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.SingleElement;
-import dev.rondo.storage.StreamConsumer;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
-import dev.rondo.storage.StreamKeys;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.stream.StreamConsumer;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

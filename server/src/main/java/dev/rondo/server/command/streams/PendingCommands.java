@@ -6,7 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Pending;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamId;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Attempt;
@@ -9,11 +9,11 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Pending;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.StreamDelivery;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.stream.StreamDelivery;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Waiting;
 import dev.rondo.server.text.InvalidValueException;
-import dev.rondo.storage.DataType;
+import dev.rondo.storage.entry.DataType;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.storage.StreamFigures;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamFigures;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
 import java.util.OptionalLong;
 
 /**

@@ -1,15 +1,15 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.ElementEdits;
-import dev.rondo.storage.StreamFields;
-import dev.rondo.storage.StreamFigures;
-import dev.rondo.storage.StreamId;
-import dev.rondo.storage.StreamKeys;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.stream.StreamFields;
+import dev.rondo.storage.stream.StreamFigures;
+import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamKeys;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.streams;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.storage.StreamFields;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamFields;
+import dev.rondo.storage.stream.StreamId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamId;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.TypeChecks;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.SingleElement;
-import dev.rondo.storage.StreamFigures;
-import dev.rondo.storage.StreamGroup;
-import dev.rondo.storage.StreamId;
-import dev.rondo.storage.StreamKeys;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.stream.StreamFigures;
+import dev.rondo.storage.stream.StreamGroup;
+import dev.rondo.storage.stream.StreamId;
+import dev.rondo.storage.stream.StreamKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;

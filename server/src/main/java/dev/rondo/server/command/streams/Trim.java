@@ -1,6 +1,6 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.storage.StreamId;
+import dev.rondo.storage.stream.StreamId;
 
 /**
  * How a stream is cut off at its beginning: MAXLEN or MINID of XADD and XTRIM.

@@ -1,12 +1,12 @@
 package dev.rondo.server.command.strings;
 
-import dev.rondo.cluster.Change;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** Counting in strings that spell a number: INCR, DECR, INCRBY, DECRBY, INCRBYFLOAT. */

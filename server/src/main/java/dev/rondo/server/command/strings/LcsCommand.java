@@ -1,14 +1,14 @@
 package dev.rondo.server.command.strings;
 
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.text.Lcs;
-import dev.rondo.storage.DataType;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 
 /** LCS key1 key2 [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]: the longest common subsequence. */

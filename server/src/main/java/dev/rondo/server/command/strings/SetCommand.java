@@ -1,14 +1,14 @@
 package dev.rondo.server.command.strings;
 
-import dev.rondo.cluster.Change;
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Update;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.Expiry.Kind;
 import dev.rondo.server.command.strings.SetOptions.Condition;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.transactions;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.Keyspace;
-import dev.rondo.cluster.Transaction;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog.Context;
@@ -17,7 +17,7 @@ import dev.rondo.server.command.TransactionRunner;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -18,7 +18,7 @@ import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.server.session.WatchedKeys;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

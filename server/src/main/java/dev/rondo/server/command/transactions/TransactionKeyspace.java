@@ -1,14 +1,14 @@
 package dev.rondo.server.command.transactions;
 
-import dev.rondo.cluster.Consistency;
-import dev.rondo.cluster.KeyEvent;
-import dev.rondo.cluster.Keyspace;
-import dev.rondo.cluster.Transaction;
-import dev.rondo.cluster.Update;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -18,7 +18,7 @@ import dev.rondo.server.metrics.ProcessFigures;
 import dev.rondo.server.metrics.ServerFigures;
 import dev.rondo.server.metrics.SlowLog;
 import dev.rondo.server.session.Monitors;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.load.BigKeys;
 import dev.rondo.server.load.LoadMeter;
-import dev.rondo.storage.Key;
+import dev.rondo.storage.key.Key;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.metrics.ProcessFigures;
-import dev.rondo.storage.StoreStatistics;
+import dev.rondo.storage.store.StoreStatistics;
 import org.junit.jupiter.api.Test;
 
 final class MemoryReportTest {

@@ -2,7 +2,7 @@ package dev.rondo.server.command.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Level;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.membership.MembershipView.Status;

@@ -6,7 +6,7 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.strings.StringCommands;
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.rocksdb.RocksStore;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.rondo.server.command.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.storage.Key;
-import dev.rondo.storage.ScanPage;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

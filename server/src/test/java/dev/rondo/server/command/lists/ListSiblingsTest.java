@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;
-import dev.rondo.storage.Entry;
-import dev.rondo.storage.MapElements;
-import dev.rondo.storage.StoreSettings;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.rocksdb.RocksStore;
 import java.nio.file.Path;
 import java.util.List;

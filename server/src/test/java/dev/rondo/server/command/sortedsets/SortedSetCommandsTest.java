@@ -9,7 +9,7 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommonRows;
 import dev.rondo.server.command.Transcript;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

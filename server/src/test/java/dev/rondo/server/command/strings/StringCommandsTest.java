@@ -7,7 +7,7 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandFacts;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.Transcript;
-import dev.rondo.storage.Entry;
+import dev.rondo.storage.entry.Entry;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;

@@ -1,0 +1,38 @@
+package dev.rondo.cluster.keyspace;
+
+/**
+ * What allows this node to make new versions: the lease of their slot, or nothing in particular.
+ */
+public interface Authority {
+  /** No lease: versions may have any time, and other nodes may make some as well. */
+  Authority WITHOUT_LEASE =
+      new Authority() {
+        @Override
+        public boolean allows(long hybridTime) {
+          return true;
+        }
+
+        @Override
+        public long supersedesUpTo() {
+          return 0;
+        }
+
+        @Override
+        public long since() {
+          return Long.MAX_VALUE;
+        }
+      };
+
+  /** Whether a version may have a hybrid time; if not, the write fails and changes nothing. */
+  boolean allows(long hybridTime);
+
+  /**
+   * The hybrid time up to which this node has seen every write that a majority has; 0 if that is
+   * unknown. An older write that turns up later had failed on another node, so a deletion by this
+   * node removes it, too.
+   */
+  long supersedesUpTo();
+
+  /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */
+  long since();
+}

@@ -1,0 +1,164 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.StringParts;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an {@link Update} decides: its result, and what happens to the key.
+ *
+ * @param result the result for the client
+ * @param effect what happens to the key
+ * @param events the keyspace notifications if the key changes. Those for a new key, for an emptied
+ *     collection and for an expired key are added automatically
+ * @param <T> the type of the result
+ */
+public record Change<T extends @Nullable Object>(T result, Effect effect, List<KeyEvent> events) {
+  /** The events of a change whose notifications are published in another way: none is added. */
+  public static final List<KeyEvent> PUBLISHED = Collections.unmodifiableList(new ArrayList<>(0));
+
+  /** A change without a keyspace notification of its own. */
+  public Change(T result, Effect effect) {
+    this(result, effect, List.of());
+  }
+
+  /** This change with a keyspace notification, which is published if the key changes. */
+  public Change<T> as(KeyEvent event) {
+    return as(event.alone());
+  }
+
+  /** This change with several keyspace notifications, in their order. */
+  public Change<T> as(List<KeyEvent> names) {
+    return effect instanceof Keep ? this : new Change<>(result, effect, names);
+  }
+
+  /** What can happen to a key. */
+  public sealed interface Effect {}
+
+  /** The key does not change. */
+  public record Keep() implements Effect {
+    private static final Keep INSTANCE = new Keep();
+  }
+
+  /** The key is deleted. */
+  public record Delete() implements Effect {
+    private static final Delete INSTANCE = new Delete();
+  }
+
+  /**
+   * The key becomes a string with this expiry, whatever it was. The caller must not use the array
+   * any more.
+   */
+  @SuppressWarnings(
+      "ArrayRecordComponent") // never compared, and copying 2 KB for each write is expensive
+  public record PutString(byte[] value, long expireAtMillis) implements Effect {}
+
+  /**
+   * Elements of a collection are added and removed; the key keeps its expiry. An absent key becomes
+   * a collection of this type, a key of another type is replaced, and an empty collection is
+   * deleted.
+   */
+  public record Edit(DataType type, ElementEdits edits) implements Effect {}
+
+  /**
+   * The key becomes a collection of the added elements with this expiry, whatever it was. It is
+   * deleted if there are none.
+   */
+  public record PutCollection(DataType type, ElementEdits edits, long expireAtMillis)
+      implements Effect {}
+
+  /** The key keeps its contents and gets this expiry, or none with {@link Entry#NO_EXPIRY}. */
+  public record Expire(long expireAtMillis) implements Effect {}
+
+  /** The same change with another result. */
+  public <R extends @Nullable Object> Change<R> answering(R other) {
+    return new Change<>(other, effect, events);
+  }
+
+  /** Returns a result and does not change the key. */
+  public static <T extends @Nullable Object> Change<T> keep(T result) {
+    return new Change<>(result, Keep.INSTANCE);
+  }
+
+  /** Returns a result and does not change the key, but publishes a keyspace notification. */
+  public static <T extends @Nullable Object> Change<T> keep(T result, KeyEvent event) {
+    return new Change<>(result, Keep.INSTANCE, event.alone());
+  }
+
+  /** Deletes the key if it exists, with the notification {@code del}. */
+  public static <T extends @Nullable Object> Change<T> delete(T result) {
+    return new Change<>(result, Delete.INSTANCE, KeyEvent.DELETED.alone());
+  }
+
+  /** Makes the key a string without an expiry. */
+  public static <T extends @Nullable Object> Change<T> putString(T result, byte[] value) {
+    return new Change<>(result, new PutString(value, Entry.NO_EXPIRY));
+  }
+
+  /** Makes the key a string with an expiry ({@link Entry#NO_EXPIRY} for none). */
+  public static <T extends @Nullable Object> Change<T> putString(
+      T result, byte[] value, long expireAtMillis) {
+    return new Change<>(result, new PutString(value, expireAtMillis));
+  }
+
+  /**
+   * Overwrites some bytes of a string, which grows with zeros if it ends before them, and keeps its
+   * expiry. A long string is then stored in parts, so that only the changed ones are written.
+   *
+   * @param current a string, or null for none
+   */
+  public static <T extends @Nullable Object> Change<T> putRange(
+      T result, @Nullable Entry current, long offset, byte[] bytes) {
+    if (current != null && current.shownElements() instanceof MapElements parts) {
+      return edit(result, DataType.STRING, StringParts.putting(parts, offset, bytes));
+    }
+    byte[] before = current == null ? new byte[0] : current.stringValue();
+    long length = Math.max(before.length, offset + bytes.length);
+    long expireAtMillis = current == null ? Entry.NO_EXPIRY : current.expireAtMillis();
+    if (length >= StringParts.MIN_STRING_BYTES) {
+      ElementEdits parts = StringParts.of(before, offset, bytes);
+      return putCollection(result, DataType.STRING, parts, expireAtMillis);
+    }
+    byte[] after = Arrays.copyOf(before, (int) length);
+    System.arraycopy(bytes, 0, after, (int) offset, bytes.length);
+    return putString(result, after, expireAtMillis);
+  }
+
+  /** Edits a collection; without edits, the key does not change. */
+  public static <T extends @Nullable Object> Change<T> edit(
+      T result, DataType type, ElementEdits edits) {
+    return edits.isEmpty() ? keep(result) : new Change<>(result, new Edit(type, edits));
+  }
+
+  /** Makes the key a collection without an expiry. */
+  public static <T extends @Nullable Object> Change<T> putCollection(
+      T result, DataType type, ElementEdits edits) {
+    return putCollection(result, type, edits, Entry.NO_EXPIRY);
+  }
+
+  /** Makes the key a collection with an expiry ({@link Entry#NO_EXPIRY} for none). */
+  public static <T extends @Nullable Object> Change<T> putCollection(
+      T result, DataType type, ElementEdits edits, long expireAtMillis) {
+    return new Change<>(result, new PutCollection(type, edits, expireAtMillis));
+  }
+
+  /** Copies the visible contents and the expiry of another entry. */
+  public static <T extends @Nullable Object> Change<T> putCopy(T result, Entry source) {
+    return source.shownElements() instanceof MapElements elements
+        ? putCollection(
+            result, source.type(), ElementEdits.copyOf(elements), source.expireAtMillis())
+        : putString(result, source.stringValue(), source.expireAtMillis());
+  }
+
+  /** Sets or removes the expiry. */
+  public static <T extends @Nullable Object> Change<T> expire(T result, long expireAtMillis) {
+    return new Change<>(result, new Expire(expireAtMillis));
+  }
+}

@@ -1,0 +1,15 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.storage.version.VectorClock;
+
+/**
+ * How many nodes have a version of a key.
+ *
+ * @param count the nodes that answered and have seen all of {@code version}; 0 when too few
+ *     answered to know the newest version
+ * @param version the version that was looked for; empty when it is not known
+ */
+public record Copies(int count, VectorClock version) {
+  /** The count is not known. */
+  public static final Copies UNKNOWN = new Copies(0, VectorClock.EMPTY);
+}

@@ -1,0 +1,130 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All keys, as command handlers see them, on one node or many. Expired and deleted keys are absent.
+ *
+ * <p>The methods may be called on any thread. A completion is called on the caller's thread before
+ * the method returns if nothing has to be waited for, and otherwise on another thread. A completed
+ * write is not durable yet: before a reply leaves the node, its sender commits (see {@link
+ * dev.rondo.storage.store.Store#commit}).
+ */
+public interface Keyspace {
+  /**
+   * Reads a key.
+   *
+   * @param needsElements false when existence, type, version and expiry are enough; the entry may
+   *     then be unloaded
+   * @param done receives the entry, or null when there is none
+   */
+  void read(
+      Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done);
+
+  /**
+   * Reads a key with its contents, which can be used until the result is closed. That needs no
+   * transaction, unless the entry is in pages that could be deleted meanwhile.
+   */
+  default void hold(Key key, Consistency consistency, Completion<StoreTransaction.Held> done) {
+    Completion<@Nullable Entry> simple =
+        new Completion<>() {
+          @Override
+          @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
+          public void success(@Nullable Entry entry) {
+            if (entry == null || !entry.isTemporary()) {
+              done.success(StoreTransaction.Held.of(entry));
+            } else {
+              holdPages();
+            }
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            holdPages(); // recovers an unreadable row
+          }
+
+          private void holdPages() {
+            transact(List.of(key), consistency, view -> view.hold(key), done);
+          }
+        };
+    read(key, true, consistency, simple);
+  }
+
+  /** Changes a key atomically. */
+  <T extends @Nullable Object> void update(
+      Key key, Consistency consistency, Update<T> update, Completion<T> done);
+
+  /** Reads and changes the named keys in one transaction. */
+  <T extends @Nullable Object> void transact(
+      Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done);
+
+  /** Runs a transaction on all keys; nothing else changes meanwhile. */
+  <T extends @Nullable Object> void transactExclusively(Transaction<T> work, Completion<T> done);
+
+  /**
+   * Deletes everything in some databases, on every node.
+   *
+   * @param done receives true; after a failure, some nodes may be empty and others not
+   */
+  default void flush(List<Integer> databases, Completion<Boolean> done) {
+    transactExclusively(
+        view -> {
+          databases.forEach(view::flush);
+          return true;
+        },
+        done);
+  }
+
+  /**
+   * Returns a page of live keys after a cursor; see {@link dev.rondo.storage.store.Store#scan}. The
+   * entries are unloaded.
+   */
+  void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done);
+
+  /** The number of keys of a database on this node, with expired ones that were not removed yet. */
+  long size(int database);
+
+  /** The number of keys of a database on all nodes; an estimate if no node has all of them. */
+  default void count(int database, Completion<Long> done) {
+    done.success(size(database));
+  }
+
+  /** Whether a database certainly has no keys; asks no other node. */
+  default boolean isEmpty(int database) {
+    return size(database) == 0;
+  }
+
+  /** The number of keys of a database with an expiry on this node. */
+  long sizeWithExpiry(int database);
+
+  /**
+   * Counts the nodes that have a version of a key.
+   *
+   * @param writeCopies how many nodes had the write when it was answered
+   * @param version the version to look for; null for the newest one
+   * @param wanted once so many nodes have it, others need not be waited for
+   * @param timeoutMillis how long to wait for answers; more than 0
+   */
+  default void copies(
+      Key key,
+      Level writeCopies,
+      @Nullable VectorClock version,
+      int wanted,
+      long timeoutMillis,
+      Completion<Copies> done) {
+    done.success(new Copies(1, VectorClock.EMPTY));
+  }
+
+  /** Publishes an event of a key that does not come from a change. */
+  default void happened(Key key, KeyEvent event) {}
+
+  /** The number of replicas of a key: N. */
+  int replicas();
+}

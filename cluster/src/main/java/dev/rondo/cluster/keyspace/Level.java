@@ -1,0 +1,114 @@
+package dev.rondo.cluster.keyspace;
+
+import java.util.Comparator;
+import java.util.Locale;
+
+/**
+ * How many replicas have to answer a request (Dynamo paper, section 4.5: R and W). The names are
+ * Cassandra's.
+ */
+public sealed interface Level {
+  /** The named levels. */
+  enum Named implements Level {
+    ONE,
+    TWO,
+    THREE,
+    QUORUM,
+    ALL,
+    LOCAL_ONE,
+    LOCAL_QUORUM,
+    EACH_QUORUM,
+    /**
+     * A majority, as QUORUM; but a write is refused instead of being kept by fallback nodes, and it
+     * needs the lease of its slot.
+     */
+    SERIAL;
+
+    @Override
+    public int required(int replicas) {
+      return switch (this) {
+        case ONE, LOCAL_ONE -> 1;
+        case TWO -> 2;
+        case THREE -> 3;
+        case QUORUM, LOCAL_QUORUM, EACH_QUORUM, SERIAL -> replicas / 2 + 1;
+        case ALL -> replicas;
+      };
+    }
+
+    @Override
+    public boolean isLocal() {
+      return this == LOCAL_ONE || this == LOCAL_QUORUM;
+    }
+
+    /** Orders levels that need equally many replicas in a cluster of one data centre. */
+    private int reach() {
+      return switch (this) {
+        case ONE, TWO, THREE -> 0;
+        case LOCAL_ONE, LOCAL_QUORUM -> 1;
+        case QUORUM -> 2;
+        case EACH_QUORUM -> 3;
+        case SERIAL -> 4;
+        case ALL -> 5;
+      };
+    }
+  }
+
+  /** A plain number of replicas, as in {@code R=1}. */
+  record Count(int number) implements Level {
+    /** The highest number that is accepted. */
+    public static final int MAX = 99;
+
+    public Count {
+      if (number < 1 || number > MAX) {
+        throw new IllegalArgumentException("replica count out of range: " + number);
+      }
+    }
+
+    @Override
+    public int required(int replicas) {
+      return number;
+    }
+
+    @Override
+    public String toString() {
+      return Integer.toString(number);
+    }
+  }
+
+  /**
+   * How many answers this level needs for a key with so many replicas; may be more than there are.
+   */
+  int required(int replicas);
+
+  /** Whether this level concerns only the replicas in the asking node's data centre. */
+  default boolean isLocal() {
+    return false;
+  }
+
+  /** This level, or a majority of its replicas if it needs fewer. */
+  default Level orMajority(int replicas) {
+    Level majority = isLocal() ? Named.LOCAL_QUORUM : Named.QUORUM;
+    return byStrictness(replicas).compare(this, majority) < 0 ? majority : this;
+  }
+
+  /**
+   * Orders levels by strictness, for keys with so many replicas in each data centre. A stricter
+   * level also guarantees what a weaker one does, as far as the two are comparable.
+   */
+  static Comparator<Level> byStrictness(int replicas) {
+    return Comparator.<Level>comparingInt(level -> level.required(replicas))
+        .thenComparing(level -> level instanceof Named named ? named.reach() : 0);
+  }
+
+  /**
+   * Parses a name in any case, or a number.
+   *
+   * @throws IllegalArgumentException when it is neither
+   */
+  static Level parse(String text) {
+    if (!text.isEmpty() && text.length() <= 2 && text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+      return new Count(Integer.parseInt(text));
+    }
+    return Named.valueOf(text.toUpperCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,85 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.entry.MapElements;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Another attempt of the same command that may have run, because its answer was lost. If the key
+ * was written since then, by that attempt or by another client, running the command again could
+ * undo what the other client wrote.
+ *
+ * @param since a hybrid time before the earlier one of the two attempts
+ * @param isLater whether the other attempt is the later one: the client's node makes it if this
+ *     attempt takes long, and then waits for the answer of that one
+ */
+public record OtherAttempt(long since, boolean isLater) {
+  /** A later attempt begins at least so long after an earlier one. */
+  private static final long LATE_MILLIS = 50;
+
+  /**
+   * Whether the other attempt may have run by now. A later one runs here after this one, unless
+   * another node coordinated the key meanwhile.
+   */
+  public boolean mayHaveRun(long nowMillis, Authority authority) {
+    return !isLater
+        || (nowMillis - HybridClock.millisOf(since) >= LATE_MILLIS && authority.since() > since);
+  }
+
+  /**
+   * Compares a key before and after the command of this attempt.
+   *
+   * @param stored the row, which may be deleted or expired
+   * @param before what clients see of it
+   * @param after what the command would leave
+   * @throws ClusterException when the command must not run now
+   */
+  public void check(
+      @Nullable Entry stored, @Nullable Entry before, @Nullable Entry after, long nowMillis) {
+    if (stored == null || stored.clock().latest() <= since) {
+      return;
+    }
+    if (isLater) {
+      throw new ClusterException(
+          ClusterException.Kind.UNAVAILABLE, "the command came late, and its key was changed");
+    }
+    if (before == null || after == null || !areEqual(before, after, nowMillis)) {
+      throw new ClusterException(
+          ClusterException.Kind.TIMEOUT,
+          "the command may have run: its key was changed since it was sent");
+    }
+  }
+
+  private boolean areEqual(Entry before, Entry after, long nowMillis) {
+    return before.type() == after.type()
+        && haveEqualExpiry(before, after, nowMillis)
+        && haveEqualContents(before, after);
+  }
+
+  /** A time to live was counted from the first attempt, and is counted from now again. */
+  private boolean haveEqualExpiry(Entry before, Entry after, long nowMillis) {
+    if (before.hasExpiry() != after.hasExpiry()) {
+      return false;
+    }
+    return !before.hasExpiry()
+        || Math.abs(after.expireAtMillis() - before.expireAtMillis())
+            <= nowMillis - HybridClock.millisOf(since);
+  }
+
+  private static boolean haveEqualContents(Entry before, Entry after) {
+    if (before.elements() == after.elements()) {
+      return true;
+    }
+    if (before.type() == DataType.STRING) {
+      return before.stringLength() == after.stringLength()
+          && Arrays.equals(before.stringValue(), after.stringValue());
+    }
+    return before.elements() instanceof MapElements old
+        && after.elements() instanceof MapElements written
+        && written.hasValuesOf(old);
+  }
+}

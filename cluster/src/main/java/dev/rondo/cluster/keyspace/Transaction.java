@@ -1,0 +1,155 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreTransaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Work on several keys as one transaction. It runs to its end without waiting. An exception changes
+ * nothing and is passed to the caller.
+ *
+ * @param <T> the type of the result
+ */
+@FunctionalInterface
+public interface Transaction<T extends @Nullable Object> {
+  /** Does the work on this view of the keys. */
+  T run(View view);
+
+  /** The client of this node that requested it; 0 when that does not matter. */
+  default long origin() {
+    return 0;
+  }
+
+  /** See {@link Update#otherAttempt}. */
+  default @Nullable OtherAttempt otherAttempt() {
+    return null;
+  }
+
+  /**
+   * Whether no other client may see a part of it, as in EXEC and scripts. In a cluster its keys
+   * need a common coordinator then; otherwise it is refused.
+   */
+  default boolean isIsolated() {
+    return false;
+  }
+
+  /**
+   * Whether it has to run on this node, even if another one coordinates its key, because it belongs
+   * to a longer operation here. In a cluster it then reads and writes majorities.
+   */
+  default boolean isBoundHere() {
+    return false;
+  }
+
+  /** The same work, {@linkplain #isBoundHere bound to this node}. */
+  static <T extends @Nullable Object> Transaction<T> boundHere(Transaction<T> work) {
+    return new Transaction<>() {
+      @Override
+      public boolean isBoundHere() {
+        return true;
+      }
+
+      @Override
+      public T run(View view) {
+        return work.run(view);
+      }
+    };
+  }
+
+  /** The same work, requested by a client. */
+  static <T extends @Nullable Object> Transaction<T> by(
+      long client, @Nullable OtherAttempt otherAttempt, Transaction<T> work) {
+    return of(client, otherAttempt, work.isIsolated(), work);
+  }
+
+  /** The same work, requested by a client, and {@linkplain #isIsolated isolated}. */
+  static <T extends @Nullable Object> Transaction<T> isolated(
+      long client, @Nullable OtherAttempt otherAttempt, Transaction<T> work) {
+    return of(client, otherAttempt, true, work);
+  }
+
+  private static <T extends @Nullable Object> Transaction<T> of(
+      long client, @Nullable OtherAttempt otherAttempt, boolean isolated, Transaction<T> work) {
+    return new Transaction<>() {
+      @Override
+      public boolean isIsolated() {
+        return isolated;
+      }
+
+      @Override
+      public T run(View view) {
+        return work.run(view);
+      }
+
+      @Override
+      public long origin() {
+        return client;
+      }
+
+      @Override
+      public @Nullable OtherAttempt otherAttempt() {
+        return otherAttempt;
+      }
+    };
+  }
+
+  /** The keys as the transaction sees them, with its own changes. */
+  interface View {
+    /** The time of the request, in milliseconds since 1970; constant during the transaction. */
+    long nowMillis();
+
+    /** The loaded entry of a key; null when there is none. The key must be one that was named. */
+    @Nullable Entry read(Key key);
+
+    /**
+     * As {@link #read}, for a key that this transaction does not change. The entry can be used
+     * after the transaction, until it is closed.
+     */
+    StoreTransaction.Held hold(Key key);
+
+    /**
+     * As {@link #read}, for a command that reads the contents: publishes {@code keymiss} when there
+     * is no entry.
+     */
+    default @Nullable Entry lookUp(Key key) {
+      Entry entry = read(key);
+      if (entry == null) {
+        happened(key, KeyEvent.MISSED);
+      }
+      return entry;
+    }
+
+    /** Changes a key. It must be one that was named. */
+    <T extends @Nullable Object> T update(Key key, Update<T> update);
+
+    /** Publishes an event of a key that does not come from a change. */
+    void happened(Key key, KeyEvent event);
+
+    /** Deletes everything in a database; only in an exclusive transaction. */
+    default void flush(int database) {
+      flush(database, 0);
+    }
+
+    /**
+     * Deletes everything in a database, and from now on refuses older copies from other nodes. Does
+     * nothing if that was done already. Only in an exclusive transaction on one node's copies.
+     *
+     * @param upTo a hybrid time that is not before any deleted write; 0 to refuse nothing
+     */
+    void flush(int database, long upTo);
+
+    /** Exchanges the contents of two databases; only in an exclusive transaction. */
+    void swap(int one, int other);
+
+    /** The number of keys of a database. */
+    long size(int database);
+
+    /** The number of keys of a database with an expiry. */
+    long sizeWithExpiry(int database);
+
+    /** A page of live keys; only in an exclusive transaction. See {@link Keyspace#scan}. */
+    ScanPage scan(int database, long cursor, int maxKeys);
+  }
+}

@@ -1,0 +1,114 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.storage.entry.Entry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of one key as a pure function. It may be applied more than once, and on another node
+ * than the one that created it. An exception changes nothing and is passed to the caller.
+ *
+ * @param <T> the type of the result
+ */
+@FunctionalInterface
+public interface Update<T extends @Nullable Object> {
+  /**
+   * Decides what happens to the key.
+   *
+   * @param current the entry; null when there is none, or it was deleted or has expired
+   * @param nowMillis the time of the request, in milliseconds since 1970
+   */
+  Change<T> apply(@Nullable Entry current, long nowMillis);
+
+  /** Whether the contents are used; if not, the entry may be passed unloaded. */
+  default boolean needsElements() {
+    return true;
+  }
+
+  /** Whether more is used than the entry's existence. */
+  default boolean needsVersion() {
+    return true;
+  }
+
+  /** The client of this node that requested it; 0 when that does not matter. */
+  default long origin() {
+    return 0;
+  }
+
+  /** Another attempt of this update that may have been applied; null for none. */
+  default @Nullable OtherAttempt otherAttempt() {
+    return null;
+  }
+
+  /**
+   * The same update, requested by a client.
+   *
+   * @param otherAttempt see {@link #otherAttempt()}
+   */
+  static <T extends @Nullable Object> Update<T> by(
+      long client, @Nullable OtherAttempt otherAttempt, Update<T> update) {
+    return new Update<>() {
+      @Override
+      public Change<T> apply(@Nullable Entry current, long nowMillis) {
+        return update.apply(current, nowMillis);
+      }
+
+      @Override
+      public boolean needsElements() {
+        return update.needsElements();
+      }
+
+      @Override
+      public boolean needsVersion() {
+        return update.needsVersion();
+      }
+
+      @Override
+      public long origin() {
+        return client;
+      }
+
+      @Override
+      public @Nullable OtherAttempt otherAttempt() {
+        return otherAttempt;
+      }
+    };
+  }
+
+  /** An update that uses only existence, type, version and expiry of the entry. */
+  static <T extends @Nullable Object> Update<T> ofVersion(Update<T> update) {
+    return new Update<>() {
+      @Override
+      public Change<T> apply(@Nullable Entry current, long nowMillis) {
+        return update.apply(current, nowMillis);
+      }
+
+      @Override
+      public boolean needsElements() {
+        return false;
+      }
+    };
+  }
+
+  /**
+   * An update that uses only the entry's existence, to replace or delete it. It works on an
+   * unreadable row if no other replica has the key.
+   */
+  static <T extends @Nullable Object> Update<T> ofExistence(Update<T> update) {
+    return new Update<>() {
+      @Override
+      public Change<T> apply(@Nullable Entry current, long nowMillis) {
+        return update.apply(current, nowMillis);
+      }
+
+      @Override
+      public boolean needsElements() {
+        return false;
+      }
+
+      @Override
+      public boolean needsVersion() {
+        return false;
+      }
+    };
+  }
+}

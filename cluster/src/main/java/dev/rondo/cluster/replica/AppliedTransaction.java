@@ -1,0 +1,20 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.key.Key;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link dev.rondo.cluster.keyspace.Transaction} did to this node's copies.
+ *
+ * @param result the transaction's result
+ * @param written the changed keys with their entries as they are stored now
+ * @param deltas the changes of large entries; see {@link Applied#delta}
+ * @param flushed the databases that were emptied before that, each with the hybrid time up to which
+ *     older copies are refused
+ * @param <T> the type of the result
+ */
+public record AppliedTransaction<T extends @Nullable Object>(
+    T result, Map<Key, Entry> written, Map<Key, EntryDelta> deltas, Map<Integer, Long> flushed) {}

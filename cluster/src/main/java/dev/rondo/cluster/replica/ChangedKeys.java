@@ -1,0 +1,58 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that a transaction changes, with the deltas of large entries. */
+final class ChangedKeys {
+  /** The deltas of each changed key in order; empty when the whole entry is to be sent. */
+  private final Map<Key, Optional<List<EntryDelta>>> changed = new LinkedHashMap<>();
+
+  /** As in {@link AppliedTransaction#flushed}. */
+  private final Map<Integer, Long> flushed = new LinkedHashMap<>();
+
+  /** Records that a database was emptied. */
+  void flushed(int database, long upTo) {
+    changed.keySet().removeIf(key -> key.database() == database);
+    flushed.put(database, upTo);
+  }
+
+  /** Records an update that was applied. */
+  void add(Key key, VersionedUpdate<?> update) {
+    if (!update.hasEffect()) {
+      return;
+    }
+    EntryDelta delta = update.delta();
+    if (delta == null) {
+      changed.put(key, Optional.empty());
+    } else {
+      changed
+          .computeIfAbsent(key, first -> Optional.of(new ArrayList<>(1)))
+          .ifPresent(earlier -> earlier.add(delta));
+    }
+  }
+
+  /** What the transaction did; to be called at its end. */
+  <T extends @Nullable Object> AppliedTransaction<T> applied(T result, StoreTransaction.Rows rows) {
+    Map<Key, Entry> written = new LinkedHashMap<>();
+    Map<Key, EntryDelta> deltas = new LinkedHashMap<>();
+    changed.forEach(
+        (key, inOrder) -> {
+          Entry entry = rows.read(key);
+          if (entry != null) {
+            inOrder.ifPresent(known -> deltas.put(key, EntryDelta.joined(known)));
+            // a new large collection: its pages may be deleted before it is sent
+            written.put(key, inOrder.isPresent() ? entry : entry.inMemory());
+          }
+        });
+    return new AppliedTransaction<>(result, written, deltas, flushed);
+  }
+}

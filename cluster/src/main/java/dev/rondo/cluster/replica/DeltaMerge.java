@@ -1,0 +1,35 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Store;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the changed part of a large entry into a row. Returns false, and does nothing, if the row
+ * has not seen everything that the writer had seen.
+ *
+ * @param store knows up to which event the row's database was flushed; asked under the row's lock
+ */
+record DeltaMerge(EntryDelta delta, Store store, int database) implements Mutation<Boolean> {
+  @Override
+  public Outcome<Boolean> apply(@Nullable Entry stored) {
+    if (isNothingNew(stored)) {
+      return Outcome.keep(true);
+    }
+    return stored != null && delta.fits(stored)
+        ? Outcome.put(true, delta.mergeInto(stored))
+        : Outcome.keep(false);
+  }
+
+  private boolean isNothingNew(@Nullable Entry stored) {
+    return delta.clock().latest() <= store.flushedUpTo(database)
+        || (stored != null && stored.clock().covers(delta.clock()));
+  }
+
+  /** Whether the row has seen everything that the writer had seen. */
+  boolean fits(@Nullable Entry stored) {
+    return isNothingNew(stored) || (stored != null && delta.fits(stored));
+  }
+}

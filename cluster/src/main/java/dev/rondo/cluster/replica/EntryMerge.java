@@ -1,0 +1,73 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Store;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges an entry into a row. Versions decide unless they are concurrent, so the contents of the
+ * row are loaded only when a first attempt without them returns {@link Result#NEEDS_ELEMENTS}.
+ *
+ * <p>Flushed and purged entries do not return: an entry without a row here was deleted if it has
+ * seen nothing later than the event up to which its slot is settled.
+ *
+ * @param incoming the entry of another replica, with its contents
+ * @param store knows what was flushed and up to which event slots are settled; asked under the
+ *     row's lock
+ * @param liveUpTo the entry is known to be live as long as its slot is not settled beyond this
+ *     event
+ * @param nowMillis since 1970
+ * @param needsElements whether the row is passed with its contents
+ */
+record EntryMerge(
+    Entry incoming, Store store, Key key, long liveUpTo, long nowMillis, boolean needsElements)
+    implements Mutation<EntryMerge.Result> {
+  /** Nothing is known about whether the entry is live. */
+  static final long UNKNOWN = -1;
+
+  /** The outcome of a merge. */
+  enum Result {
+    UNCHANGED,
+    CHANGED,
+    /** Nothing was done: both sides have seen writes that the other has not. */
+    NEEDS_ELEMENTS
+  }
+
+  private boolean wasPurged() {
+    long settledUpTo = store.settledUpTo(key.slot());
+    return incoming.clock().latest() <= settledUpTo && settledUpTo > liveUpTo;
+  }
+
+  /** Whether a fast clock made a tombstone of an entry that has not expired. */
+  private boolean endedTooEarly(Entry stored) {
+    return stored.isTombstone() && incoming.isLive(nowMillis);
+  }
+
+  static boolean changed(Result result) {
+    return result == Result.CHANGED;
+  }
+
+  @Override
+  public Outcome<Result> apply(@Nullable Entry stored) {
+    if (incoming.clock().latest() <= store.flushedUpTo(key.database())) {
+      return Outcome.keep(Result.UNCHANGED);
+    }
+    if (stored == null) {
+      return wasPurged() ? Outcome.keep(Result.UNCHANGED) : Outcome.put(Result.CHANGED, incoming);
+    }
+    return switch (stored.clock().compare(incoming.clock())) {
+      case EQUAL ->
+          endedTooEarly(stored)
+              ? Outcome.put(Result.CHANGED, incoming)
+              : Outcome.keep(Result.UNCHANGED);
+      case AFTER -> Outcome.keep(Result.UNCHANGED);
+      case BEFORE -> Outcome.put(Result.CHANGED, incoming);
+      case CONCURRENT ->
+          stored.isLoaded()
+              ? Outcome.put(Result.CHANGED, stored.merge(incoming))
+              : Outcome.keep(Result.NEEDS_ELEMENTS);
+    };
+  }
+}

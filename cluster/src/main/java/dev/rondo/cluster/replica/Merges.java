@@ -1,0 +1,189 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.StoreTransaction;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Merges what other replicas have written into this node's copies. Thread-safe. */
+public final class Merges {
+  private final Replica replica;
+  private final Store store;
+  private final InstantSource clock;
+  private final RecentDeltas recent;
+
+  /**
+   * @param replica has the copies
+   * @param clock decides which keys have expired
+   * @param recent receives the deltas that were merged
+   */
+  Merges(Replica replica, Store store, InstantSource clock, RecentDeltas recent) {
+    this.replica = replica;
+    this.store = store;
+    this.clock = clock;
+    this.recent = recent;
+  }
+
+  /**
+   * Merges a row of another replica into this node's copy.
+   *
+   * @param done receives false if this copy has not seen all writes before those of a delta:
+   *     nothing was done, and the whole entry is needed
+   */
+  public void merge(IncomingRow row, Completion<Boolean> done) {
+    Entry entry = row.entry();
+    EntryDelta delta = row.delta();
+    if (entry != null) {
+      merge(row.key(), entry, Completions.map(done, changed -> true));
+    } else if (delta != null) {
+      merge(row.key(), delta, done);
+    }
+  }
+
+  /**
+   * Merges what a transaction of another replica has written into this node's copies, all of it or
+   * nothing.
+   *
+   * @param flushed as in {@link AppliedTransaction#flushed}
+   * @param done receives false if a copy has not seen all writes before those of a delta: nothing
+   *     was done, and whole entries are needed
+   */
+  public void mergeAll(
+      Map<Integer, Long> flushed, List<IncomingRow> incoming, Completion<Boolean> done) {
+    incoming.forEach(row -> replica.observe(row.latestHybridTime()));
+    flushed.values().forEach(replica::observe);
+    long nowMillis = clock.millis();
+    RecordedEvents recorder = replica.recorder();
+    StoreTransaction<Boolean> work =
+        rows -> {
+          Replica.restart(recorder);
+          for (IncomingRow row : incoming) {
+            EntryDelta delta = row.delta();
+            if (delta != null && !deltaMerge(row.key(), delta).fits(rows.read(row.key()))) {
+              return false;
+            }
+          }
+          flushed.forEach(rows::flush);
+          incoming.forEach(row -> merge(row, rows, nowMillis, recorder));
+          return true;
+        };
+    NotifyingTransaction<Boolean> announced = replica.notifying(work, recorder, done);
+    List<Key> keys = incoming.stream().map(IncomingRow::key).toList();
+    announced.begin(
+        () -> {
+          if (flushed.isEmpty()) {
+            store.transact(keys, announced, announced);
+          } else {
+            store.transactExclusively(announced, announced);
+          }
+        });
+  }
+
+  private void merge(
+      IncomingRow row,
+      StoreTransaction.Rows rows,
+      long nowMillis,
+      @Nullable RecordedEvents recorder) {
+    Key key = row.key();
+    Entry entry = row.entry();
+    EntryDelta delta = row.delta();
+    if (entry != null) {
+      ExpiredByMerge merge =
+          new ExpiredByMerge(
+              new EntryMerge(entry, store, key, EntryMerge.UNKNOWN, nowMillis, true), nowMillis);
+      rows.mutate(key, merge);
+      if (recorder != null) {
+        merge.publish(key, recorder);
+      }
+    } else if (delta != null) {
+      rows.mutate(key, deltaMerge(key, delta));
+    }
+  }
+
+  private DeltaMerge deltaMerge(Key key, EntryDelta delta) {
+    return new DeltaMerge(delta, store, key.database());
+  }
+
+  /**
+   * Merges the entry of another replica into this node's copy, unless it is older than the last
+   * flush of the database.
+   *
+   * @param done receives whether that changed the copy
+   */
+  public void merge(Key key, Entry incoming, Completion<Boolean> done) {
+    mergeLive(key, incoming, EntryMerge.UNKNOWN, done);
+  }
+
+  /**
+   * As {@link #merge(Key, Entry, Completion)}, for an entry that was found to be live by comparing
+   * replicas, although it may be older than the event up to which its slot is settled.
+   *
+   * @param settledUpTo that event at the time of the comparison; see {@link
+   *     dev.rondo.storage.store.MerkleStore#settledUpTo(int)}
+   */
+  public void mergeLive(Key key, Entry incoming, long settledUpTo, Completion<Boolean> done) {
+    replica.observe(incoming.latestHybridTime());
+    long now = clock.millis();
+    mergeOnce(
+        key,
+        new EntryMerge(incoming, store, key, settledUpTo, now, false),
+        new Completion<>() {
+          @Override
+          public void success(EntryMerge.Result result) {
+            if (result == EntryMerge.Result.NEEDS_ELEMENTS) {
+              mergeOnce(
+                  key,
+                  new EntryMerge(incoming, store, key, settledUpTo, now, true),
+                  Completions.map(done, EntryMerge::changed));
+            } else {
+              done.success(EntryMerge.changed(result));
+            }
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            done.failure(cause);
+          }
+        });
+  }
+
+  /**
+   * Merges the changed part of a large collection into this node's copy.
+   *
+   * @param done receives false if this copy has not seen all previous writes: nothing was done, and
+   *     the whole entry is needed
+   */
+  public void merge(Key key, EntryDelta delta, Completion<Boolean> done) {
+    replica.observe(delta.latestHybridTime());
+    replica.mutate(
+        key,
+        deltaMerge(key, delta),
+        Completions.map(
+            done,
+            merged -> {
+              if (merged) {
+                recent.add(key, delta, Long.MAX_VALUE);
+              }
+              return merged;
+            }),
+        0);
+  }
+
+  private void mergeOnce(Key key, EntryMerge merge, Completion<EntryMerge.Result> done) {
+    KeyEventListener events = replica.events();
+    if (events.isListening()) {
+      ExpiredByMerge watched = new ExpiredByMerge(merge, clock.millis());
+      replica.mutate(key, watched, watched.notifying(key, events, done), 0);
+    } else {
+      replica.mutate(key, merge, done, 0);
+    }
+  }
+}

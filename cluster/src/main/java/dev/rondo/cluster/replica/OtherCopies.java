@@ -1,0 +1,40 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import org.jspecify.annotations.Nullable;
+
+/** What the other replicas have of this node's keys. Thread-safe. */
+public interface OtherCopies {
+  /** There are no other replicas. */
+  OtherCopies NONE =
+      new OtherCopies() {
+        @Override
+        public boolean exist(Key key) {
+          return false;
+        }
+
+        @Override
+        public void read(Key key, Completion<Found> done) {
+          done.failure(new IllegalStateException("no other replica has " + key));
+        }
+      };
+
+  /**
+   * The merged copies of a key.
+   *
+   * @param merged all copies merged; null when there is none
+   * @param everywhere whether every replica that can read its row has one
+   */
+  record Found(@Nullable Entry merged, boolean everywhere) {}
+
+  /** Whether other nodes should have copies of a key. */
+  boolean exist(Key key);
+
+  /**
+   * Reads all other copies. Fails unless every other replica answers and at least one of them can
+   * read its row: then every acknowledged write is on one of them.
+   */
+  void read(Key key, Completion<Found> done);
+}

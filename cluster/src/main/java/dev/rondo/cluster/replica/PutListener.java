@@ -1,0 +1,101 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+
+/**
+ * Is notified of every change of this node's copies, by its own writes and by merges from other
+ * nodes. The methods are called on any thread, after the change was applied and before its client
+ * gets the reply, without key locks. They must return quickly.
+ */
+public interface PutListener {
+  /** A listener that ignores everything. */
+  PutListener NONE =
+      new PutListener() {
+        @Override
+        public boolean isListening() {
+          return false;
+        }
+
+        @Override
+        public void put(Key key, Entry entry) {}
+
+        @Override
+        public void removed(Key key) {}
+
+        @Override
+        public void flushed() {}
+
+        @Override
+        public void swapped() {}
+      };
+
+  /** Notifies two listeners. */
+  static PutListener both(PutListener one, PutListener other) {
+    return new PutListener() {
+      @Override
+      public boolean isListening() {
+        return one.isListening() || other.isListening();
+      }
+
+      @Override
+      public void put(Key key, Entry entry) {
+        one.put(key, entry);
+        other.put(key, entry);
+      }
+
+      @Override
+      public void removed(Key key) {
+        one.removed(key);
+        other.removed(key);
+      }
+
+      @Override
+      public void flushed() {
+        one.flushed();
+        other.flushed();
+      }
+
+      @Override
+      public void swapped() {
+        one.swapped();
+        other.swapped();
+      }
+
+      @Override
+      public void changed(Key key, long origin) {
+        one.changed(key, origin);
+        other.changed(key, origin);
+      }
+    };
+  }
+
+  /**
+   * Whether changes are wanted. Asked for each change, under the locks of the keys. So a listener
+   * that is enabled, and then reads a key, either sees a change or is notified of it.
+   */
+  boolean isListening();
+
+  /**
+   * The contents of a key have changed.
+   *
+   * @param entry the new entry; may be a tombstone or expired
+   */
+  void put(Key key, Entry entry);
+
+  /** A key was deleted without a tombstone. */
+  void removed(Key key);
+
+  /** Databases were emptied; all their keys are absent. */
+  void flushed();
+
+  /** Two databases were exchanged; any of their keys may have changed. */
+  void swapped();
+
+  /**
+   * A key has changed or was deleted; called in addition to {@link #put} and {@link #removed}.
+   *
+   * @param origin the client that changed it, as in {@link dev.rondo.cluster.keyspace.Update#origin}; 0 when it is not known
+   */
+  default void changed(Key key, long origin) {}
+}

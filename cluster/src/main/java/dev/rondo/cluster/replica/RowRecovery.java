@@ -1,0 +1,169 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.replica.OtherCopies.Found;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.StoreException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces rows that this node cannot read by what all other replicas have of the key. Until then
+ * this node reports the key neither as present nor as absent, and makes no new version of it: one
+ * that had not seen the lost version would lose against it, or restore what it had deleted.
+ * Thread-safe.
+ */
+final class RowRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(RowRecovery.class);
+
+  /** How many known rows are recovered at a time. */
+  private static final int WIDTH = 16;
+
+  private final Store store;
+  private final HybridClock clock;
+  private final Set<Key> underWay = ConcurrentHashMap.newKeySet();
+  private volatile OtherCopies others = OtherCopies.NONE;
+
+  RowRecovery(Store store, HybridClock clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  void others(OtherCopies copies) {
+    others = copies;
+  }
+
+  /** Whether other replicas have copies, so that an unreadable row can be recovered. */
+  boolean areElsewhere(Key key) {
+    return others.exist(key);
+  }
+
+  /** The key whose unreadable row made an operation fail, if it can be recovered; else null. */
+  @Nullable Key lostBy(Throwable cause) {
+    Key key =
+        cause instanceof StoreException e && e.kind() == StoreException.Kind.UNREADABLE
+            ? e.key()
+            : null;
+    return key != null && areElsewhere(key) ? key : null;
+  }
+
+  /** Reads a row as it is stored, and recovers it first if necessary. */
+  void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
+    store.read(
+        key,
+        needsElements,
+        new Completion<>() {
+          @Override
+          @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+          public void success(@Nullable Entry stored) {
+            done.success(stored);
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            if (lostBy(cause) == null) {
+              done.failure(cause);
+            } else {
+              recover(
+                  key, Completions.then(done, replaced -> store.read(key, needsElements, done)));
+            }
+          }
+        });
+  }
+
+  /** Starts the recovery of rows that are known to be unreadable; called regularly. */
+  void tick() {
+    for (Key key : store.unreadable()) {
+      if (underWay.size() >= WIDTH) {
+        return;
+      }
+      if (areElsewhere(key) && underWay.add(key)) {
+        fetch(key);
+      }
+    }
+  }
+
+  private void fetch(Key key) {
+    recover(
+        key,
+        new Completion<>() {
+          @Override
+          public void success(Boolean replaced) {
+            underWay.remove(key);
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            LOG.debug("{} cannot be recovered yet", key, cause);
+            underWay.remove(key);
+          }
+        });
+  }
+
+  /**
+   * Recovers a row.
+   *
+   * @param done receives whether it was replaced; false when it turns out to be readable
+   */
+  void recover(Key key, Completion<Boolean> done) {
+    others.read(
+        key,
+        Completions.then(
+            done,
+            found -> {
+              Entry merged = found.merged();
+              if (merged != null) {
+                clock.observe(merged.latestHybridTime());
+              }
+              store.mutate(key, new Replacement(store, key, found), done);
+            }));
+  }
+
+  /** Replaces a row by the copies of other replicas, if it is still unreadable. */
+  private record Replacement(Store store, Key key, Found found) implements Mutation<Boolean> {
+    @Override
+    public boolean needsVersion() {
+      return false;
+    }
+
+    @Override
+    public Outcome<Boolean> apply(@Nullable Entry stored) {
+      if (stored == null || isReadable(stored)) {
+        return Outcome.keep(false);
+      }
+      Entry merged = found.merged();
+      boolean isThere = merged != null && !isDead(merged);
+      LOG.info("{} is replaced by what other replicas have: {}", key, isThere ? "it" : "nothing");
+      return merged != null && isThere ? Outcome.put(true, merged) : Outcome.purge(true);
+    }
+
+    private static boolean isReadable(Entry stored) {
+      if (stored.isUnreadable()) {
+        return false;
+      }
+      try {
+        return stored.inMemory().isLoaded();
+      } catch (StoreException e) {
+        if (e.kind() != StoreException.Kind.UNREADABLE) {
+          throw e;
+        }
+        return false;
+      }
+    }
+
+    /** Whether the entry was flushed, or purged by another replica: see {@link EntryMerge}. */
+    private boolean isDead(Entry merged) {
+      long latest = merged.clock().latest();
+      return latest <= store.flushedUpTo(key.database())
+          || (!found.everywhere() && latest <= store.settledUpTo(key.slot()));
+    }
+  }
+}

@@ -1,0 +1,279 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.StringParts;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies an update to a row of the store: hides deleted and expired entries from it, and gives the
+ * new entry its version, as the rules of {@link Entry} demand.
+ */
+final class VersionedUpdate<T extends @Nullable Object> implements Mutation<T> {
+  private final Versioning versioning;
+  private final Update<T> update;
+  private final long nowMillis;
+  private Supplier<@Nullable EntryDelta> delta = () -> null;
+  private boolean effective;
+  private final boolean observed;
+  private final boolean isOnlyCopy;
+  private final Authority authority;
+  private final @Nullable OtherAttempt otherAttempt;
+  private @Nullable Entry ended;
+  private List<KeyEvent> events = List.of();
+
+  /** An update whose events are not published. */
+  VersionedUpdate(Versioning versioning, Update<T> update, long nowMillis) {
+    this(versioning, update, nowMillis, false, false, Authority.WITHOUT_LEASE, null);
+  }
+
+  /**
+   * @param observed whether {@link #publish} will be called
+   * @param isOnlyCopy whether no other node has versions that the new one must follow
+   * @param authority decides which hybrid times the new version may have, and what it replaces
+   * @param otherAttempt see {@link Update#otherAttempt}
+   */
+  VersionedUpdate(
+      Versioning versioning,
+      Update<T> update,
+      long nowMillis,
+      boolean observed,
+      boolean isOnlyCopy,
+      Authority authority,
+      @Nullable OtherAttempt otherAttempt) {
+    this.versioning = versioning;
+    this.update = update;
+    this.nowMillis = nowMillis;
+    this.observed = observed;
+    this.isOnlyCopy = isOnlyCopy;
+    this.authority = authority;
+    this.otherAttempt = otherAttempt;
+  }
+
+  @Override
+  public boolean needsElements() {
+    return update.needsElements() || otherAttempt != null;
+  }
+
+  @Override
+  public boolean needsVersion() {
+    return update.needsVersion() || !isOnlyCopy || otherAttempt != null;
+  }
+
+  @Override
+  public Outcome<T> apply(@Nullable Entry stored) {
+    Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
+    delta = () -> null;
+    Change<T> change = update.apply(current, nowMillis);
+    Outcome<T> outcome = outcome(stored, current, change);
+    if (observed) {
+      boolean tookAway = current == null && outcome.action() != Action.KEEP;
+      ended = tookAway && stored != null && !stored.isTombstone() ? stored.unloaded() : null;
+      events = ChangeEvents.of(current, change, outcome.entry(), nowMillis);
+    }
+    return outcome;
+  }
+
+  private Outcome<T> outcome(@Nullable Entry stored, @Nullable Entry current, Change<T> change) {
+    Change.Effect effect = change.effect();
+    effective = !(effect instanceof Change.Keep);
+    if (!effective) {
+      checkOtherAttempt(stored, current, current);
+      return Outcome.keep(change.result());
+    }
+    Entry written = written(stored, current, effect);
+    checkOtherAttempt(stored, current, written);
+    if (written == null) {
+      return delete(stored, change.result());
+    }
+    delta = () -> current == null ? null : EntryDelta.between(current, written);
+    return Outcome.put(change.result(), written);
+  }
+
+  private void checkOtherAttempt(
+      @Nullable Entry stored, @Nullable Entry current, @Nullable Entry written) {
+    if (otherAttempt != null) {
+      otherAttempt.check(stored, current, written, nowMillis);
+    }
+  }
+
+  /** Whether the last application changed something. */
+  boolean hasEffect() {
+    return effective;
+  }
+
+  /**
+   * What the last application changed; null when the whole entry is to be sent. To be called right
+   * after it, while the collection's pages can be read.
+   */
+  @Nullable EntryDelta delta() {
+    return delta.get();
+  }
+
+  /** Publishes the events of the last application, which must have been observed. */
+  void publish(Key key, KeyEventListener listener) {
+    if (ended != null) {
+      listener.expired(key, ended);
+    }
+    for (KeyEvent event : events) {
+      listener.happened(key, event);
+    }
+  }
+
+  /** The new entry after an effect other than {@link Change.Keep}; null for none. */
+  private @Nullable Entry written(
+      @Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
+    if (effect instanceof Change.PutString put) {
+      return newContents(
+          stored,
+          current,
+          put.expireAtMillis(),
+          DataType.STRING,
+          dot -> SingleElement.of(dot, put.value()));
+    }
+    if (effect instanceof Change.Edit edit) {
+      return edited(stored, current, edit);
+    }
+    if (effect instanceof Change.PutCollection put) {
+      return newContents(
+          stored, current, put.expireAtMillis(), put.type(), dot -> contents(put, dot));
+    }
+    if (effect instanceof Change.Expire expire && nowMillis <= expire.expireAtMillis()) {
+      return withExpiry(current, expire);
+    }
+    return null;
+  }
+
+  /** A string in parts is made whole if a node of the cluster does not know parts. */
+  private Elements contents(Change.PutCollection put, Dot dot) {
+    Elements elements = MapElements.of(put.edits(), dot);
+    return put.type() == DataType.STRING
+            && elements instanceof MapElements parts
+            && !versioning.dividesStrings().getAsBoolean()
+        ? SingleElement.of(dot, StringParts.value(parts))
+        : elements;
+  }
+
+  private Outcome<T> delete(@Nullable Entry stored, T result) {
+    if (stored == null) {
+      return Outcome.keep(result);
+    }
+    if (versioning.deletions() == Deletions.PURGE) {
+      return Outcome.purge(result);
+    }
+    return stored.isTombstone() ? Outcome.keep(result) : Outcome.put(result, tombstone(stored));
+  }
+
+  private Entry tombstone(Entry stored) {
+    VectorClock seen = stored.clock().withFloor(authority.supersedesUpTo());
+    return new Entry(
+        DataType.STRING,
+        versioning.advance(seen, timeAfter(stored), nowMillis),
+        stored.expireAtMillis(),
+        stored.expiryHybridTime(),
+        Elements.NONE);
+  }
+
+  /** A new version with other contents and another expiry; null when it is empty or has expired. */
+  private @Nullable Entry newContents(
+      @Nullable Entry stored,
+      @Nullable Entry current,
+      long expireAtMillis,
+      DataType type,
+      Function<Dot, Elements> make) {
+    if (nowMillis > expireAtMillis) {
+      return null;
+    }
+    VectorClock seen = stored == null ? VectorClock.EMPTY : stored.clock();
+    long time = timeAfter(stored);
+    VectorClock next = versioning.advance(seen, time, nowMillis);
+    Elements elements = make.apply(dotOf(next, time));
+    if (elements.isEmpty()) {
+      return null;
+    }
+    if (elements instanceof MapElements collection) {
+      collection.requireFitsFrame(); // it is in memory as a whole
+    }
+    boolean expirySet =
+        expireAtMillis != Entry.NO_EXPIRY || (stored != null && stored.expiryHybridTime() != 0);
+    long created = current == null ? HybridClock.millisOf(time) : current.createdMillis();
+    return new Entry(type, next, expireAtMillis, expirySet ? time : 0, created, elements);
+  }
+
+  private @Nullable Entry edited(
+      @Nullable Entry stored, @Nullable Entry current, Change.Edit edit) {
+    if (current == null
+        || current.type() != edit.type()
+        || !(current.shownElements() instanceof MapElements elements)) {
+      return newContents(
+          stored, current, Entry.NO_EXPIRY, edit.type(), dot -> MapElements.of(edit.edits(), dot));
+    }
+    long time = timeAfter(current);
+    VectorClock next = versioning.advance(current.clock(), time, nowMillis);
+    Elements left = elements.edit(edit.edits(), dotOf(next, time));
+    if (left instanceof MapElements larger && larger.weightBytes() > elements.weightBytes()) {
+      requireFitsFrame(larger);
+    }
+    return left.isEmpty()
+        ? null
+        : new Entry(
+            edit.type(),
+            next,
+            current.expireAtMillis(),
+            current.expiryHybridTime(),
+            current.createdMillis(),
+            left);
+  }
+
+  /** Other nodes receive whole collections in some cases; a single node sends none. */
+  private void requireFitsFrame(MapElements collection) {
+    if (versioning.deletions() == Deletions.KEEP_TOMBSTONE) {
+      collection.requireFitsFrame();
+    }
+  }
+
+  private Dot dotOf(VectorClock clock, long hybridTime) {
+    return new Dot(versioning.actor(), clock.counterOf(versioning.actor()), hybridTime);
+  }
+
+  private Entry withExpiry(@Nullable Entry current, Change.Expire expire) {
+    if (current == null) {
+      throw new IllegalStateException("an absent key cannot get an expiry");
+    }
+    long time = timeAfter(current);
+    return new Entry(
+        current.type(),
+        versioning.advance(current.clock(), time, nowMillis),
+        expire.expireAtMillis(),
+        time,
+        current.createdMillis(),
+        current.elements());
+  }
+
+  private long timeAfter(@Nullable Entry seen) {
+    long time = versioning.clock().nextAfter(seen == null ? 0 : seen.latestHybridTime());
+    if (!authority.allows(time)) {
+      throw new LeaseEndedException();
+    }
+    return time;
+  }
+}

@@ -1,0 +1,45 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.VectorClock;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What this node needs to create versions.
+ *
+ * @param actor this node's id in vector clocks
+ * @param clock the node's only hybrid clock; numbers writes
+ * @param deletions what a deletion leaves behind
+ * @param pruning when vector clocks are shortened; unused on a single node, because it depends on
+ *     the time of writes
+ * @param dividesStrings whether long strings may be stored in parts: all nodes must know them
+ */
+record Versioning(
+    long actor,
+    HybridClock clock,
+    Deletions deletions,
+    ClockPruning pruning,
+    BooleanSupplier dividesStrings) {
+  Versioning(long actor, HybridClock clock, Deletions deletions) {
+    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> true);
+  }
+
+  /**
+   * The vector clock of a version that this node makes from one that it has seen.
+   *
+   * <p>A single node counts its writes. In a cluster another node may have a write that this one
+   * has lost, because its machine lost the end of the log, and two writes must never have the same
+   * number. So there the number is the write's hybrid time, which never repeats.
+   *
+   * @param hybridTime the write's, later than everything seen
+   * @param nowMillis since 1970. Hybrid time may be ahead of it when the clock of some node was; by
+   *     that time recent writes would count as old
+   */
+  VectorClock advance(VectorClock seen, long hybridTime, long nowMillis) {
+    if (deletions == Deletions.PURGE) {
+      return seen.increment(actor);
+    }
+    long number = Math.max(seen.counterOf(actor) + 1, hybridTime);
+    return pruning.prune(seen.advance(actor, number), nowMillis);
+  }
+}

@@ -1,8 +1,0 @@
-package dev.rondo.server;
-
-/** This program's own version. */
-public final class Version {
-  public static final String TEXT = "0.1.0";
-
-  private Version() {}
-}

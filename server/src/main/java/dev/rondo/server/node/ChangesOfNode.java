@@ -1,0 +1,57 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.movement.MoveProgress;
+import dev.rondo.cluster.node.ForgetResult;
+import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.ring.Topology;
+import dev.rondo.server.command.cluster.RingChanges;
+import org.jspecify.annotations.Nullable;
+
+/** Has a node of the cluster do what an operator says. */
+record ChangesOfNode(Node node) implements RingChanges {
+  @Override
+  public ForgetResult forget(NodeId gone) {
+    return node.forget(gone);
+  }
+
+  @Override
+  public void leave(NodeId leaving) {
+    node.leave(leaving);
+  }
+
+  @Override
+  public void replace(NodeId lost, NodeId fresh) {
+    node.replace(lost, fresh);
+  }
+
+  @Override
+  public void reweigh(NodeId weighed, int weight) {
+    node.reweigh(weighed, weight);
+  }
+
+  @Override
+  public void cancel() {
+    node.cancelPlan();
+  }
+
+  @Override
+  public @Nullable Topology topology() {
+    return node.topology();
+  }
+
+  @Override
+  public MoveProgress progress() {
+    return node.moveProgress();
+  }
+
+  @Override
+  public NodeId self() {
+    return node.state().self();
+  }
+
+  @Override
+  public boolean isServing(NodeId other) {
+    return node.state().isLive(other) && node.state().isCaughtUp(other);
+  }
+}

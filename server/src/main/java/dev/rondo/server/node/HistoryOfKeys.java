@@ -1,0 +1,29 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.command.keys.KeyHistory;
+import dev.rondo.server.eviction.MaxMemory;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
+
+/** What the store and the eviction policies remember of a key. */
+record HistoryOfKeys(Store store, MaxMemory maxMemory) implements KeyHistory {
+  @Override
+  public long idleMillis(Key key) {
+    return store.idleMillis(key);
+  }
+
+  @Override
+  public int frequency(Key key) {
+    return maxMemory.frequency(key);
+  }
+
+  @Override
+  public void restored(Key key, long idleMillis, int frequency) {
+    if (idleMillis >= 0) {
+      store.setIdleMillis(key, idleMillis);
+    }
+    if (frequency >= 0) {
+      maxMemory.restored(key, frequency);
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.StateFile;
+import dev.rondo.server.command.admin.SharedSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.EvictionSettings;
+import dev.rondo.server.config.MemorySize;
+import dev.rondo.server.config.Setting;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.eviction.EvictionRule;
+import dev.rondo.server.eviction.Limits;
+import dev.rondo.server.eviction.MaxMemory;
+import dev.rondo.server.metrics.NodeFigures;
+import dev.rondo.server.metrics.ServerStatistics;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.storage.store.Store;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has {@link MaxMemory} follow the settings, once they are in force for the store.
+ *
+ * <p>The first version accepted {@code maxmemory} without effect, so a store of its may hold far
+ * more. Such a store must not lose keys by an upgrade: its limits are in force only after CONFIG
+ * SET has named one. That is remembered by the file {@code MAXMEMORY} of the data directory, which
+ * every other store gets at its first start; what it says is for people.
+ */
+final class MaxMemoryConfig {
+  private static final Logger LOG = LoggerFactory.getLogger(MaxMemoryConfig.class);
+
+  private static final byte[] IN_FORCE =
+      "The limits of stored data, such as maxmemory, are in force for this directory.\n"
+          .getBytes(StandardCharsets.US_ASCII);
+
+  private static final List<Setting<?>> PARTS =
+      List.of(
+          EvictionSettings.MAXMEMORY,
+          EvictionSettings.MAXMEMORY_POLICY,
+          EvictionSettings.MAXMEMORY_DATABASE,
+          EvictionSettings.MAXMEMORY_PATTERN);
+
+  private static final List<Setting<?>> LIMITS =
+      List.of(EvictionSettings.MAXMEMORY, EvictionSettings.MAXMEMORY_DATABASE);
+
+  private final Config config;
+  private final Store store;
+  private final MaxMemory maxMemory;
+  private final StateFile confirmation;
+  private volatile boolean isActive;
+
+  /**
+   * @param keyspace where keys are evicted
+   * @param coordinates whether this node coordinates a slot
+   * @param confirmation exists when the limits are in force
+   */
+  MaxMemoryConfig(
+      Config config,
+      Store store,
+      Keyspace keyspace,
+      IntPredicate coordinates,
+      ClientPause pause,
+      ServerStatistics statistics,
+      StateFile confirmation,
+      InstantSource clock) {
+    this.config = config;
+    this.store = store;
+    this.confirmation = confirmation;
+    this.maxMemory =
+        new MaxMemory(
+            store,
+            keyspace,
+            coordinates,
+            new MaxMemory.Tuning(
+                () -> config.get(EvictionSettings.MAXMEMORY_SAMPLES),
+                () -> config.get(EvictionSettings.LFU_LOG_FACTOR),
+                () -> config.get(EvictionSettings.LFU_DECAY_TIME)),
+            new MaxMemory.Effects() {
+              @Override
+              public void evicted() {
+                statistics.evicted();
+              }
+
+              @Override
+              public void holdsBack(boolean anything) {
+                pause.awaitEviction(anything);
+              }
+            },
+            clock,
+            new SecureRandom());
+    Limits limits = limits(config);
+    if (confirmation.load() != null) {
+      isActive = true;
+    } else if (limits.areExceeded(store)) {
+      LOG.warn(
+          "event=maxmemory-not-in-force the store holds {} bytes, more than its limits (maxmemory"
+              + " {}). An earlier version ignored them, so nothing is evicted or refused until you"
+              + " confirm them: CONFIG SET maxmemory {}",
+          storedBytes(),
+          MemorySize.format(config.get(EvictionSettings.MAXMEMORY)),
+          config.get(EvictionSettings.MAXMEMORY));
+    } else {
+      activate();
+    }
+    enforceLimits();
+    PARTS.forEach(part -> config.onChange(part, value -> enforceLimits()));
+  }
+
+  /**
+   * The limits that the settings give.
+   *
+   * @throws ConfigException when they name a database that is not there
+   */
+  static Limits limits(Config config) {
+    int databases = config.get(StorageSettings.DATABASES);
+    List<EvictionRule> ofDatabases = config.get(EvictionSettings.MAXMEMORY_DATABASE);
+    for (EvictionRule rule : ofDatabases) {
+      if (Integer.parseInt(rule.subject()) >= databases) {
+        throw ConfigException.rejected(
+            EvictionSettings.MAXMEMORY_DATABASE.name(),
+            "there is no database %s, the last one is %d".formatted(rule.subject(), databases - 1));
+      }
+    }
+    return new Limits(
+        databases,
+        config.get(EvictionSettings.MAXMEMORY),
+        config.get(EvictionSettings.MAXMEMORY_POLICY),
+        ofDatabases,
+        config.get(EvictionSettings.MAXMEMORY_PATTERN));
+  }
+
+  private void enforceLimits() {
+    Limits limits = limits(config);
+    if (isActive) {
+      maxMemory.enforce(limits);
+    }
+  }
+
+  private void activate() {
+    confirmation.save(IN_FORCE);
+    isActive = true;
+  }
+
+  /**
+   * Counts CONFIG SET of a limit as its confirmation, also with the present value.
+   *
+   * @param others notified of the changes afterwards
+   * @param background writes the file
+   */
+  SharedSettings confirmedBy(SharedSettings others, Executor background) {
+    return (changes, done) -> {
+      boolean confirms =
+          !isActive
+              && changes.stream()
+                  .anyMatch(
+                      change ->
+                          LIMITS.stream()
+                              .anyMatch(limit -> limit.name().equalsIgnoreCase(change.name())));
+      if (confirms) {
+        background.execute(
+            () -> {
+              confirm();
+              others.changed(changes, done);
+            });
+      } else {
+        others.changed(changes, done);
+      }
+    };
+  }
+
+  private void confirm() {
+    try {
+      activate();
+      LOG.info("event=maxmemory-in-force the limits of stored data were confirmed");
+    } catch (RuntimeException e) {
+      LOG.error("that the limits of stored data were confirmed is forgotten at the next start", e);
+      isActive = true;
+    }
+    enforceLimits();
+  }
+
+  MaxMemory maxMemory() {
+    return maxMemory;
+  }
+
+  /** The stored data and their limits, for INFO and metrics. */
+  NodeFigures.StoredData figures() {
+    return new NodeFigures.StoredData(
+        storedBytes(),
+        config.get(EvictionSettings.MAXMEMORY),
+        config.format(EvictionSettings.MAXMEMORY_POLICY.name()).orElseThrow(),
+        isActive,
+        maxMemory.exceededMillis(),
+        maxMemory.exceededNowMillis());
+  }
+
+  private long storedBytes() {
+    return Limits.bytes(store, config.get(StorageSettings.DATABASES));
+  }
+}

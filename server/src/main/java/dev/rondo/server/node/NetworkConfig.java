@@ -1,0 +1,42 @@
+package dev.rondo.server.node;
+
+import dev.rondo.resp.RequestLimits;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.OutputBufferLimits.ClientClass;
+import dev.rondo.server.net.PushLimit;
+import dev.rondo.server.session.Session;
+
+/** The limits of clients and threads as the settings make them at the moment. Thread-safe. */
+final class NetworkConfig {
+  private static final long MIN_PUSH_BYTES = 32L << 20;
+  private static final int MAX_LOOPS = 8;
+
+  private final Config config;
+
+  NetworkConfig(Config config) {
+    this.config = config;
+  }
+
+  /** How many event loops serve clients. */
+  int eventLoops() {
+    int configured = config.get(NetworkSettings.IO_THREADS);
+    return configured > 0
+        ? configured
+        : Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
+  }
+
+  /** How large a request may be. */
+  RequestLimits requestLimits() {
+    return RequestLimits.DEFAULT
+        .withMaxBulkBytes(config.get(NetworkSettings.PROTO_MAX_BULK_LEN))
+        .withMaxRequestBytes(config.get(NetworkSettings.CLIENT_QUERY_BUFFER_LIMIT));
+  }
+
+  /** How much may wait for a client that did not ask for it. */
+  PushLimit pushLimit(Session session) {
+    ClientClass kind = session.subscriptions().any() ? ClientClass.PUBSUB : ClientClass.NORMAL;
+    long configured = config.get(NetworkSettings.CLIENT_OUTPUT_BUFFER_LIMIT).of(kind).hardBytes();
+    return new PushLimit(configured == 0 ? MIN_PUSH_BYTES : configured);
+  }
+}

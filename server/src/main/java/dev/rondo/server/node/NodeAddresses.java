@@ -1,0 +1,180 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.net.BindAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where a member of a cluster listens, and under which addresses others reach it.
+ *
+ * @param bindHost where its bus listens
+ * @param bus where other nodes reach it
+ * @param client where clients reach it
+ */
+record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
+  private static final int MAX_PORT = 65_535;
+  private static final String LOOPBACK = "127.0.0.1";
+
+  /** Any but 0. */
+  private static final int ANY_PORT = 9;
+
+  /**
+   * Linux's routes of IPv4: interface and destination of each, the latter in hexadecimal digits.
+   */
+  private static final Path ROUTES = Path.of("/proc/net/route");
+
+  private static final String ANYWHERE = "00000000";
+
+  /**
+   * What the config says, and where it says nothing what this machine has.
+   *
+   * @throws BindException when there is no port for other nodes
+   */
+  static NodeAddresses of(Config config) throws BindException {
+    int plainPort = config.get(NetworkSettings.PORT);
+    int port = plainPort == 0 ? config.get(TlsSettings.PORT) : plainPort;
+    int configured = config.get(ClusterSettings.BUS_PORT);
+    int busPort = configured == 0 ? port + ClusterSettings.BUS_OFFSET : configured;
+    if (port == 0 || busPort > MAX_PORT) {
+      throw new BindException(
+          "a node of a cluster needs a port that others know: port or tls-port must not be 0, and above "
+              + (MAX_PORT - ClusterSettings.BUS_OFFSET)
+              + " cluster-port must be set");
+    }
+    BindAddress first = BindAddress.parse(config.get(NetworkSettings.BIND)).get(0);
+    String announced = config.get(ClusterSettings.ANNOUNCE_IP);
+    if (announced.isEmpty()) {
+      announced =
+          first.isWildcard() ? ofThisMachine(config.get(ClusterSettings.SEEDS)) : first.host();
+    }
+    return new NodeAddresses(
+        first.host(), new NodeAddress(announced, busPort), new NodeAddress(announced, port));
+  }
+
+  /** Whether a list of buses names this node's, under whichever of its addresses. */
+  boolean isAmong(List<NodeAddress> buses) {
+    return buses.stream()
+        .anyMatch(
+            each ->
+                each.port() == bus.port()
+                    && (each.host().equals(bus.host()) || isThisMachine(each.host())));
+  }
+
+  private static boolean isThisMachine(String host) {
+    InetAddress address = resolve(host);
+    return address != null && isThisMachine(address);
+  }
+
+  private static boolean isThisMachine(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      LOG.debug("cannot tell whether {} is this machine, so it is not", address, e);
+      return false;
+    }
+  }
+
+  private static @Nullable InetAddress resolve(String host) {
+    try {
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException e) {
+      LOG.debug("{} is not known yet", host, e);
+      return null;
+    }
+  }
+
+  /**
+   * The address under which other nodes most likely reach this machine. A machine has several:
+   * those of container bridges are its own, and the same on every machine.
+   */
+  private static String ofThisMachine(List<NodeAddress> seeds) {
+    List<InetAddress> known =
+        seeds.stream().map(seed -> resolve(seed.host())).filter(Objects::nonNull).toList();
+    return Stream.of(
+            known.stream().filter(seed -> !isThisMachine(seed)).map(NodeAddresses::towards),
+            known.stream().filter(NodeAddresses::isThisMachine),
+            Stream.ofNullable(onDefaultRoute()),
+            ownAddresses())
+        .flatMap(addresses -> addresses)
+        .filter(address -> address != null && isReachable(address))
+        .map(InetAddress::getHostAddress)
+        .findFirst()
+        .orElse(LOOPBACK);
+  }
+
+  /** Whether other machines can use the address as it is written. */
+  private static boolean isReachable(InetAddress address) {
+    return !address.isLoopbackAddress()
+        && !address.isAnyLocalAddress()
+        && !address.isLinkLocalAddress();
+  }
+
+  /** The address that packets to another one leave with; sends none. */
+  private static @Nullable InetAddress towards(InetAddress other) {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(other, ANY_PORT);
+      return socket.getLocalAddress();
+    } catch (SocketException | UncheckedIOException e) {
+      LOG.debug("there is no way to {}", other, e);
+      return null;
+    }
+  }
+
+  /** An address of the network interface that leads to all other networks. */
+  private static @Nullable InetAddress onDefaultRoute() {
+    try (Stream<String> routes = Files.lines(ROUTES)) {
+      Optional<String> name =
+          routes
+              .map(route -> route.split("\\s+"))
+              .filter(route -> route.length > 1 && route[1].equals(ANYWHERE))
+              .map(route -> route[0])
+              .findFirst();
+      return name.isEmpty()
+          ? null
+          : addresses(NetworkInterface.getByName(name.get())).findFirst().orElse(null);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("cannot read this machine's routes", e);
+      return null;
+    }
+  }
+
+  private static Stream<InetAddress> ownAddresses() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NodeAddresses::addresses)
+          .sorted(Comparator.comparing(InetAddress::getHostAddress));
+    } catch (SocketException e) {
+      LOG.warn("cannot tell this machine's addresses; set cluster-announce-ip", e);
+      return Stream.empty();
+    }
+  }
+
+  private static Stream<InetAddress> addresses(@Nullable NetworkInterface of) {
+    return of == null
+        ? Stream.empty()
+        : of.inetAddresses().filter(address -> address instanceof Inet4Address);
+  }
+}

@@ -1,0 +1,91 @@
+package dev.rondo.server.node;
+
+import com.sun.management.OperatingSystemMXBean;
+import dev.rondo.server.command.cluster.ClusterReport;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.load.BigKeys;
+import dev.rondo.server.load.Capacity;
+import dev.rondo.server.load.LoadMeter;
+import dev.rondo.server.metrics.LoadMetrics;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.StoreStatistics;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Measures how much of this node is used, for the metrics. Thread-safe. */
+final class NodeCapacity {
+  private static final double PERCENT = 100;
+
+  private final Config config;
+  private final Store store;
+  private final LoadMeter load;
+  private final OperatingSystemMXBean system =
+      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+
+  NodeCapacity(Config config, Store store, LoadMeter load) {
+    this.config = config;
+    this.store = store;
+    this.load = load;
+  }
+
+  /**
+   * Registers the meters of load and capacity.
+   *
+   * @param cluster the cluster now; null when this node is in none
+   */
+  void bind(BigKeys bigKeys, @Nullable Supplier<ClusterReport> cluster, MeterRegistry registry) {
+    LoadMetrics.bind(
+        new LoadMetrics.Sources(
+            load,
+            bigKeys,
+            this::now,
+            () -> cluster == null ? 1 : cluster.get().liveNodes(),
+            cluster == null ? 1 : config.get(ClusterSettings.REPLICAS),
+            () -> config.get(MonitoringSettings.CAPACITY_TARGET) / PERCENT),
+        registry);
+  }
+
+  /** What is used now. */
+  Capacity now() {
+    StoreStatistics statistics = store.statistics();
+    return new Capacity(disk(statistics), memory(statistics), operations());
+  }
+
+  private double disk(StoreStatistics statistics) {
+    long free = config.get(StorageSettings.DIR).toFile().getUsableSpace();
+    double left = Math.max(0, free - config.get(StorageSettings.MIN_FREE_DISK));
+    double data = statistics.diskBytes();
+    return left == 0 ? 1 : data / (data + left);
+  }
+
+  /** What the last collection left on the heap, without the cache, which fills whatever it may. */
+  private static double memory(StoreStatistics statistics) {
+    long left =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
+            .map(MemoryPoolMXBean::getCollectionUsage)
+            .filter(Objects::nonNull)
+            .mapToLong(MemoryUsage::getUsed)
+            .sum();
+    double max = Runtime.getRuntime().maxMemory();
+    return share((left - statistics.cacheBytes()) / max);
+  }
+
+  private double operations() {
+    long bound = config.get(MonitoringSettings.CAPACITY_OPERATIONS);
+    return share(bound == 0 ? system.getProcessCpuLoad() : load.load(1).operations() / bound);
+  }
+
+  private static double share(double value) {
+    return Math.max(0, Math.min(1, value));
+  }
+}

@@ -1,0 +1,114 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.acl.AccessLog;
+import dev.rondo.server.acl.CommandNames;
+import dev.rondo.server.acl.RuleException;
+import dev.rondo.server.acl.SharedUsers;
+import dev.rondo.server.acl.Sharing;
+import dev.rondo.server.acl.UserFile;
+import dev.rondo.server.acl.Users;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.LostAccess;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.ProcessSettings;
+import dev.rondo.server.session.Sessions;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The users as the settings want them. */
+final class UsersConfig {
+  /** Settings are text; names and rules are bytes, each one a character. */
+  private static final Charset BYTES = StandardCharsets.ISO_8859_1;
+
+  private final Config config;
+  private final Users users;
+  private final @Nullable UserFile file;
+  private final AccessLog log;
+
+  UsersConfig(Config config, InstantSource clock) {
+    this.config = config;
+    this.users =
+        new Users(
+            () -> config.get(NetworkSettings.REQUIREPASS),
+            () -> config.get(NetworkSettings.ACL_PUBSUB_DEFAULT).equals("allchannels"));
+    Path path = ProcessSettings.file(config, NetworkSettings.ACLFILE);
+    this.file = path == null ? null : new UserFile(path, users);
+    this.log = new AccessLog(clock, () -> config.get(NetworkSettings.ACLLOG_MAX_LEN));
+  }
+
+  Users users() {
+    return users;
+  }
+
+  /** The file that {@code aclfile} names; null for none. */
+  @Nullable UserFile file() {
+    return file;
+  }
+
+  AccessLog log() {
+    return log;
+  }
+
+  /**
+   * Reads the users, and applies each change to their clients from then on.
+   *
+   * @param shared what the nodes of a cluster know of changes; null for a single node
+   * @throws ConfigException when the users cannot be read
+   */
+  void start(CommandTable table, Sessions sessions, @Nullable SharedUsers shared, Sharing sharing) {
+    load(table.namesForRules());
+    if (shared != null) {
+      shared.start();
+    }
+    users.listener(new LostAccess(sessions, table));
+    config.onChange(
+        NetworkSettings.REQUIREPASS,
+        password -> {
+          users.passwordRequired();
+          sharing.publish(Sharing.UNANSWERED);
+        });
+  }
+
+  /**
+   * Reads the users from the config file or from the ACL file, and has CONFIG REWRITE write them.
+   *
+   * @throws ConfigException when they cannot be read
+   */
+  private void load(CommandNames names) {
+    List<String> lines = config.get(NetworkSettings.USER);
+    if (file == null) {
+      try {
+        users.load(lines.stream().map(UsersConfig::bytes).toList(), names);
+      } catch (RuleException e) {
+        throw ConfigException.unusable(
+            NetworkSettings.USER, "'%s': %s".formatted(e.rule(), e.reason()));
+      }
+      config.onRewrite(
+          NetworkSettings.USER, () -> users.configLines().stream().map(UsersConfig::text).toList());
+      return;
+    }
+    if (!lines.isEmpty()) {
+      throw ConfigException.unusable(
+          NetworkSettings.USER, "there is an aclfile as well: define all users in one of them");
+    }
+    try {
+      file.load(names);
+    } catch (UserFile.UnusableException e) {
+      throw ConfigException.unusable(NetworkSettings.ACLFILE, e.reason());
+    }
+  }
+
+  private static String bytes(String text) {
+    return new String(text.getBytes(StandardCharsets.UTF_8), BYTES);
+  }
+
+  private static String text(String bytes) {
+    return new String(bytes.getBytes(BYTES), StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.StateFile;
+import dev.rondo.server.shared.CatalogStore;
+import dev.rondo.storage.files.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** A small file of the data directory that is replaced as a whole: the ring, the libraries. */
+final class WholeFile implements StateFile, CatalogStore {
+  private final Path file;
+  private final boolean isPrivate;
+
+  private WholeFile(Path dataDirectory, String name) {
+    this(dataDirectory, name, false);
+  }
+
+  private WholeFile(Path dataDirectory, String name, boolean isPrivate) {
+    this.file = dataDirectory.resolve(name);
+    this.isPrivate = isPrivate;
+  }
+
+  static WholeFile ring(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "RING");
+  }
+
+  static WholeFile taken(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "TAKEN");
+  }
+
+  static WholeFile leftovers(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "LEFTOVERS");
+  }
+
+  static WholeFile maxmemory(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "MAXMEMORY");
+  }
+
+  static WholeFile libraries(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "FUNCTIONS");
+  }
+
+  /** It has hashes of passwords, so only the node's system user can read it. */
+  static WholeFile users(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "USERS", true);
+  }
+
+  @Override
+  public byte @Nullable [] load() {
+    try {
+      return Files.exists(file) ? Files.readAllBytes(file) : null;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + file, e);
+    }
+  }
+
+  @Override
+  public void save(byte[] content) {
+    try {
+      if (isPrivate) {
+        DurableFiles.writePrivately(file, content);
+      } else {
+        DurableFiles.write(file, content);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write " + file, e);
+    }
+  }
+}

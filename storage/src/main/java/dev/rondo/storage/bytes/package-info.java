@@ -1,0 +1,7 @@
+/**
+ * Variable-length numbers and the hash function that the formats share. Uses no other sub-package.
+ */
+@NullMarked
+package dev.rondo.storage.bytes;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,274 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.HybridClock;
+import java.util.Arrays;
+
+/**
+ * The value under a key: its type, the vector clock of the writes it has seen, its expiry, and its
+ * elements.
+ *
+ * <p>Immutable. An entry without elements is a tombstone: the key is deleted, and the clock says
+ * which writes the deletion has seen. The expiry is merged on its own: the latest one by hybrid
+ * time wins.
+ *
+ * <p>A new version of an entry must follow these rules, so that all replicas merge it in the same
+ * way. Its clock has one more write of the writer. The hybrid times of its dots, and of a new
+ * expiry, are later than every time in the old version ({@link HybridClock#observe} of {@link
+ * #latestHybridTime} ensures that). A write that does not concern the expiry copies both of its
+ * fields. So does a deletion, so that a value which another node wrote meanwhile keeps its expiry.
+ *
+ * @param type the type of the elements, or the visible one of several; always STRING for a
+ *     tombstone
+ * @param clock the writes that this version has seen
+ * @param expireAtMillis the last millisecond since 1970 at which the entry exists, or {@link
+ *     #NO_EXPIRY}; fields of a hash may expire earlier, see {@link #endMillis}
+ * @param expiryHybridTime when the expiry was last set or removed, in hybrid time; 0 for never
+ * @param createdMillis when the key was created, in milliseconds since 1970; later writes keep it;
+ *     0 for a tombstone. Replicas may differ in it for entries that older versions of Rondo wrote,
+ *     so it is not compared
+ * @param elements the contents
+ */
+public record Entry(
+    DataType type,
+    VectorClock clock,
+    long expireAtMillis,
+    long expiryHybridTime,
+    long createdMillis,
+    Elements elements) {
+  /** Gives all tombstones the same type, so that equal histories give equal tombstones. */
+  public Entry {
+    if (elements.isEmpty()) {
+      type = DataType.STRING;
+      createdMillis = 0;
+    }
+  }
+
+  /** An entry with an unknown time of creation: the time of its last change is used. */
+  public Entry(
+      DataType type,
+      VectorClock clock,
+      long expireAtMillis,
+      long expiryHybridTime,
+      Elements elements) {
+    this(
+        type,
+        clock,
+        expireAtMillis,
+        expiryHybridTime,
+        HybridClock.millisOf(Math.max(expiryHybridTime, elements.latestHybridTime())),
+        elements);
+  }
+
+  /** The value of {@code expireAtMillis} without an expiry. */
+  public static final long NO_EXPIRY = Long.MAX_VALUE;
+
+  /** Whether the entry has an expiry. */
+  public boolean hasExpiry() {
+    return expireAtMillis != NO_EXPIRY;
+  }
+
+  /**
+   * The last millisecond since 1970 at which the entry has visible contents, or {@link #NO_EXPIRY}:
+   * the expiry, or an earlier expiry of the last field of a hash.
+   */
+  public long endMillis() {
+    return Math.min(expireAtMillis, fieldsEndMillis());
+  }
+
+  /** When the last field of a hash expires; {@link #NO_EXPIRY} if a field never does. */
+  long fieldsEndMillis() {
+    if (type != DataType.HASH) {
+      return NO_EXPIRY;
+    }
+    if (elements instanceof UnloadedElements unloaded) {
+      return unloaded.fieldsEndMillis();
+    }
+    return shownElements() instanceof MapElements fields
+        ? fields.fieldExpiries().lastMillis()
+        : NO_EXPIRY;
+  }
+
+  /**
+   * Whether the end has passed. As in Redis, the entry still exists in the last millisecond itself.
+   */
+  public boolean isExpired(long nowMillis) {
+    return nowMillis > endMillis();
+  }
+
+  /** Whether the key was deleted. */
+  public boolean isTombstone() {
+    return elements.isEmpty();
+  }
+
+  /**
+   * Whether this stands for a row that cannot be read. It counts as older than any other version.
+   */
+  public boolean isUnreadable() {
+    return clock.size() == 0 && !isTombstone();
+  }
+
+  /** Whether clients see the key. */
+  public boolean isLive(long nowMillis) {
+    return !isExpired(nowMillis) && !isTombstone();
+  }
+
+  /** The latest time in this version, for {@link HybridClock#observe}. */
+  public long latestHybridTime() {
+    return Math.max(expiryHybridTime, elements.latestHybridTime());
+  }
+
+  /** Whether the contents are in memory, not only the version. */
+  public boolean isLoaded() {
+    return !(elements instanceof UnloadedElements);
+  }
+
+  /**
+   * Whether the contents can be used only until the call that passed this entry returns: they are
+   * read from pages that are deleted when the collection changes.
+   */
+  public boolean isTemporary() {
+    return elements instanceof TreeElements tree && !tree.isResident();
+  }
+
+  /**
+   * The value of a string; the latest one if there are siblings. Not to be changed.
+   *
+   * @throws ClassCastException when the entry is of another type or not loaded
+   */
+  public byte[] stringValue() {
+    return shownElements() instanceof MapElements parts
+        ? StringParts.value(parts)
+        : ((SingleElement) shownElements()).value(0);
+  }
+
+  /** How many bytes {@link #stringValue} has; does not read them. */
+  public long stringLength() {
+    return shownElements() instanceof MapElements parts
+        ? StringParts.length(parts)
+        : stringValue().length;
+  }
+
+  /** The bytes of a string from one index to another, which is not included; reads no others. */
+  public byte[] stringRange(long from, long to) {
+    return shownElements() instanceof MapElements parts
+        ? StringParts.range(parts, from, to)
+        : Arrays.copyOfRange(stringValue(), (int) from, (int) to);
+  }
+
+  /**
+   * The elements of the visible type; equal to {@link #elements} unless there are several types.
+   */
+  public Elements shownElements() {
+    return elements instanceof ConflictingElements several ? several.of(type) : elements;
+  }
+
+  /** The same version without its contents, which needs less memory. */
+  public Entry unloaded() {
+    return isTombstone() || !isLoaded()
+        ? this
+        : new Entry(
+            type,
+            clock,
+            expireAtMillis,
+            expiryHybridTime,
+            createdMillis,
+            new UnloadedElements(
+                elements.latestHybridTime(),
+                fieldsEndMillis(),
+                elements.collection(),
+                elements.weightBytes()));
+  }
+
+  /**
+   * Merges two versions of one key. The result has seen everything that either has seen.
+   * Commutative, associative and idempotent. If the types differ, all are kept until the next
+   * write, and the one with the latest write is visible.
+   *
+   * @throws IllegalStateException when the clocks are concurrent and either side is not loaded
+   */
+  public Entry merge(Entry other) {
+    return switch (clock.compare(other.clock)) {
+      case EQUAL -> isLoaded() ? this : other;
+      case AFTER -> this;
+      case BEFORE -> other;
+      case CONCURRENT -> mergeConcurrent(other);
+    };
+  }
+
+  private Entry mergeConcurrent(Entry other) {
+    if (!isLoaded() || !other.isLoaded()) {
+      throw new IllegalStateException("elements are not loaded");
+    }
+    VectorClock merged = clock.merge(other.clock);
+    Entry expiry = laterExpiry(other);
+    long created = earliest(createdMillis, other.createdMillis);
+    if (hasOneType() && other.hasOneType() && type == other.type) {
+      Elements contents = elements.merge(clock, other.elements, other.clock);
+      return new Entry(
+          type, merged, expiry.expireAtMillis, expiry.expiryHybridTime, created, contents);
+    }
+    ConflictingElements all = byType().merge(clock, other.byType(), other.clock);
+    return new Entry(
+        all.shownType(),
+        merged,
+        expiry.expireAtMillis,
+        expiry.expiryHybridTime,
+        created,
+        all.simplified());
+  }
+
+  /** The earlier of two times of creation; a tombstone has none. */
+  private static long earliest(long one, long other) {
+    return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
+  }
+
+  /**
+   * The same entry with its elements stored as their size requires: a large collection in a tree,
+   * others in a row.
+   *
+   * @param minElements the size from which on a collection is large: {@link
+   *     TreeElements#MIN_ELEMENTS}
+   */
+  public Entry fitting(int minElements) {
+    Elements fitting = TreeElements.fitting(type, elements, minElements);
+    return fitting == elements ? this : with(fitting);
+  }
+
+  /** The same entry with all elements in memory, which can be used for any time. */
+  public Entry inMemory() {
+    return elements instanceof TreeElements tree ? with(tree.inMemory()) : this;
+  }
+
+  /** The tombstone that replaces an expired entry. It has the same version. */
+  public Entry asTombstone() {
+    return new Entry(DataType.STRING, clock, expireAtMillis, expiryHybridTime, Elements.NONE);
+  }
+
+  /** The same version with its elements stored in another form. */
+  public Entry with(Elements same) {
+    return new Entry(type, clock, expireAtMillis, expiryHybridTime, createdMillis, same);
+  }
+
+  private boolean hasOneType() {
+    return !(elements instanceof ConflictingElements);
+  }
+
+  private ConflictingElements byType() {
+    return elements instanceof ConflictingElements several
+        ? several
+        : ConflictingElements.ofOne(type, elements);
+  }
+
+  private Entry laterExpiry(Entry other) {
+    if (expiryHybridTime != other.expiryHybridTime) {
+      return expiryHybridTime > other.expiryHybridTime ? this : other;
+    }
+    return expireAtMillis >= other.expireAtMillis ? this : other;
+  }
+
+  /** The approximate memory in bytes, without the key. */
+  public long weightBytes() {
+    return 64L + 16L * clock.size() + elements.memoryBytes();
+  }
+}

@@ -1,0 +1,307 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.tree.PageSource;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and decodes rows, as specified in {@code storage/FORMAT.md}. The version of an entry
+ * comes before its contents, so it can be read alone. Row version 1 has the contents, and is sent
+ * between nodes. Row version 3 is stored on the disk, and also has the time of creation and the
+ * size. Row version 4 refers to a tree, see {@link TreeElements}. Row version 2 is the form of 4 in
+ * format 1.
+ *
+ * <p>Pure. Malformed bytes give a {@link StoreException} of kind CORRUPT.
+ */
+public final class EntryCodec {
+  private static final int SENT = 1;
+  private static final int OLD_TREE = 2;
+  private static final int STORED = 3;
+  private static final int STORED_TREE = 4;
+
+  private static final long UNKNOWN = -1;
+
+  private static final int EMPTY = 1;
+  private static final int EXPIRES = 1 << 1;
+  private static final int EXPIRY_SET_AT_LATEST = 1 << 2;
+  private static final int EXPIRY_SET_EARLIER = 1 << 3;
+  private static final int INDEXED_AT_END = 1 << 4;
+  private static final int INDEXED_EARLIER = 1 << 5;
+  private static final int CONFLICTING = 1 << 6;
+  private static final int FIELDS_END = 1 << 7;
+
+  private EntryCodec() {}
+
+  /** The number of bytes that {@link #encode} writes for a row whose contents are not in a tree. */
+  public static int sizeOf(StoredRow row) {
+    return Math.toIntExact(sizeOfVersion(row) + sizeOfContents(row.entry()));
+  }
+
+  /** How many bytes {@link #encodeStored} writes. */
+  public static int sizeOfStored(StoredRow row) {
+    Entry entry = row.entry();
+    int more = Varint.sizeOf(entry.createdMillis()) + Varint.sizeOf(entry.elements().weightBytes());
+    return entry.elements() instanceof TreeElements tree
+        ? sizeOfVersion(row) + more + Long.BYTES + tree.rootsSizeBytes()
+        : Math.addExact(sizeOf(row), more);
+  }
+
+  /**
+   * Encodes a row for this node's disk; a collection in a tree is encoded as a reference. The
+   * buffer must have {@link #sizeOfStored} bytes left.
+   */
+  public static void encodeStored(StoredRow row, ByteBuffer into) {
+    if (row.entry().elements() instanceof TreeElements tree) {
+      encodeVersion(row, STORED_TREE, into);
+      tree.encodeRoots(into);
+    } else {
+      encodeVersion(row, STORED, into);
+      encodeContents(row.entry(), row.entry().elements().latestHybridTime(), into);
+    }
+  }
+
+  private static int sizeOfVersion(StoredRow row) {
+    Entry entry = row.entry();
+    int flags = flagsOf(row);
+    VectorClock clock = entry.clock();
+    int size = 3 + Varint.sizeOf(clock.size());
+    for (int i = 0; i < clock.size(); i++) {
+      size += 8 + Varint.sizeOf(clock.counter(i));
+    }
+    size += has(flags, EMPTY) ? 0 : 8;
+    size += has(flags, EXPIRES) ? 8 : 0;
+    size += has(flags, EXPIRY_SET_EARLIER) ? 8 : 0;
+    size += has(flags, INDEXED_EARLIER) ? 8 : 0;
+    size += has(flags, FIELDS_END) ? 8 : 0;
+    return size;
+  }
+
+  /** Encodes only an entry's version, for {@link #decodeVersion}; the contents may be unloaded. */
+  public static byte[] encodeVersion(Entry entry) {
+    StoredRow row = StoredRow.of(entry);
+    byte[] bytes = new byte[sizeOfVersion(row)];
+    encodeVersion(row, SENT, ByteBuffer.wrap(bytes));
+    return bytes;
+  }
+
+  private static long sizeOfContents(Entry entry) {
+    long latest = entry.elements().latestHybridTime();
+    if (entry.elements() instanceof ConflictingElements several) {
+      long size = 1;
+      for (DataType type : DataType.values()) {
+        if (!several.of(type).isEmpty()) {
+          size += 1 + ElementsCodec.sizeOf(several.of(type), entry.clock(), latest);
+        }
+      }
+      return size;
+    }
+    return entry.isTombstone() ? 0 : ElementsCodec.sizeOf(entry.elements(), entry.clock(), latest);
+  }
+
+  /**
+   * Encodes a row; the buffer must have {@link #sizeOf} bytes left, and may be a direct one.
+   *
+   * @throws IllegalStateException when the entry is not loaded
+   */
+  public static void encode(StoredRow row, ByteBuffer into) {
+    encodeVersion(row, SENT, into);
+    encodeContents(row.entry(), row.entry().elements().latestHybridTime(), into);
+  }
+
+  private static void encodeVersion(StoredRow row, int rowVersion, ByteBuffer into) {
+    Entry entry = row.entry();
+    int flags = flagsOf(row);
+    into.put((byte) rowVersion).put((byte) entry.type().code()).put((byte) flags);
+    if (rowVersion == STORED_TREE) {
+      into.putLong(entry.elements().collection());
+    }
+    if (rowVersion != SENT) {
+      Varint.write(entry.createdMillis(), into);
+      Varint.write(entry.elements().weightBytes(), into);
+    }
+    VectorClock clock = entry.clock();
+    Varint.write(clock.size(), into);
+    for (int i = 0; i < clock.size(); i++) {
+      into.putLong(clock.actor(i));
+      Varint.write(clock.counter(i), into);
+    }
+    long latest = entry.elements().latestHybridTime();
+    if (!has(flags, EMPTY)) {
+      into.putLong(latest);
+    }
+    if (has(flags, EXPIRES)) {
+      into.putLong(entry.expireAtMillis());
+    }
+    if (has(flags, EXPIRY_SET_EARLIER)) {
+      into.putLong(entry.expiryHybridTime());
+    }
+    if (has(flags, INDEXED_EARLIER)) {
+      into.putLong(row.indexedExpiryMillis());
+    }
+    if (has(flags, FIELDS_END)) {
+      into.putLong(entry.fieldsEndMillis());
+    }
+  }
+
+  private static void encodeContents(Entry entry, long latest, ByteBuffer into) {
+    if (entry.elements() instanceof ConflictingElements several) {
+      into.put((byte) several.types());
+      for (DataType type : DataType.values()) {
+        if (!several.of(type).isEmpty()) {
+          into.put((byte) type.code());
+          ElementsCodec.encode(several.of(type), entry.clock(), latest, into);
+        }
+      }
+    } else if (!entry.isTombstone()) {
+      ElementsCodec.encode(entry.elements(), entry.clock(), latest, into);
+    }
+  }
+
+  /** Encodes a row with its contents, wherever they are stored. */
+  public static byte[] encode(StoredRow row) {
+    Entry entry = row.entry().inMemory();
+    StoredRow whole = new StoredRow(entry, row.indexedExpiryMillis());
+    byte[] bytes = new byte[sizeOf(whole)];
+    encode(whole, ByteBuffer.wrap(bytes));
+    return bytes;
+  }
+
+  /** As {@link #encodeStored}, in an array of its own. */
+  public static byte[] encodeStored(StoredRow row) {
+    byte[] bytes = new byte[sizeOfStored(row)];
+    encodeStored(row, ByteBuffer.wrap(bytes));
+    return bytes;
+  }
+
+  /** Decodes the rest of the buffer as a row with its contents. */
+  public static StoredRow decode(ByteBuffer from) {
+    return decodeStored(
+        from,
+        collection -> {
+          throw StoreException.corrupt("a row that refers to a tree of another node");
+        });
+  }
+
+  /**
+   * Decodes the rest of the buffer as a row of this node's disk.
+   *
+   * @param pages reads the pages of a collection's tree
+   */
+  public static StoredRow decodeStored(ByteBuffer from, LongFunction<PageSource> pages) {
+    return decode(from, pages);
+  }
+
+  /** Decodes only the version at the beginning of a row; the contents stay unloaded. */
+  public static StoredRow decodeVersion(ByteBuffer from) {
+    return decode(from, null);
+  }
+
+  /**
+   * @param pages null for the version alone
+   */
+  private static StoredRow decode(ByteBuffer from, @Nullable LongFunction<PageSource> pages) {
+    try {
+      return decodeRow(from, pages);
+    } catch (BufferUnderflowException tooShort) {
+      throw StoreException.corrupt("row ends early");
+    }
+  }
+
+  private static StoredRow decodeRow(ByteBuffer from, @Nullable LongFunction<PageSource> pages) {
+    int version = from.get();
+    if (version < SENT || version > STORED_TREE) {
+      throw StoreException.corrupt("row of unknown version " + version);
+    }
+    boolean isStored = version == STORED || version == STORED_TREE;
+    DataType type = DataType.ofCode(from.get());
+    int flags = from.get() & 0xFF;
+    long collection = version == OLD_TREE || version == STORED_TREE ? from.getLong() : 0;
+    long created = isStored ? Varint.read(from) : UNKNOWN;
+    long weight = isStored ? Varint.read(from) : UNKNOWN;
+    VectorClock clock = decodeClock(from);
+    long latest = has(flags, EMPTY) ? 0 : from.getLong();
+    long expireAt = has(flags, EXPIRES) ? from.getLong() : Entry.NO_EXPIRY;
+    long expirySet =
+        has(flags, EXPIRY_SET_EARLIER)
+            ? from.getLong()
+            : has(flags, EXPIRY_SET_AT_LATEST) ? latest : 0;
+    long indexedEarlier = has(flags, INDEXED_EARLIER) ? from.getLong() : StoredRow.NOT_INDEXED;
+    long fieldsEnd = has(flags, FIELDS_END) ? from.getLong() : Entry.NO_EXPIRY;
+    Elements elements =
+        has(flags, EMPTY)
+            ? Elements.NONE
+            : pages == null
+                ? new UnloadedElements(
+                    latest, fieldsEnd, collection, weight == UNKNOWN ? from.remaining() : weight)
+                : collection != 0
+                    ? TreeElements.decodeRoots(type, collection, from, pages.apply(collection))
+                    : decodeContents(type, flags, clock, latest, from);
+    Entry entry =
+        created == UNKNOWN
+            ? new Entry(type, clock, expireAt, expirySet, elements)
+            : new Entry(type, clock, expireAt, expirySet, created, elements);
+    if (pages != null
+        && (from.hasRemaining()
+            || elements.latestHybridTime() != latest
+            || entry.fieldsEndMillis() != fieldsEnd)) {
+      throw StoreException.corrupt("row's contents do not fit its version");
+    }
+    return new StoredRow(entry, has(flags, INDEXED_AT_END) ? entry.endMillis() : indexedEarlier);
+  }
+
+  static VectorClock decodeClock(ByteBuffer from) {
+    int size = Varint.readCount(from, 9);
+    long[] actors = new long[size];
+    long[] counters = new long[size];
+    for (int i = 0; i < size; i++) {
+      actors[i] = from.getLong();
+      counters[i] = Varint.read(from);
+    }
+    return VectorClock.of(actors, counters);
+  }
+
+  private static Elements decodeContents(
+      DataType type, int flags, VectorClock clock, long latest, ByteBuffer from) {
+    if (!has(flags, CONFLICTING)) {
+      return ElementsCodec.decode(type, clock, latest, from);
+    }
+    Map<DataType, Elements> byType = new EnumMap<>(DataType.class);
+    int types = from.get();
+    for (int i = 0; i < types; i++) {
+      DataType each = DataType.ofCode(from.get());
+      byType.put(each, ElementsCodec.decode(each, clock, latest, from));
+    }
+    if (byType.size() != types || types < 2) {
+      throw StoreException.corrupt("row with " + types + " conflicting types");
+    }
+    return ConflictingElements.ofAll(byType);
+  }
+
+  private static int flagsOf(StoredRow row) {
+    Entry entry = row.entry();
+    int flags = entry.isTombstone() ? EMPTY : 0;
+    flags |= entry.hasExpiry() ? EXPIRES : 0;
+    flags |= entry.elements() instanceof ConflictingElements ? CONFLICTING : 0;
+    flags |= entry.fieldsEndMillis() != Entry.NO_EXPIRY ? FIELDS_END : 0;
+    if (entry.expiryHybridTime() != 0) {
+      boolean atLatest = entry.expiryHybridTime() == entry.elements().latestHybridTime();
+      flags |= atLatest ? EXPIRY_SET_AT_LATEST : EXPIRY_SET_EARLIER;
+    }
+    if (row.isIndexed()) {
+      boolean atEnd = row.indexedExpiryMillis() == entry.endMillis();
+      flags |= atEnd ? INDEXED_AT_END : INDEXED_EARLIER;
+    }
+    return flags;
+  }
+
+  private static boolean has(int flags, int flag) {
+    return (flags & flag) != 0;
+  }
+}

@@ -1,0 +1,136 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.version.VectorClock;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a write changed: enough for a copy that has seen everything the write had seen, and as small
+ * as the change. A changed expiry takes some bytes, however large the contents are. For such a copy
+ * merging the delta is the same as merging the whole entry, because all that the delta leaves out
+ * was merged there before (delta state replicated data types; Almeida, Shoker and Baquero 2018,
+ * section 4, causal delta-merging condition).
+ *
+ * @param type of the contents
+ * @param seen what the writer had seen before; a copy that has seen less needs the entry
+ * @param clock what the entry after the write has seen
+ * @param expireAtMillis see {@link Entry}
+ * @param expiryHybridTime see {@link Entry}
+ * @param changed the elements of a collection that were put, or, without values, removed
+ */
+public record EntryDelta(
+    DataType type,
+    VectorClock seen,
+    VectorClock clock,
+    long expireAtMillis,
+    long expiryHybridTime,
+    SortedMap<byte[], SingleElement> changed) {
+  /**
+   * The difference of two versions, the second of which was made from the first by one write.
+   *
+   * @return null when the whole entry has to be used: its contents are new, or mostly so
+   */
+  public static @Nullable EntryDelta between(Entry before, Entry after) {
+    if (before.type() != after.type() || before.isTombstone() || after.isTombstone()) {
+      return null;
+    }
+    SortedMap<byte[], SingleElement> changed = changed(before.elements(), after.elements());
+    return changed == null
+        ? null
+        : new EntryDelta(
+            after.type(),
+            before.clock(),
+            after.clock(),
+            after.expireAtMillis(),
+            after.expiryHybridTime(),
+            changed);
+  }
+
+  private static @Nullable SortedMap<byte[], SingleElement> changed(
+      Elements before, Elements after) {
+    if (before == after) {
+      return MapElements.NO_CHANGES;
+    }
+    if (!(before instanceof MapElements earlier) || !(after instanceof MapElements elements)) {
+      return null;
+    }
+    SortedMap<byte[], SingleElement> changed = elements.changesSince(earlier);
+    return changed == null || 2L * changed.size() > elements.size()
+        ? null
+        : Collections.unmodifiableSortedMap(changed);
+  }
+
+  /** The latest time anywhere in this, for {@link dev.rondo.storage.version.HybridClock#observe}. */
+  public long latestHybridTime() {
+    return changed.values().stream()
+        .mapToLong(SingleElement::latestHybridTime)
+        .reduce(expiryHybridTime, Math::max);
+  }
+
+  /** Whether an entry has seen enough for {@link #mergeInto}. */
+  public boolean fits(@Nullable Entry stored) {
+    return stored != null
+        && !stored.isTombstone()
+        && stored.clock().covers(seen)
+        && stored.type() == type
+        && (changed.isEmpty()
+            || stored.elements() instanceof MapElements
+            || stored.elements() instanceof UnloadedElements);
+  }
+
+  /**
+   * The entry with this change.
+   *
+   * @param stored an entry that this {@link #fits}, with its contents
+   */
+  public Entry mergeInto(Entry stored) {
+    boolean laterExpiry =
+        expiryHybridTime != stored.expiryHybridTime()
+            ? expiryHybridTime > stored.expiryHybridTime()
+            : expireAtMillis > stored.expireAtMillis();
+    return new Entry(
+        type,
+        stored.clock().merge(clock),
+        laterExpiry ? expireAtMillis : stored.expireAtMillis(),
+        laterExpiry ? expiryHybridTime : stored.expiryHybridTime(),
+        stored.createdMillis(),
+        changed.isEmpty() ? stored.elements() : merged(stored));
+  }
+
+  private Elements merged(Entry stored) {
+    MapElements elements = (MapElements) stored.elements();
+    SortedMap<byte[], SingleElement> merged = new TreeMap<>(Arrays::compareUnsigned);
+    changed.forEach(
+        (key, theirs) ->
+            merged.put(key, elements.elementOf(key).mergeOne(stored.clock(), theirs, clock)));
+    return elements.with(merged);
+  }
+
+  /** This and what the same writer changed right after it. */
+  public EntryDelta then(EntryDelta next) {
+    return joined(List.of(this, next));
+  }
+
+  /**
+   * Several changes as one.
+   *
+   * @param deltas at least one; each was made from the version that the one before made
+   */
+  public static EntryDelta joined(List<EntryDelta> deltas) {
+    EntryDelta first = deltas.get(0);
+    EntryDelta last = deltas.get(deltas.size() - 1);
+    SortedMap<byte[], SingleElement> all = new TreeMap<>(Arrays::compareUnsigned);
+    deltas.forEach(delta -> all.putAll(delta.changed));
+    return new EntryDelta(
+        last.type,
+        first.seen,
+        last.clock,
+        last.expireAtMillis,
+        last.expiryHybridTime,
+        Collections.unmodifiableSortedMap(all));
+  }
+}

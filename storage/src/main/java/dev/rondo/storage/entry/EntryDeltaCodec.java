@@ -1,0 +1,122 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.StoreException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Turns deltas into bytes and back: see {@code storage/FORMAT.md}, "Deltas". The first byte tells
+ * them from rows. Pure.
+ */
+public final class EntryDeltaCodec {
+  /** No version of a row. */
+  private static final byte VERSION = (byte) 0x81;
+
+  private static final int MIN_ELEMENT_BYTES = 2;
+
+  private EntryDeltaCodec() {}
+
+  /** Whether bytes are those of a delta rather than of a row. */
+  public static boolean isDelta(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == VERSION;
+  }
+
+  /** A delta's bytes. */
+  public static byte[] encode(EntryDelta delta) {
+    byte[] bytes = new byte[sizeOf(delta)];
+    encode(delta, ByteBuffer.wrap(bytes));
+    return bytes;
+  }
+
+  /** How many bytes {@link #encode} writes. */
+  public static int sizeOf(EntryDelta delta) {
+    int size = 2 + sizeOf(delta.seen()) + sizeOf(delta.clock()) + 2 * Long.BYTES;
+    size += Varint.sizeOf(delta.changed().size());
+    for (var change : delta.changed().entrySet()) {
+      int element = sizeOf(change.getValue());
+      size += Varint.sizeOf(change.getKey().length) + change.getKey().length;
+      size += Varint.sizeOf(element) + element;
+    }
+    return size;
+  }
+
+  private static int sizeOf(SingleElement element) {
+    return element.isEmpty() ? 0 : StoredElement.sizeOf(element);
+  }
+
+  /** Writes a delta; the buffer must have {@link #sizeOf} bytes left. */
+  public static void encode(EntryDelta delta, ByteBuffer into) {
+    into.put(VERSION).put((byte) delta.type().code());
+    encode(delta.seen(), into);
+    encode(delta.clock(), into);
+    into.putLong(delta.expireAtMillis()).putLong(delta.expiryHybridTime());
+    Varint.write(delta.changed().size(), into);
+    for (var change : delta.changed().entrySet()) {
+      Varint.write(change.getKey().length, into);
+      into.put(change.getKey());
+      Varint.write(sizeOf(change.getValue()), into);
+      if (!change.getValue().isEmpty()) {
+        StoredElement.encode(change.getValue(), into);
+      }
+    }
+  }
+
+  /**
+   * Reads a delta.
+   *
+   * @throws StoreException CORRUPT when these are no bytes of one
+   */
+  public static EntryDelta decode(byte[] bytes) {
+    ByteBuffer from = ByteBuffer.wrap(bytes);
+    try {
+      if (from.get() != VERSION) {
+        throw StoreException.corrupt("delta of unknown version " + bytes[0]);
+      }
+      DataType type = DataType.ofCode(from.get());
+      VectorClock seen = EntryCodec.decodeClock(from);
+      VectorClock clock = EntryCodec.decodeClock(from);
+      long expireAtMillis = from.getLong();
+      long expiryHybridTime = from.getLong();
+      SortedMap<byte[], SingleElement> changed = new TreeMap<>(Arrays::compareUnsigned);
+      for (int i = Varint.readCount(from, MIN_ELEMENT_BYTES); i > 0; i--) {
+        byte[] key = readBytes(from);
+        byte[] element = readBytes(from);
+        changed.put(
+            key, element.length == 0 ? SingleElement.NOTHING : StoredElement.decode(element));
+      }
+      if (from.hasRemaining()) {
+        throw StoreException.corrupt("delta does not end where it should");
+      }
+      return new EntryDelta(type, seen, clock, expireAtMillis, expiryHybridTime, changed);
+    } catch (BufferUnderflowException tooShort) {
+      throw StoreException.corrupt("delta ends early");
+    }
+  }
+
+  private static byte[] readBytes(ByteBuffer from) {
+    byte[] bytes = new byte[Varint.readCount(from, 1)];
+    from.get(bytes);
+    return bytes;
+  }
+
+  private static int sizeOf(VectorClock clock) {
+    int size = Varint.sizeOf(clock.size());
+    for (int i = 0; i < clock.size(); i++) {
+      size += Long.BYTES + Varint.sizeOf(clock.counter(i));
+    }
+    return size;
+  }
+
+  private static void encode(VectorClock clock, ByteBuffer into) {
+    Varint.write(clock.size(), into);
+    for (int i = 0; i < clock.size(); i++) {
+      into.putLong(clock.actor(i));
+      Varint.write(clock.counter(i), into);
+    }
+  }
+}

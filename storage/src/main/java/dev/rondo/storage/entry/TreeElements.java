@@ -1,0 +1,423 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.tree.Measure;
+import dev.rondo.storage.tree.PageSource;
+import dev.rondo.storage.tree.PageTree;
+import dev.rondo.storage.tree.Summary;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Elements of a large collection, in a tree of pages: a change costs O(log n). Lists, streams and
+ * the parts of a string are in the order of their keys, others in that of the keys' hashes, which
+ * is the scan order. A sorted set has a second tree, in the order of its scores. See {@code
+ * storage/FORMAT.md}, "Trees".
+ */
+public final class TreeElements extends MapElements {
+  /** Collections of fewer elements than this stay in their row, unless they are heavy. */
+  public static final int MIN_ELEMENTS = 512;
+
+  private static final int MIN_HEAVY_ELEMENTS = 128;
+  private static final long HEAVY_BYTES = 64 << 10;
+  private static final int HASH_BYTES = Integer.BYTES;
+
+  /** The id of a tree that belongs to no row yet. */
+  static final long UNSTORED = 0;
+
+  private final DataType type;
+  private final long collection;
+  private final PageTree elements;
+  private final @Nullable PageTree byValue;
+  private final boolean resident;
+
+  /** The changes by edits since these elements were stored. */
+  private final SortedMap<byte[], SingleElement> changes;
+
+  private TreeElements(
+      DataType type,
+      long collection,
+      PageTree elements,
+      @Nullable PageTree byValue,
+      boolean resident,
+      SortedMap<byte[], SingleElement> changes) {
+    this.type = type;
+    this.collection = collection;
+    this.elements = elements;
+    this.byValue = byValue;
+    this.resident = resident;
+    this.changes = changes;
+  }
+
+  /** The same elements in a tree. The array knows the orders of both trees. */
+  static TreeElements of(DataType type, ArrayElements array) {
+    PageTree empty = PageTree.empty(new ElementMeasure(type));
+    PageTree.Edit[] all = new PageTree.Edit[array.size()];
+    SingleElement last = SingleElement.NOTHING;
+    byte[] stored = NO_VALUE;
+    for (int i = 0; i < all.length; i++) {
+      SingleElement element = array.element(i);
+      if (element != last) {
+        stored = StoredElement.encode(element);
+        last = element;
+      }
+      all[i] = new PageTree.Edit(placeKey(type, array.key(i)), stored);
+    }
+    List<PageTree.Edit> inOrder = Arrays.asList(all);
+    if (isHashed(type)) {
+      MapElements.Scanned byHash = array.scanned();
+      inOrder = IntStream.range(0, all.length).mapToObj(i -> all[byHash.place(i)]).toList();
+    }
+    PageTree byValue = type == DataType.SORTED_SET ? rankTree(array) : null;
+    return new TreeElements(type, UNSTORED, empty.edit(inOrder), byValue, true, NO_CHANGES);
+  }
+
+  private static PageTree rankTree(ArrayElements array) {
+    MapElements.Ranked ranked = array.ranked();
+    List<PageTree.Edit> all = new ArrayList<>(array.size());
+    for (int rank = 0; rank < array.size(); rank++) {
+      all.add(new PageTree.Edit(rankKey(ranked.value(rank), ranked.key(rank)), NO_VALUE));
+    }
+    return PageTree.empty(Measure.COUNT).edit(all);
+  }
+
+  /**
+   * Whether elements are kept in a tree.
+   *
+   * @param minElements see {@link #fitting}
+   */
+  static boolean isLarge(ArrayElements array, int minElements) {
+    boolean heavy =
+        array.size() >= Math.min(MIN_HEAVY_ELEMENTS, minElements)
+            && array.weightBytes() > HEAVY_BYTES;
+    return heavy || array.size() >= minElements;
+  }
+
+  /**
+   * Elements in the form they are to be kept in.
+   *
+   * @param minElements from how many on they are kept in a tree: {@link #MIN_ELEMENTS}
+   */
+  static Elements fitting(DataType type, Elements elements, int minElements) {
+    if (elements instanceof ArrayElements array) {
+      return isLarge(array, minElements) ? of(type, array) : array;
+    }
+    if (elements instanceof TreeElements tree
+        && tree.size() < Math.min(MIN_HEAVY_ELEMENTS, minElements) / 2) {
+      return tree.inMemory();
+    }
+    return elements;
+  }
+
+  @Override
+  public long collection() {
+    return collection;
+  }
+
+  /** Whether all of it is in memory, so that nothing is read from the disk. */
+  public boolean isResident() {
+    return resident;
+  }
+
+  /** The same elements, with pages read from elsewhere. */
+  public TreeElements from(PageSource source) {
+    return with(collection, elements.from(source), byValue == null ? null : byValue.from(source));
+  }
+
+  private TreeElements with(long newCollection, PageTree tree, @Nullable PageTree ranked) {
+    return new TreeElements(type, newCollection, tree, ranked, resident, changes);
+  }
+
+  /**
+   * The same elements as a row keeps them: as the collection with this id, and from now on {@link
+   * #changesSince} counts from here.
+   */
+  public TreeElements keptAs(long id) {
+    return new TreeElements(type, id, elements, byValue, resident, NO_CHANGES);
+  }
+
+  /**
+   * Stores the pages that are new in these elements, and frees those that are not part of them.
+   *
+   * @param before what the store has of the same collection; null for nothing
+   */
+  public void store(@Nullable TreeElements before, PageTree.PageStore pages) {
+    elements.replace(before == null ? null : before.elements, pages);
+    if (byValue != null) {
+      byValue.replace(before == null ? null : before.byValue, pages);
+    }
+  }
+
+  /** The same elements, whose pages are all stored, without those that are held in memory. */
+  public TreeElements released() {
+    return new TreeElements(
+        type,
+        collection,
+        elements.released(),
+        byValue == null ? null : byValue.released(),
+        false,
+        NO_CHANGES);
+  }
+
+  /**
+   * The same elements, which hold only the pages that are not stored.
+   *
+   * @param source has all others
+   */
+  public TreeElements withoutStored(PageSource source) {
+    return new TreeElements(
+        type,
+        collection,
+        elements.withoutStored().from(source),
+        byValue == null ? null : byValue.withoutStored().from(source),
+        false,
+        changes);
+  }
+
+  // The row's contents.
+
+  int rootsSizeBytes() {
+    return elements.rootSizeBytes() + (byValue == null ? 0 : byValue.rootSizeBytes());
+  }
+
+  void encodeRoots(ByteBuffer into) {
+    elements.encodeRoot(into);
+    if (byValue != null) {
+      byValue.encodeRoot(into);
+    }
+  }
+
+  static TreeElements decodeRoots(
+      DataType type, long collection, ByteBuffer from, PageSource source) {
+    return new TreeElements(
+        type,
+        collection,
+        PageTree.decodeRoot(from, source, new ElementMeasure(type)),
+        type == DataType.SORTED_SET ? PageTree.decodeRoot(from, source, Measure.COUNT) : null,
+        false,
+        NO_CHANGES);
+  }
+
+  // Looking things up.
+
+  @Override
+  public int size() {
+    return elements.size();
+  }
+
+  @Override
+  public int dottedValues() {
+    return elements.summary().dottedValues();
+  }
+
+  @Override
+  public byte[] key(int i) {
+    return keyOf(elements.at(i).key());
+  }
+
+  @Override
+  public SingleElement element(int i) {
+    return StoredElement.decode(elements.at(i).value());
+  }
+
+  @Override
+  public int indexOf(byte[] key) {
+    return elements.indexOf(placeKey(key));
+  }
+
+  /** Whether a type's elements are in the order of their keys' hashes. */
+  static boolean isHashed(DataType type) {
+    return switch (type) {
+      case SET, SORTED_SET, HASH -> true;
+      case STRING, LIST, STREAM -> false;
+    };
+  }
+
+  private boolean isHashed() {
+    return isHashed(type);
+  }
+
+  private byte[] placeKey(byte[] key) {
+    return placeKey(type, key);
+  }
+
+  /** The key of an element in the tree. */
+  private static byte[] placeKey(DataType type, byte[] key) {
+    return isHashed(type)
+        ? ByteBuffer.allocate(HASH_BYTES + key.length).putInt((int) hashOf(key)).put(key).array()
+        : key;
+  }
+
+  private byte[] keyOf(byte[] placeKey) {
+    return isHashed() ? Arrays.copyOfRange(placeKey, HASH_BYTES, placeKey.length) : placeKey;
+  }
+
+  @Override
+  public Ranked ranked() {
+    PageTree order = byValue;
+    if (order == null) {
+      throw new IllegalStateException("a " + type + " has no order of values");
+    }
+    return new Ranked() {
+      @Override
+      public byte[] key(int rank) {
+        byte[] valueAndKey = order.at(rank).key();
+        return Arrays.copyOfRange(valueAndKey, Scores.BYTES, valueAndKey.length);
+      }
+
+      @Override
+      public byte[] value(int rank) {
+        return Arrays.copyOf(order.at(rank).key(), Scores.BYTES);
+      }
+
+      @Override
+      public int rankOf(byte[] key, byte[] value) {
+        return order.indexOf(rankKey(value, key));
+      }
+    };
+  }
+
+  private static byte[] rankKey(byte[] value, byte[] key) {
+    if (value.length != Scores.BYTES) {
+      throw StoreException.corrupt("a score of " + value.length + " bytes");
+    }
+    return ByteBuffer.allocate(value.length + key.length).put(value).put(key).array();
+  }
+
+  @Override
+  public Scanned scanned() {
+    if (!isHashed()) {
+      throw new IllegalStateException("a " + type + " is not scanned");
+    }
+    return new Scanned() {
+      @Override
+      public int place(int position) {
+        return position;
+      }
+
+      @Override
+      public int firstFrom(long hash) {
+        if (hash >>> Integer.SIZE != 0) {
+          return size();
+        }
+        int index = elements.indexOf(ByteBuffer.allocate(HASH_BYTES).putInt((int) hash).array());
+        return index >= 0 ? index : -index - 1;
+      }
+    };
+  }
+
+  @Override
+  public HashFields.Expiries fieldExpiries() {
+    Summary all = elements.summary();
+    return new HashFields.Expiries(all.firstEndMillis(), all.lastEndMillis());
+  }
+
+  // Changes.
+
+  @Override
+  public Elements edit(ElementEdits edits, Dot dot) {
+    SortedMap<byte[], SingleElement> changed = new TreeMap<>(Arrays::compareUnsigned);
+    for (Map.Entry<byte[], SingleElement> element : edited(edits, dot)) {
+      changed.put(element.getKey(), element.getValue());
+    }
+    return with(changed);
+  }
+
+  @Override
+  Elements with(SortedMap<byte[], SingleElement> changed) {
+    List<PageTree.Edit> edits = new ArrayList<>(changed.size());
+    SortedMap<byte[], PageTree.Edit> rankEdits = new TreeMap<>(Arrays::compareUnsigned);
+    for (Map.Entry<byte[], SingleElement> change : changed.entrySet()) {
+      byte[] key = change.getKey();
+      SingleElement after = change.getValue();
+      byte[] placeKey = placeKey(key);
+      byte[] stored = after.isEmpty() ? null : StoredElement.encode(after);
+      edits.add(new PageTree.Edit(placeKey, stored));
+      if (byValue != null) {
+        byte[] before = elements.get(placeKey);
+        if (before != null) {
+          byte[] rankKey = rankKey(StoredElement.decode(before).value(0), key);
+          rankEdits.put(rankKey, new PageTree.Edit(rankKey, null));
+        }
+        if (!after.isEmpty()) {
+          byte[] rankKey = rankKey(after.value(0), key);
+          rankEdits.put(rankKey, new PageTree.Edit(rankKey, NO_VALUE));
+        }
+      }
+    }
+    edits.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+    PageTree edited = elements.edit(edits);
+    if (edited.size() == 0) {
+      return NONE;
+    }
+    PageTree ranked = byValue == null ? null : byValue.edit(List.copyOf(rankEdits.values()));
+    return new TreeElements(type, collection, edited, ranked, resident, changesWith(changed));
+  }
+
+  private SortedMap<byte[], SingleElement> changesWith(SortedMap<byte[], SingleElement> changed) {
+    if (changes.isEmpty()) {
+      return changed;
+    }
+    SortedMap<byte[], SingleElement> all = new TreeMap<>(changes);
+    all.putAll(changed);
+    return all;
+  }
+
+  @Override
+  @Nullable SortedMap<byte[], SingleElement> changesSince(MapElements before) {
+    return collection != UNSTORED && before.collection() == collection ? changes : null;
+  }
+
+  private static final byte[] NO_VALUE = {};
+
+  @Override
+  public ArrayElements inMemory() {
+    List<Map.Entry<byte[], SingleElement>> all = new ArrayList<>(size());
+    for (int i = 0; i < size(); i++) {
+      all.add(Map.entry(key(i), element(i)));
+    }
+    if (isHashed()) {
+      all.sort(Map.Entry.comparingByKey(Arrays::compareUnsigned));
+    }
+    byte[][] keys = new byte[all.size()][];
+    SingleElement[] values = new SingleElement[keys.length];
+    for (int i = 0; i < keys.length; i++) {
+      keys[i] = all.get(i).getKey();
+      values[i] = all.get(i).getValue();
+    }
+    return ArrayElements.decoded(keys, values);
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return size() == 0;
+  }
+
+  @Override
+  public long latestHybridTime() {
+    return elements.summary().latestHybridTime();
+  }
+
+  /** What these elements would weigh in an array: the same on every node. */
+  @Override
+  public long weightBytes() {
+    return 64
+        + size() * (ArrayElements.ELEMENT_BYTES + SingleElement.BYTES)
+        + (long) dottedValues() * SingleElement.SIBLING_BYTES
+        + elements.summary().bytes();
+  }
+
+  @Override
+  public long memoryBytes() {
+    long held = elements.heldBytes() + (byValue == null ? 0 : byValue.heldBytes());
+    return 512 + (resident ? weightBytes() : Math.min(held, weightBytes()));
+  }
+}

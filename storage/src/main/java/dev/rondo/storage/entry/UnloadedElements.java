@@ -1,0 +1,33 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.version.VectorClock;
+/**
+ * The contents of an entry that were not read from the disk. The version is in memory, which is
+ * enough for TTL, EXISTS and TYPE, and for a write that replaces the contents.
+ *
+ * @param latestHybridTime the latest hybrid time of the contents' dots
+ * @param fieldsEndMillis when the last field of a hash expires, in milliseconds since 1970; {@link
+ *     Entry#NO_EXPIRY} when one never does, and for other types
+ * @param collection the tree that has them, see {@link TreeElements#collection}; 0 for none
+ * @param weightBytes their size in memory; an estimate for rows of format 1
+ */
+public record UnloadedElements(
+    long latestHybridTime, long fieldsEndMillis, long collection, long weightBytes)
+    implements Elements {
+  private static final long MEMORY_BYTES = 32;
+
+  @Override
+  public boolean isEmpty() {
+    return false;
+  }
+
+  @Override
+  public long memoryBytes() {
+    return MEMORY_BYTES;
+  }
+
+  @Override
+  public Elements merge(VectorClock clock, Elements other, VectorClock otherClock) {
+    throw new IllegalStateException("elements are not loaded");
+  }
+}

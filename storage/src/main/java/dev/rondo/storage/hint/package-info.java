@@ -1,0 +1,7 @@
+/**
+ * Writes that other nodes miss: the interface of their store, and their bytes. May use {@code bytes} and {@code key}.
+ */
+@NullMarked
+package dev.rondo.storage.hint;
+
+import org.jspecify.annotations.NullMarked;

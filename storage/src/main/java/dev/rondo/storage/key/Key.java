@@ -1,0 +1,85 @@
+package dev.rondo.storage.key;
+
+import dev.rondo.storage.bytes.Murmur3;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * The name of an entry: a database number and the key's bytes.
+ *
+ * <p>The array is not copied: the caller must not change it any more.
+ */
+public final class Key {
+  private final int database;
+  private final byte[] bytes;
+  private final int hash;
+
+  /** The slot plus one; 0 until it is computed. Threads may compute it at the same time. */
+  private int slotPlusOne;
+
+  /**
+   * @param database 0 to 255
+   * @param bytes the key as the client sent it; owned by this key from now on
+   */
+  public Key(int database, byte[] bytes) {
+    this(database, bytes, Murmur3.hash32(bytes), 0);
+  }
+
+  private Key(int database, byte[] bytes, int hash, int slotPlusOne) {
+    if (database < 0 || database > 255) {
+      throw new IllegalArgumentException("database out of range: " + database);
+    }
+    this.database = database;
+    this.bytes = bytes;
+    this.hash = hash;
+    this.slotPlusOne = slotPlusOne;
+  }
+
+  /** The number of the database, 0 to 255. */
+  public int database() {
+    return database;
+  }
+
+  /** The key's bytes; not to be changed. */
+  public byte[] bytes() {
+    return bytes;
+  }
+
+  /** Murmur3 of the bytes: the position of the key within its slot, part of the row key. */
+  public int hash() {
+    return hash;
+  }
+
+  /** The ring slot of the key, 0 to 16383. */
+  public int slot() {
+    int known = slotPlusOne;
+    if (known == 0) {
+      known = Slots.of(bytes) + 1;
+      slotPlusOne = known;
+    }
+    return known - 1;
+  }
+
+  /** The same name in another database. */
+  public Key inDatabase(int otherDatabase) {
+    return otherDatabase == database ? this : new Key(otherDatabase, bytes, hash, slotPlusOne);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Key key
+        && key.hash == hash
+        && key.database == database
+        && Arrays.equals(key.bytes, bytes);
+  }
+
+  @Override
+  public int hashCode() {
+    return hash * 31 + database;
+  }
+
+  @Override
+  public String toString() {
+    return database + "/" + new String(bytes, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * The name of an entry, and the slot that it belongs to. May use {@code bytes}.
+ */
+@NullMarked
+package dev.rondo.storage.key;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,58 @@
+package dev.rondo.storage.store;
+
+import dev.rondo.storage.entry.Entry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of one row, applied under the key's lock: it receives the stored entry and returns the
+ * new one. It must have no side effects, because it may be applied again after a failed attempt.
+ *
+ * @param <T> the type of the result
+ */
+public interface Mutation<T extends @Nullable Object> {
+  /** What to do with the row, and what to answer. */
+  record Outcome<T extends @Nullable Object>(T result, Action action, @Nullable Entry entry) {
+    public static <T extends @Nullable Object> Outcome<T> keep(T result) {
+      return new Outcome<>(result, Action.KEEP, null);
+    }
+
+    public static <T extends @Nullable Object> Outcome<T> put(T result, Entry entry) {
+      return new Outcome<>(result, Action.PUT, entry);
+    }
+
+    public static <T extends @Nullable Object> Outcome<T> purge(T result) {
+      return new Outcome<>(result, Action.PURGE, null);
+    }
+  }
+
+  /** What happens to the row. */
+  enum Action {
+    /** The row stays as it is. */
+    KEEP,
+    /** The row becomes the entry given. */
+    PUT,
+    /** The row is removed with its vector clock. */
+    PURGE
+  }
+
+  /**
+   * Decides.
+   *
+   * @param stored the stored entry, also an expired one or a tombstone; null when there is none
+   */
+  Outcome<T> apply(@Nullable Entry stored);
+
+  /** Whether {@link #apply} uses the contents; if not, the entry may be unloaded. */
+  default boolean needsElements() {
+    return true;
+  }
+
+  /**
+   * Whether {@link #apply} uses the stored version. If not, it may receive an entry that
+   * {@linkplain Entry#isUnreadable stands for an unreadable row}. Otherwise the change of such a
+   * row fails with {@link dev.rondo.storage.StoreException.Kind#UNREADABLE}.
+   */
+  default boolean needsVersion() {
+    return true;
+  }
+}

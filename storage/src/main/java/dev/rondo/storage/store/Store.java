@@ -1,0 +1,174 @@
+package dev.rondo.storage.store;
+
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's rows: reads, changes under the key's lock, transactions, scans, and the commit that
+ * makes changes durable.
+ *
+ * <p>Every reader sees a change as soon as it is applied, but it is durable only after the next
+ * {@link #commit}. Commit before a reply leaves the node, also the reply of a read: so no client
+ * ever sees a value that a crash could undo.
+ *
+ * <p>All methods may be called on any thread, also on event loops, which they never block on the
+ * disk. They complete on the caller's thread if everything is in memory, and otherwise on a thread
+ * of the store, which commits before. Operations that are under way at the same time have no order.
+ * To keep the order of a connection's commands, start each one when the previous one has completed.
+ */
+public interface Store extends MerkleStore, AutoCloseable {
+  /**
+   * Reads a row as it is stored, also an expired entry or a tombstone.
+   *
+   * @param needsElements false when the version is enough: the entry may then be unloaded
+   */
+  void read(Key key, boolean needsElements, Completion<@Nullable Entry> done);
+
+  /** Changes one row under its lock. A mutation that throws changes nothing, and fails. */
+  <T extends @Nullable Object> void mutate(Key key, Mutation<T> mutation, Completion<T> done);
+
+  /** Runs a transaction over the rows of the given keys. One that throws changes nothing. */
+  <T extends @Nullable Object> void transact(
+      Iterable<Key> keys, StoreTransaction<T> work, Completion<T> done);
+
+  /**
+   * Runs a transaction over all rows while nothing else changes. Slow; for rare use. Always
+   * completes on a thread of the store.
+   */
+  <T extends @Nullable Object> void transactExclusively(
+      StoreTransaction<T> work, Completion<T> done);
+
+  /**
+   * Some of the rows that are known to be unreadable: they cannot be decoded, a page of a
+   * collection is missing, or the disk returned corrupt data. Reading one fails with {@link
+   * StoreException.Kind#UNREADABLE}, and scans return an entry that {@link Entry#isUnreadable}. The
+   * list is empty after a restart.
+   */
+  List<Key> unreadable();
+
+  /**
+   * Reads a page of rows after a cursor. A row that exists during the whole scan is returned at
+   * least once.
+   *
+   * @param cursor {@link ScanPage#END} for the beginning, or the next cursor of the previous page
+   * @param maxRows about how many rows of the database to return. There may be a few more, because
+   *     rows with equal hashes come together, and fewer, because a limited number of rows of other
+   *     databases is skipped
+   */
+  void scan(int database, long cursor, int maxRows, Completion<ScanPage> done);
+
+  /**
+   * As {@link #scan}, over all databases and some slots, to compare or move them. Keys have the
+   * number of their database; rows of flushed databases are skipped. Does not change the cache.
+   *
+   * @param firstSlot the first slot, 0 to 16383
+   * @param lastSlot the last slot, included
+   * @param cursor {@link ScanPage#END} for the beginning, or the next cursor of the previous page
+   *     of these slots
+   */
+  void scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done);
+
+  /**
+   * Deletes all rows of some slots, also tombstones. Runs in steps, between which others read and
+   * write; a row that is written meanwhile may stay. After a failure, rows that were deleted stay
+   * deleted.
+   *
+   * @param firstSlot the first slot, 0 to 16383
+   * @param lastSlot the last slot, included
+   * @param done receives the number of deleted rows when that is committed
+   */
+  void dropSlots(int firstSlot, int lastSlot, Completion<Long> done);
+
+  /**
+   * The event up to which a database was flushed; 0 for never. Rows that have seen no later event
+   * must not return from other nodes. Does not change while a lock of one of the database's rows is
+   * held, as in a {@link Mutation}.
+   */
+  long flushedUpTo(int database);
+
+  /**
+   * The number of rows with elements in a database, with expired ones that were not removed yet.
+   */
+  long size(int database);
+
+  /** How many of those have an expiry. */
+  long sizeWithExpiry(int database);
+
+  /**
+   * The size of all keys and values of a database in bytes; an estimate for rows that the first
+   * release wrote.
+   */
+  long bytes(int database);
+
+  /**
+   * Makes all applied changes durable, as {@code appendfsync} demands.
+   *
+   * <p>When the disk fails, uncommitted changes are lost and no more are accepted; reads continue.
+   * Then the next commit of every thread fails once, so that each learns that its changes are lost.
+   *
+   * @throws StoreException when the disk failed: no reply may be sent for what this thread changed
+   *     or read since its last commit
+   * @param whenCommitted called later, on a thread of the store, if and only if this returns {@link
+   *     Commit#PENDING}; it receives null, or the failure after which no reply may be sent
+   */
+  Commit commit(CommitListener whenCommitted);
+
+  /** The result of {@link #commit}. */
+  enum Commit {
+    /** Everything is durable now. */
+    DONE,
+    /** The commit continues in the background and calls the listener at its end. */
+    PENDING
+  }
+
+  /** Whether all applied changes were forced to disk, not only written to the operating system. */
+  boolean isSynced();
+
+  /**
+   * Runs a task on any thread when all changes applied so far are forced to disk. Never runs it
+   * with {@code appendfsync no}, or after a failure of the disk.
+   */
+  void whenSynced(Runnable task);
+
+  /** Receives the end of a pending commit. */
+  interface CommitListener {
+    void committed(@Nullable StoreException failure);
+  }
+
+  /**
+   * Changes when the log is forced to disk, from the next commit on: {@code CONFIG SET
+   * appendfsync}.
+   */
+  void setFsync(StoreSettings.Fsync fsync);
+
+  /**
+   * How many milliseconds ago a key was last read or written, to about a second; -1 when that is
+   * not known: then the entry's latest hybrid time says when it was written. Does not count as a
+   * read.
+   */
+  long idleMillis(Key key);
+
+  /** Sets how long a key that was just written counts as unused: RESTORE with IDLETIME. */
+  void setIdleMillis(Key key, long idleMillis);
+
+  /**
+   * Writes a consistent copy of all committed data to a new directory. A store that is opened on
+   * the copy gets its own actor, because two nodes must never write with the same one.
+   */
+  void checkpoint(Path directory);
+
+  /** This node's id in vector clocks; it belongs to the data directory. */
+  long actor();
+
+  /** Figures for INFO and metrics; cheap enough to call once a second. */
+  StoreStatistics statistics();
+
+  /** Commits, stops background work, closes the files. */
+  @Override
+  void close();
+}

@@ -1,0 +1,78 @@
+package dev.rondo.storage.store;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Work on several rows as one transaction: other requests see all of it or nothing, also after a
+ * crash.
+ *
+ * @param <T> the type of the result
+ */
+public interface StoreTransaction<T extends @Nullable Object> {
+  /** Does the work through {@code rows}, without anything asynchronous. */
+  T run(Rows rows);
+
+  /** A row's contents that can be used after the transaction. */
+  interface Held extends AutoCloseable {
+    /** The row; null when there is none. */
+    @Nullable Entry entry();
+
+    @Override
+    void close();
+
+    /** An entry that needs no closing. */
+    static Held of(@Nullable Entry entry) {
+      return new Held() {
+        @Override
+        public @Nullable Entry entry() {
+          return entry;
+        }
+
+        @Override
+        public void close() {}
+      };
+    }
+  }
+
+  /** The rows as the transaction sees them, with its own changes. */
+  interface Rows {
+    /**
+     * A row with its contents, as stored; null when there is none. Key must be one that was named.
+     */
+    @Nullable Entry read(Key key);
+
+    /**
+     * As {@link #read}, for a row that this transaction does not change. The entry can be used
+     * after the transaction, until it is closed.
+     */
+    Held hold(Key key);
+
+    /** Changes a row. The key must be one that was named, unless the transaction is exclusive. */
+    <T extends @Nullable Object> T mutate(Key key, Mutation<T> mutation);
+
+    /** Empties a database; only in an exclusive transaction. */
+    default void flush(int database) {
+      flush(database, 0);
+    }
+
+    /**
+     * Empties a database and stores the event up to which it is flushed, unless it was already
+     * flushed up to that event or a later one; only in an exclusive transaction.
+     *
+     * @param upTo the number of an event, as in vector clocks; 0 to store nothing. See {@link
+     *     Store#flushedUpTo}
+     */
+    void flush(int database, long upTo);
+
+    /** Exchanges two databases; only in an exclusive transaction. */
+    void swap(int one, int other);
+
+    /** How many rows with elements a database has. */
+    long size(int database);
+
+    /** A page of rows; only in an exclusive transaction. See {@link Store#scan}. */
+    ScanPage scan(int database, long cursor, int maxRows);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.rondo.storage.stream;
+
+import dev.rondo.storage.StoreException;
+import java.nio.ByteBuffer;
+
+/**
+ * When a consumer of a group was there: the value of an element {@link StreamKeys#consumer}.
+ *
+ * <pre>
+ * seenMillis(8) activeMillis(8, signed)
+ * </pre>
+ *
+ * @param seenMillis when it last asked for something, in milliseconds since 1970
+ * @param activeMillis when it last got something, or {@link #NEVER}
+ */
+public record StreamConsumer(long seenMillis, long activeMillis) {
+  /** The time at which it last got something when it never did. */
+  public static final long NEVER = -1;
+
+  private static final int BYTES = 2 * Long.BYTES;
+
+  /**
+   * Reads it.
+   *
+   * @throws StoreException when these are no bytes of a consumer
+   */
+  public static StreamConsumer decode(byte[] stored) {
+    if (stored.length != BYTES) {
+      throw StoreException.corrupt("not the state of a stream's consumer");
+    }
+    ByteBuffer from = ByteBuffer.wrap(stored);
+    return new StreamConsumer(from.getLong(), from.getLong());
+  }
+
+  public byte[] encode() {
+    return ByteBuffer.allocate(BYTES).putLong(seenMillis).putLong(activeMillis).array();
+  }
+
+  /** What two nodes saw at once: the later times. */
+  public StreamConsumer merge(StreamConsumer other) {
+    return new StreamConsumer(
+        Math.max(seenMillis, other.seenMillis), Math.max(activeMillis, other.activeMillis));
+  }
+}

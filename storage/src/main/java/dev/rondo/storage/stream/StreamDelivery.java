@@ -1,0 +1,45 @@
+package dev.rondo.storage.stream;
+
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.StoreException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+
+/**
+ * The consumer that received a pending entry: the value of an element {@link StreamKeys#pending}.
+ *
+ * <pre>
+ * deliveredMillis(8) deliveries(varint) consumer
+ * </pre>
+ *
+ * @param deliveredMillis when it was last delivered, in milliseconds since 1970
+ * @param deliveries how often it was delivered
+ * @param consumer the name of the consumer; not to be changed
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record StreamDelivery(long deliveredMillis, long deliveries, byte[] consumer) {
+  /**
+   * Reads it.
+   *
+   * @throws StoreException when these are no bytes of a pending entry
+   */
+  public static StreamDelivery decode(byte[] stored) {
+    ByteBuffer from = ByteBuffer.wrap(stored);
+    try {
+      long deliveredMillis = from.getLong();
+      long deliveries = Varint.read(from);
+      byte[] consumer = new byte[from.remaining()];
+      from.get(consumer);
+      return new StreamDelivery(deliveredMillis, deliveries, consumer);
+    } catch (BufferUnderflowException e) {
+      throw StoreException.corrupt("not a pending entry of a stream");
+    }
+  }
+
+  public byte[] encode() {
+    ByteBuffer into = ByteBuffer.allocate(Long.BYTES + Varint.sizeOf(deliveries) + consumer.length);
+    into.putLong(deliveredMillis);
+    Varint.write(deliveries, into);
+    return into.put(consumer).array();
+  }
+}

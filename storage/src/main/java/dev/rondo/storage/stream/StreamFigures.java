@@ -1,0 +1,51 @@
+package dev.rondo.storage.stream;
+
+import dev.rondo.storage.StoreException;
+import java.nio.ByteBuffer;
+
+/**
+ * What is true of a whole stream: the value of its element {@link StreamKeys#figures}.
+ *
+ * <pre>
+ * lastId(16) entriesAdded(8) maxDeletedId(16)
+ * </pre>
+ *
+ * @param lastId the highest id ever given to an entry
+ * @param entriesAdded how many entries were ever added
+ * @param maxDeletedId the highest id of an entry that was deleted one by one
+ */
+public record StreamFigures(StreamId lastId, long entriesAdded, StreamId maxDeletedId) {
+  private static final int BYTES = 2 * StreamId.BYTES + Long.BYTES;
+
+  /** Those of a stream that never had an entry. */
+  public static final StreamFigures NONE = new StreamFigures(StreamId.MIN, 0, StreamId.MIN);
+
+  /**
+   * Reads them.
+   *
+   * @throws StoreException when these are no bytes of figures
+   */
+  public static StreamFigures decode(byte[] stored) {
+    if (stored.length != BYTES) {
+      throw StoreException.corrupt("not the figures of a stream");
+    }
+    ByteBuffer from = ByteBuffer.wrap(stored);
+    return new StreamFigures(StreamId.read(from), from.getLong(), StreamId.read(from));
+  }
+
+  public byte[] encode() {
+    ByteBuffer into = ByteBuffer.allocate(BYTES);
+    lastId.write(into);
+    into.putLong(entriesAdded);
+    maxDeletedId.write(into);
+    return into.array();
+  }
+
+  /** What two nodes came to at once: the higher one of each, so that nothing falls back. */
+  public StreamFigures merge(StreamFigures other) {
+    return new StreamFigures(
+        StreamId.max(lastId, other.lastId),
+        Math.max(entriesAdded, other.entriesAdded),
+        StreamId.max(maxDeletedId, other.maxDeletedId));
+  }
+}

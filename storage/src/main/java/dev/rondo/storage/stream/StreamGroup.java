@@ -1,0 +1,49 @@
+package dev.rondo.storage.stream;
+
+import dev.rondo.storage.StoreException;
+import java.nio.ByteBuffer;
+
+/**
+ * How far a consumer group of a stream has come: the value of an element {@link StreamKeys#group}.
+ *
+ * <pre>
+ * lastDeliveredId(16) entriesRead(8, signed)
+ * </pre>
+ *
+ * @param lastDeliveredId up to where entries were handed to consumers
+ * @param entriesRead how many entries that is from the stream's very first on, or {@link #UNKNOWN}
+ */
+public record StreamGroup(StreamId lastDeliveredId, long entriesRead) {
+  /** The number of entries when it is not known. */
+  public static final long UNKNOWN = -1;
+
+  private static final int BYTES = StreamId.BYTES + Long.BYTES;
+
+  /**
+   * Reads it.
+   *
+   * @throws StoreException when these are no bytes of a group
+   */
+  public static StreamGroup decode(byte[] stored) {
+    if (stored.length != BYTES) {
+      throw StoreException.corrupt("not the state of a stream's group");
+    }
+    ByteBuffer from = ByteBuffer.wrap(stored);
+    return new StreamGroup(StreamId.read(from), from.getLong());
+  }
+
+  public byte[] encode() {
+    ByteBuffer into = ByteBuffer.allocate(BYTES);
+    lastDeliveredId.write(into);
+    return into.putLong(entriesRead).array();
+  }
+
+  /** What two nodes came to at once: the one that came further. */
+  public StreamGroup merge(StreamGroup other) {
+    int order = lastDeliveredId.compareTo(other.lastDeliveredId);
+    if (order == 0) {
+      return entriesRead >= other.entriesRead ? this : other;
+    }
+    return order > 0 ? this : other;
+  }
+}

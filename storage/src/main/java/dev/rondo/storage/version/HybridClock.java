@@ -1,0 +1,53 @@
+package dev.rondo.storage.version;
+
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Hybrid logical time (Kulkarni et al., "Logical Physical Clocks"): 48 bits of milliseconds since
+ * 1970 and 16 bits that count events within a millisecond, in one number that always grows.
+ *
+ * <p>Thread-safe.
+ */
+public final class HybridClock {
+  private static final int LOGICAL_BITS = 16;
+
+  private final InstantSource physical;
+  private final AtomicLong last = new AtomicLong();
+
+  public HybridClock(InstantSource physical) {
+    this.physical = physical;
+  }
+
+  /** A time later than all previous ones, and than every observed time. */
+  public long next() {
+    return nextAfter(0);
+  }
+
+  /** A time that is also later than a given one. */
+  public long nextAfter(long seen) {
+    long wall = physical.millis() << LOGICAL_BITS;
+    long previous;
+    long reading;
+    do {
+      previous = last.get();
+      reading = Math.max(wall, Math.max(previous, seen) + 1);
+    } while (!last.compareAndSet(previous, reading));
+    return reading;
+  }
+
+  /** All later times will be later than this one, which came from another node or from the disk. */
+  public void observe(long hybridTime) {
+    last.accumulateAndGet(hybridTime, Math::max);
+  }
+
+  /** The wall clock part of a reading, in milliseconds since 1970. */
+  public static long millisOf(long hybridTime) {
+    return hybridTime >>> LOGICAL_BITS;
+  }
+
+  /** A reading that is later by so many milliseconds. */
+  public static long plusMillis(long hybridTime, long millis) {
+    return hybridTime + (millis << LOGICAL_BITS);
+  }
+}

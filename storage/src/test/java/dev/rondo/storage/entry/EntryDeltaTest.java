@@ -1,0 +1,180 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.StoreException;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Arrays;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class EntryDeltaTest {
+  private static byte[] bytes(String text) {
+    return text.getBytes(US_ASCII);
+  }
+
+  private static Entry entry(VectorClock clock, Elements elements) {
+    return new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, elements);
+  }
+
+  private static final VectorClock FIRST = VectorClock.EMPTY.advance(1, 5);
+  private static final VectorClock SECOND = FIRST.advance(1, 9);
+
+  private static final Entry BEFORE =
+      entry(
+          FIRST,
+          MapElements.of(
+              new ElementEdits()
+                  .add(bytes("a"))
+                  .add(bytes("b"))
+                  .add(bytes("x"))
+                  .add(bytes("y"))
+                  .add(bytes("z")),
+              new Dot(1, 5, 5)));
+
+  private static final Entry AFTER =
+      entry(
+          SECOND,
+          ((MapElements) BEFORE.elements())
+              .edit(new ElementEdits().remove(bytes("a")).add(bytes("c")), new Dot(1, 9, 9)));
+
+  private static final EntryDelta DELTA = Objects.requireNonNull(EntryDelta.between(BEFORE, AFTER));
+
+  @Test
+  void doesWhatTheEntryWouldDo() {
+    assertThat(row(DELTA.mergeInto(BEFORE))).isEqualTo(row(BEFORE.merge(AFTER)));
+    // a replica that has seen something besides
+    Entry other =
+        entry(
+            FIRST.advance(2, 7),
+            ((MapElements) BEFORE.elements())
+                .edit(new ElementEdits().add(bytes("a")).add(bytes("d")), new Dot(2, 7, 7)));
+    assertThat(row(DELTA.mergeInto(other))).isEqualTo(row(other.merge(AFTER)));
+  }
+
+  @Test
+  void twoInARowAreOne() {
+    VectorClock third = SECOND.advance(1, 12);
+    Entry last =
+        entry(
+            third,
+            ((MapElements) AFTER.elements())
+                .edit(new ElementEdits().remove(bytes("c")).add(bytes("e")), new Dot(1, 12, 12)));
+    EntryDelta next = Objects.requireNonNull(EntryDelta.between(AFTER, last));
+    assertThat(row(DELTA.then(next).mergeInto(BEFORE))).isEqualTo(row(last));
+  }
+
+  @Test
+  void aChangedExpiryCarriesNoContents() {
+    byte[] value = new byte[2000];
+    Entry before =
+        new Entry(
+            DataType.STRING, FIRST, Entry.NO_EXPIRY, 0, SingleElement.of(new Dot(1, 5, 5), value));
+    Entry after = new Entry(DataType.STRING, SECOND, 777, 9, before.elements());
+    EntryDelta delta = Objects.requireNonNull(EntryDelta.between(before, after));
+    assertThat(EntryDeltaCodec.sizeOf(delta)).isLessThan(60);
+    assertThat(row(delta.mergeInto(before))).isEqualTo(row(after));
+  }
+
+  @Test
+  void newContentsAreSentCompletely() {
+    Entry other =
+        entry(SECOND, MapElements.of(new ElementEdits().add(bytes("q")), new Dot(1, 9, 9)));
+    assertThat(EntryDelta.between(BEFORE, other)).isNull();
+    assertThat(EntryDelta.between(StoredRow.ABSENT.entry(), AFTER)).isNull();
+    assertThat(EntryDelta.between(AFTER, AFTER.asTombstone())).isNull();
+  }
+
+  @Test
+  void needsAReplicaThatHasSeenWhatTheWriterHad() {
+    assertThat(DELTA.fits(BEFORE)).isTrue();
+    assertThat(DELTA.fits(AFTER)).isTrue();
+    assertThat(DELTA.fits(null)).isFalse();
+    assertThat(DELTA.fits(entry(VectorClock.EMPTY.advance(2, 3), BEFORE.elements()))).isFalse();
+  }
+
+  @Test
+  void bytesOfADelta() {
+    byte[] encoded = EntryDeltaCodec.encode(DELTA);
+    byte[] expected = {
+      (byte) 0x81,
+      3,
+      1,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      1,
+      5,
+      1,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      1,
+      9, //
+      0x7F,
+      -1,
+      -1,
+      -1,
+      -1,
+      -1,
+      -1,
+      -1,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0, //
+      2,
+      1,
+      'a',
+      0,
+      1,
+      'c',
+      12,
+      1,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      1,
+      9,
+      0,
+      0
+    };
+    assertThat(encoded).isEqualTo(expected);
+    EntryDelta decoded = EntryDeltaCodec.decode(expected);
+    assertThat(row(decoded.mergeInto(BEFORE))).isEqualTo(row(AFTER));
+    assertThat(EntryDeltaCodec.isDelta(encoded)).isTrue();
+    assertThat(EntryDeltaCodec.isDelta(row(AFTER))).isFalse();
+  }
+
+  @Test
+  void refusesBytesThatAreNoDelta() {
+    byte[] good = EntryDeltaCodec.encode(DELTA);
+    for (int length = 0; length < good.length; length++) {
+      byte[] cut = Arrays.copyOf(good, length);
+      assertThatThrownBy(() -> EntryDeltaCodec.decode(cut)).isInstanceOf(StoreException.class);
+    }
+  }
+
+  private static byte[] row(Entry entry) {
+    return EntryCodec.encode(StoredRow.of(entry));
+  }
+}
