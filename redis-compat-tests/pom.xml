@@ -91,10 +91,10 @@
           </execution>
         </executions>
         <configuration>
-          <!-- tests mostly wait for servers: two processes run them at the same time -->
-          <forkCount>2</forkCount>
+          <!-- tests mostly wait for servers: three processes run them at the same time -->
+          <forkCount>3</forkCount>
           <!-- no search for leaks in the client libraries' own Netty: it takes most of the time -->
-          <argLine>@{argLine} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
           <systemPropertyVariables>
             <rondo.fork>${surefire.forkNumber}</rondo.fork>
             <rondo.lib>${project.basedir}/../server/target/rondo/lib</rondo.lib>

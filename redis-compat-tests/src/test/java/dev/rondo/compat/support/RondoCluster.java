@@ -23,11 +23,11 @@ public final class RondoCluster implements AutoCloseable {
   private final List<String> options;
   private final String password;
 
-  /** Tests may run in two processes at once; each takes ports of its own. */
-  private static final int PORTS = 5_000;
+  /** Tests may run in four processes at once; each takes ports of its own. */
+  private static final int PORTS = 2_500;
 
   /** With their bus ports they stay below those that the system gives to outgoing connections. */
-  private static final int FIRST_PORT = 11_000 + PORTS * (Integer.getInteger("rondo.fork", 1) % 2);
+  private static final int FIRST_PORT = 11_000 + PORTS * (Integer.getInteger("rondo.fork", 1) % 4);
 
   private RondoCluster(String seeds, List<String> options) {
     this.seeds = seeds;

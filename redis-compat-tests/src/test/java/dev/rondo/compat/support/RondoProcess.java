@@ -82,11 +82,7 @@ public final class RondoProcess extends ServerProcess {
    * @param nodeMemory the setting {@code node-memory}, for instance 512mb
    */
   public static RondoProcess startWithMemory(String nodeMemory, String... options) {
-    Program.Result computed =
-        Program.run(
-            PLAN_LIMIT,
-            "",
-            List.of(java(), "-cp", classPath(), MAIN, "jvm-options", "--node-memory", nodeMemory));
+    Program.Result computed = command(PLAN_LIMIT, "jvm-options", "--node-memory", nodeMemory);
     if (computed.exitCode() != 0) {
       throw new IllegalStateException(computed.output());
     }
@@ -97,9 +93,7 @@ public final class RondoProcess extends ServerProcess {
 
   /** Runs a command of the command line, such as {@code status}, to its end. */
   public static Program.Result command(Duration limit, String... words) {
-    List<String> line = new ArrayList<>(List.of(java(), "-cp", classPath(), MAIN));
-    line.addAll(List.of(words));
-    return Program.run(limit, "", line);
+    return Program.run(limit, "", cli(words));
   }
 
   /**
@@ -108,10 +102,9 @@ public final class RondoProcess extends ServerProcess {
    * @param output takes what it prints
    */
   public static Process begin(Path output, String... words) {
-    List<String> line = new ArrayList<>(List.of(java(), "-cp", classPath(), MAIN));
-    line.addAll(List.of(words));
+
     try {
-      return new ProcessBuilder(line)
+      return new ProcessBuilder(cli(words))
           .redirectErrorStream(true)
           .redirectOutput(output.toFile())
           .start();
@@ -139,6 +132,14 @@ public final class RondoProcess extends ServerProcess {
     return Path.of(System.getProperty("rondo.lib", "../server/target/rondo/lib"))
         .toAbsolutePath()
         .normalize();
+  }
+
+  private static List<String> cli(String... words) {
+    List<String> line = new ArrayList<>(List.of(java()));
+    line.addAll(jvmOptions("1g"));
+    line.addAll(List.of("-cp", classPath(), MAIN));
+    line.addAll(List.of(words));
+    return line;
   }
 
   private static String java() {
