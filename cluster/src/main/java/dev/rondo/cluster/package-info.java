@@ -1,9 +1,14 @@
 /**
- * Reads and writes keys, on one node or in a cluster. This package has only what all others of the module share: node ids, failures, timers and state files.
+ * Reads and writes keys, on one node or in a cluster. This package has only what all others of the
+ * module share: node ids, failures, timers and state files.
  *
- * <p>Command handlers use {@code keyspace}. On a single node {@code replica} implements it. In a cluster {@code coordinator} does, with the same replica and those of other nodes; {@code node} connects all parts of a member.
+ * <p>Command handlers use {@code keyspace}. On a single node {@code replica} implements it. In a
+ * cluster {@code coordinator} does, with the same replica and those of other nodes; {@code node}
+ * connects all parts of a member.
  *
- * <p>This module, except its package {@code netty}, has no thread, clock, socket, file or randomness of its own: all are passed in, so that the same code runs in service and in the simulator. It may use {@code dev.rondo.storage}, and does not know the Redis protocol.
+ * <p>This module, except its package {@code netty}, has no thread, clock, socket, file or
+ * randomness of its own: all are passed in, so that the same code runs in service and in the
+ * simulator. It may use {@code dev.rondo.storage}, and does not know the Redis protocol.
  */
 @NullMarked
 package dev.rondo.cluster;

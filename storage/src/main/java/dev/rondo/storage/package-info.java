@@ -1,7 +1,11 @@
 /**
- * One node's data. This package has only what all others of the module share: the {@link dev.rondo.storage.Completion} of an operation, and its failure.
+ * One node's data. This package has only what all others of the module share: the {@link
+ * dev.rondo.storage.Completion} of an operation, and its failure.
  *
- * <p>{@code key}, {@code version}, {@code entry} and {@code stream} define the data. {@code store} and {@code hint} are the interfaces that other modules use, and {@code rocksdb} implements them on disk, with {@code log} and {@code tree}. No package of this module uses the Redis protocol, the network or other nodes.
+ * <p>{@code key}, {@code version}, {@code entry} and {@code stream} define the data. {@code store}
+ * and {@code hint} are the interfaces that other modules use, and {@code rocksdb} implements them
+ * on disk, with {@code log} and {@code tree}. No package of this module uses the Redis protocol,
+ * the network or other nodes.
  */
 @NullMarked
 package dev.rondo.storage;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;

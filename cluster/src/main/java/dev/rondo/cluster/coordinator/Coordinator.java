@@ -1,20 +1,20 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.replica.Applied;
-import dev.rondo.cluster.replica.AppliedTransaction;
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.replica.Applied;
+import dev.rondo.cluster.replica.AppliedTransaction;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;

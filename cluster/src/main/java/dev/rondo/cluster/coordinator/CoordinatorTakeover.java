@@ -1,10 +1,10 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;

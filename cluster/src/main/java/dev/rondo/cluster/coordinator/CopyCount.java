@@ -1,7 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;

@@ -2,8 +2,8 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;

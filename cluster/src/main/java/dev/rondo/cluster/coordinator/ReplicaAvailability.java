@@ -2,8 +2,8 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.ClusterException.Kind;
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,20 +1,20 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.replica.IncomingRow;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replica.IncomingRow;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

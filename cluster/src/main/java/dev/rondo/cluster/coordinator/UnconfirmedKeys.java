@@ -1,7 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.VectorClock;

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.LeaseEndedException;
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;

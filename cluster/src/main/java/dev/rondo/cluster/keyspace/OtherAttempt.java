@@ -3,8 +3,8 @@ package dev.rondo.cluster.keyspace;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.version.HybridClock;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

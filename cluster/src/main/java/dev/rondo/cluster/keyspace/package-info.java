@@ -1,5 +1,6 @@
 /**
- * What command handlers see of the data: the {@link dev.rondo.cluster.keyspace.Keyspace}, the pure updates and transactions that change it, and the consistency levels of a request.
+ * What command handlers see of the data: the {@link dev.rondo.cluster.keyspace.Keyspace}, the pure
+ * updates and transactions that change it, and the consistency levels of a request.
  *
  * <p>May use the module {@code storage}, and no other sub-package.
  */

@@ -1,17 +1,17 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.coordinator.SlotLeases;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

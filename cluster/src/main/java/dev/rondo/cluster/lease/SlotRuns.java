@@ -1,7 +1,7 @@
 package dev.rondo.cluster.lease;
 
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.key.Slots;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;

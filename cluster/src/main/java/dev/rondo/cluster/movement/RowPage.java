@@ -2,11 +2,11 @@ package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

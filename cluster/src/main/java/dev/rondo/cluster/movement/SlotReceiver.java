@@ -1,11 +1,11 @@
 package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.netty;
 
-import dev.rondo.storage.store.Store;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.netty;
 
-import dev.rondo.storage.store.Store;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.store.Store;
 
 /** Makes changes durable before their replies are sent; in service {@code store::commit}. */
 @FunctionalInterface

@@ -2,11 +2,11 @@ package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.PeerCopies;
 import dev.rondo.cluster.coordinator.Placement;
 import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;

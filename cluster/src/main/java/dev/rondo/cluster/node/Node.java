@@ -1,8 +1,6 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.clock.ClockComparison;
@@ -18,6 +16,7 @@ import dev.rondo.cluster.coordinator.ReplicaService;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.coordinator.SlotLeases;
 import dev.rondo.cluster.coordinator.UnconfirmedKeys;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lease.CopyComparison;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.membership.Member;
@@ -28,6 +27,7 @@ import dev.rondo.cluster.movement.MoveProgress;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.movement.SlotSender;
 import dev.rondo.cluster.repair.AntiEntropy;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;

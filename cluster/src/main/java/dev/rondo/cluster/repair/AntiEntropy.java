@@ -1,10 +1,10 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.version.HybridClock;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.repair;
 
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.store.Store;
 
 /** What a comparison uses. */

@@ -1,21 +1,21 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.bytes.Varint;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -95,7 +95,8 @@ public interface PutListener {
   /**
    * A key has changed or was deleted; called in addition to {@link #put} and {@link #removed}.
    *
-   * @param origin the client that changed it, as in {@link dev.rondo.cluster.keyspace.Update#origin}; 0 when it is not known
+   * @param origin the client that changed it, as in {@link
+   *     dev.rondo.cluster.keyspace.Update#origin}; 0 when it is not known
    */
   default void changed(Key key, long origin) {}
 }

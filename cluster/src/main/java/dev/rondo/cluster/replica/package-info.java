@@ -1,5 +1,7 @@
 /**
- * This node's copies of the keys. The {@link dev.rondo.cluster.replica.Replica} applies an update under the key's lock, advances the entry's vector clock, stores the result and notifies listeners. It also merges what other replicas have written.
+ * This node's copies of the keys. The {@link dev.rondo.cluster.replica.Replica} applies an update
+ * under the key's lock, advances the entry's vector clock, stores the result and notifies
+ * listeners. It also merges what other replicas have written.
  *
  * <p>May use {@code keyspace} and the module {@code storage}. It sends no messages.
  */

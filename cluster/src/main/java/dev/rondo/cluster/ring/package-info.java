@@ -31,8 +31,8 @@
  * dev.rondo.cluster.ring.Plan} that changes it; {@link dev.rondo.cluster.ring.TopologyCodec}
  * encodes it.
  *
- * <p>The package may use {@link dev.rondo.cluster.NodeId} and {@link dev.rondo.storage.key.Slots}, and
- * nothing else of this project.
+ * <p>The package may use {@link dev.rondo.cluster.NodeId} and {@link dev.rondo.storage.key.Slots},
+ * and nothing else of this project.
  */
 @NullMarked
 package dev.rondo.cluster.ring;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.transport;
 
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

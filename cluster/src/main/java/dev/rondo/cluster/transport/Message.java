@@ -46,9 +46,10 @@ public sealed interface Message {
    * The reply to a {@link Read} or a {@link ReadChanges}.
    *
    * @param status the outcome; unless it is OK there is no entry
-   * @param row the row as {@link dev.rondo.storage.entry.EntryCodec} writes it, or its version if only
-   *     that was requested; null when the replica has none. For ReadChanges the changes, as {@link
-   *     dev.rondo.storage.entry.EntryDeltaCodec} writes them, or the entry; null when nothing is missing
+   * @param row the row as {@link dev.rondo.storage.entry.EntryCodec} writes it, or its version if
+   *     only that was requested; null when the replica has none. For ReadChanges the changes, as
+   *     {@link dev.rondo.storage.entry.EntryDeltaCodec} writes them, or the entry; null when
+   *     nothing is missing
    */
   record ReadReply(long id, Status status, byte @Nullable [] row) implements Reply {}
 
@@ -56,8 +57,8 @@ public sealed interface Message {
    * Asks a replica for what the sender's copy misses.
    *
    * @param epoch the sender's ring
-   * @param version of the sender's copy, as {@link dev.rondo.storage.entry.EntryCodec#encodeVersion}
-   *     writes it; nothing when it has none
+   * @param version of the sender's copy, as {@link
+   *     dev.rondo.storage.entry.EntryCodec#encodeVersion} writes it; nothing when it has none
    */
   record ReadChanges(long id, long epoch, Key key, byte[] version) implements Request {
     /** The {@code messageLevel} of nodes that understand it. */
@@ -68,9 +69,9 @@ public sealed interface Message {
    * Merges an entry into a replica's copy.
    *
    * @param epoch the sender's ring
-   * @param row the entry, as {@link dev.rondo.storage.entry.EntryCodec} writes it; or only its changed
-   *     part, as {@link dev.rondo.storage.entry.EntryDeltaCodec} writes it, if the receiver is a replica
-   *     itself
+   * @param row the entry, as {@link dev.rondo.storage.entry.EntryCodec} writes it; or only its
+   *     changed part, as {@link dev.rondo.storage.entry.EntryDeltaCodec} writes it, if the receiver
+   *     is a replica itself
    * @param hintFor the unreachable node for which the receiver keeps this write; null when the
    *     receiver is a replica itself
    * @param lease the number of the lease under which a client's write was made, or one of the

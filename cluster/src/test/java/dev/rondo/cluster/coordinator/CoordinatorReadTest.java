@@ -3,10 +3,10 @@ package dev.rondo.cluster.coordinator;
 import static dev.rondo.cluster.coordinator.TestPeers.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;

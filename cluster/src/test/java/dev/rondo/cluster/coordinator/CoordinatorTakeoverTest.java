@@ -2,9 +2,9 @@ package dev.rondo.cluster.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;

@@ -3,9 +3,9 @@ package dev.rondo.cluster.coordinator;
 import static dev.rondo.cluster.coordinator.TestPeers.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;

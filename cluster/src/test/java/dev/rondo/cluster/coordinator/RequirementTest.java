@@ -2,8 +2,8 @@ package dev.rondo.cluster.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

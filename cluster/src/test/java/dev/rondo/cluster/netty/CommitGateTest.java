@@ -2,9 +2,9 @@ package dev.rondo.cluster.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.Store.CommitListener;
-import dev.rondo.storage.StoreException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,10 +3,10 @@ package dev.rondo.cluster.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

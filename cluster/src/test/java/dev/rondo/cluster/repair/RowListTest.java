@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.store.VersionHash;
+import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

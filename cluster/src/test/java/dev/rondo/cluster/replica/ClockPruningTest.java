@@ -1,17 +1,17 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.Change;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Instant;
 import java.util.ArrayList;

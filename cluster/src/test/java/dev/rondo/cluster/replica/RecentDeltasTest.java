@@ -3,13 +3,13 @@ package dev.rondo.cluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Authority;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.EntryDelta;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.version.HybridClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,23 +1,23 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Authority;
-import dev.rondo.cluster.keyspace.OtherAttempt;
-import dev.rondo.cluster.keyspace.Update;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.version.HybridClock;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;

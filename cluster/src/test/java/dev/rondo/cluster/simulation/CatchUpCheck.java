@@ -2,9 +2,9 @@ package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.concurrent.TimeUnit;
 

@@ -1,11 +1,11 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;

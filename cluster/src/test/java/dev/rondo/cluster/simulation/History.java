@@ -1,14 +1,14 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.clock.ClockComparison;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Linearizability;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.rondo.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;

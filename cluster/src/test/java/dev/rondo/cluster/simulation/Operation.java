@@ -2,8 +2,8 @@ package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.linearizability.Call;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;

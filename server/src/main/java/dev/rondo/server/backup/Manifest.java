@@ -39,6 +39,11 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
    * @param ring the ids of the ring's nodes; the node itself when it is alone
    */
   public record Origin(String cluster, String node, long epoch, int replicas, List<String> ring) {
+    /** A node that belongs to no ring. */
+    public static Origin single(long actor) {
+      return new Origin("", nodeId(actor), 0, 1, List.of(nodeId(actor)));
+    }
+
     public Origin {
       ring = List.copyOf(ring);
     }

@@ -2,9 +2,9 @@ package dev.rondo.server.backup;
 
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.entry.StoredRow;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;

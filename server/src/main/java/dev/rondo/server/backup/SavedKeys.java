@@ -2,9 +2,9 @@ package dev.rondo.server.backup;
 
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.rocksdb.CheckpointReader;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.rocksdb.CheckpointReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package dev.rondo.server.blocking;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.Scheduler;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;

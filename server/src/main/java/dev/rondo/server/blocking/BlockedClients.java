@@ -1,7 +1,7 @@
 package dev.rondo.server.blocking;
 
-import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.blocking.BlockedClient.End;
 import dev.rondo.server.blocking.BlockedClient.State;
 import dev.rondo.server.command.Blocking;

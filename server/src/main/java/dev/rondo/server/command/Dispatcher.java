@@ -128,6 +128,26 @@ public final class Dispatcher {
     this.access = access;
   }
 
+  /**
+   * A dispatcher for commands that other nodes forward: it uses their original names, runs them on
+   * the given keyspace, and neither forwards nor blocks them.
+   */
+  public Dispatcher forOtherNodes(Keyspace target) {
+    return new Dispatcher(
+        table.withOwnNames(),
+        target,
+        observer,
+        monitors,
+        pause,
+        clock,
+        nanoClock,
+        policy,
+        null,
+        null,
+        dataLimit,
+        access);
+  }
+
   /** All commands. */
   public CommandTable table() {
     return table;

@@ -1,12 +1,12 @@
 package dev.rondo.server.command;
 
+import dev.rondo.cluster.coordinator.MovedException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.coordinator.MovedException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.consistency.ConsistencyChoice;

@@ -8,11 +8,11 @@ import static dev.rondo.server.config.ValueTypes.memory;
 import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.yesNo;
 
-import dev.rondo.cluster.replica.ClockPruning;
 import dev.rondo.cluster.coordinator.CoordinatorSettings;
 import dev.rondo.cluster.coordinator.InFlightLimits;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.repair.RepairSettings;
+import dev.rondo.cluster.replica.ClockPruning;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.List;
 

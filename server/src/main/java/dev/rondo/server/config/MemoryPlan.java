@@ -36,7 +36,8 @@ package dev.rondo.server.config;
  * @param nativeBytes other native memory of RocksDB
  * @param scriptBytes for all interpreters together
  * @param runtimeBytes the Java runtime's own memory
- * @param entryCacheBytes for {@link dev.rondo.storage.store.StoreSettings#cacheBytes}; part of the heap
+ * @param entryCacheBytes for {@link dev.rondo.storage.store.StoreSettings#cacheBytes}; part of the
+ *     heap
  * @param payloadBytes for the budget of request payloads; part of the heap
  */
 public record MemoryPlan(

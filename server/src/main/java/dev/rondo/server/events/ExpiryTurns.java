@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
  * <p>An expired entry may return from a replica that noticed the expiry later, and expire again. So
  * published expiries are remembered for some time, and older ones are not published.
  */
-public final class ExpiryTurns implements ExpiryTellers {
+public final class ExpiryTurns implements ExpiryPublisher {
   /** The time before a takeover whose expiries are published again. */
   static final long OVERLAP_MILLIS = 1000;
 
@@ -59,7 +59,7 @@ public final class ExpiryTurns implements ExpiryTellers {
   }
 
   @Override
-  public synchronized boolean isToldHere(Key key, Entry ended) {
+  public synchronized boolean publishesHere(Key key, Entry ended) {
     if (oursSinceMillis[key.slot()] == NOT_OURS) {
       if (ofOthers.size() == MAX_REMEMBERED) {
         ofOthers.removeFirst();

@@ -14,17 +14,17 @@ import dev.rondo.storage.key.Key;
 public final class KeyspaceNotifications implements KeyEventListener {
   private final Subscriptions subscriptions;
   private final RemoteSubscribers others;
-  private final ExpiryTellers tellers;
+  private final ExpiryPublisher expiries;
   private volatile EventChoice choice = EventChoice.NOTHING;
 
   /**
    * @param subscriptions of this node's clients
    */
   public KeyspaceNotifications(
-      Subscriptions subscriptions, RemoteSubscribers others, ExpiryTellers tellers) {
+      Subscriptions subscriptions, RemoteSubscribers others, ExpiryPublisher expiries) {
     this.subscriptions = subscriptions;
     this.others = others;
-    this.tellers = tellers;
+    this.expiries = expiries;
   }
 
   /** Changes the selected events. */
@@ -50,7 +50,7 @@ public final class KeyspaceNotifications implements KeyEventListener {
 
   @Override
   public void expired(Key key, Entry ended) {
-    if (isListening() && tellers.isToldHere(key, ended)) {
+    if (isListening() && expiries.publishesHere(key, ended)) {
       ended(key, ended);
     }
   }

@@ -1,14 +1,11 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.ring.Ring;
-import dev.rondo.server.acl.Sharing;
-import dev.rondo.server.backup.NodeBackups;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.BackupCommands;
-import dev.rondo.server.command.admin.Checkpoints;
 import dev.rondo.server.command.admin.CommandCommands;
 import dev.rondo.server.command.admin.ConfigCommands;
 import dev.rondo.server.command.admin.DebugCommand;
@@ -25,12 +22,8 @@ import dev.rondo.server.command.admin.ShutdownCommand;
 import dev.rondo.server.command.admin.SlowlogCommands;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.cluster.ClusterCommands;
-import dev.rondo.server.command.cluster.ClusterReport;
 import dev.rondo.server.command.cluster.RebalanceCommands;
-import dev.rondo.server.command.cluster.RepairControl;
-import dev.rondo.server.command.cluster.RingChanges;
 import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.consistency.SiblingCommands;
 import dev.rondo.server.command.geo.GeoCommands;
@@ -39,12 +32,8 @@ import dev.rondo.server.command.hyperloglog.HyperLogLogCommands;
 import dev.rondo.server.command.keys.Encodings;
 import dev.rondo.server.command.keys.EntryCommand;
 import dev.rondo.server.command.keys.KeyCommands;
-import dev.rondo.server.command.keys.KeyHistory;
 import dev.rondo.server.command.keys.MigrateCommand;
-import dev.rondo.server.command.keys.OtherServers;
-import dev.rondo.server.command.keys.Timer;
 import dev.rondo.server.command.lists.ListCommands;
-import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.scripting.ScriptingCommands;
 import dev.rondo.server.command.sets.SetCommands;
@@ -59,15 +48,13 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.load.BigKeys;
 import dev.rondo.server.metrics.InfoReport;
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.metrics.RedisCompatibility;
-import dev.rondo.server.session.ClientPause;
-import dev.rondo.server.session.Monitors;
-import dev.rondo.server.session.Sessions;
-import dev.rondo.server.session.Subscriptions;
-import dev.rondo.server.tracking.TrackedKeys;
+import dev.rondo.server.net.CommandSender;
+import dev.rondo.server.script.Lanes;
+import dev.rondo.server.script.ScriptCache;
+import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.storage.rocksdb.RocksStore;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -75,60 +62,38 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * All commands of a node, with what their handlers need.
- *
- * @param tracked what clients with client-side caching read
- * @param userSharing has changes of users reach other nodes
- * @param history when and how often keys were used
- * @param backups writes this node's parts of backups
- * @param bigKeys the largest values written here
- * @param ring the ring of now; null when there is none
- * @param figures the node's figures of now
- * @param broadcast takes published messages to other nodes
- * @param unblocking ends a client's wait in a blocking command
- * @param timer runs something later
- * @param background runs what takes long
- * @param shutdown begins to stop the node, and returns at once
- * @param cluster the cluster as it is now; null when this node is no member of one
- * @param scripting runs scripts
- * @param ringChanges what can be done to the ring; null when this node is no member of one
- * @param repair comparing replicas; null when this node is no member of a cluster
- * @param shared hears what CONFIG SET changes
- * @param otherServers takes keys that MIGRATE moves
- */
-record CommandCatalog(
-    Config config,
-    RocksStore store,
-    Sessions sessions,
-    TrackedKeys tracked,
-    Monitors monitors,
-    Subscriptions subscriptions,
-    Broadcast broadcast,
-    ClientPause pause,
-    Unblocking unblocking,
-    UsersConfig users,
-    Sharing userSharing,
-    CommandMetrics metrics,
-    KeyHistory history,
-    Checkpoints checkpoints,
-    NodeBackups backups,
-    BigKeys bigKeys,
-    Supplier<@Nullable Ring> ring,
-    Supplier<NodeFigures> figures,
-    Timer timer,
-    Background background,
-    Runnable shutdown,
-    InstantSource clock,
-    @Nullable Supplier<ClusterReport> cluster,
-    ScriptingCommands scripting,
-    @Nullable RingChanges ringChanges,
-    @Nullable RepairControl repair,
-    SharedSettings shared,
-    OtherServers otherServers) {
-  List<CommandSpec> rows() {
+/** All commands of a node: gives each family of handlers the parts that it needs. */
+final class CommandCatalog {
+  private final NodeParts parts;
+  private final NodeBase base;
+  private final Config config;
+  private final InstantSource clock;
+  private final Clients clients;
+  private final OtherNodes others;
+  private final Supplier<NodeFigures> figures;
+  private final Runnable shutdown;
+
+  /**
+   * @param figures returns the node's current figures
+   * @param shutdown begins to stop the node, and returns at once
+   */
+  CommandCatalog(NodeParts parts, Supplier<NodeFigures> figures, Runnable shutdown) {
+    this.parts = parts;
+    this.base = parts.base();
+    this.config = base.config();
+    this.clock = base.clock();
+    this.clients = parts.clients();
+    this.others = parts.others();
+    this.figures = figures;
+    this.shutdown = shutdown;
+  }
+
+  CommandTable table() {
+    return new CommandTable(rows(), config.get(NetworkSettings.RENAME_COMMAND));
+  }
+
+  private List<CommandSpec> rows() {
     return Stream.of(dataCommands(), clientCommands(), serverCommands())
         .flatMap(rows -> rows)
         .flatMap(List::stream)
@@ -136,6 +101,7 @@ record CommandCatalog(
   }
 
   private Stream<List<CommandSpec>> dataCommands() {
+    RocksStore store = base.store();
     LongSupplier maxStringBytes = () -> config.get(NetworkSettings.PROTO_MAX_BULK_LEN);
     return Stream.of(
         new StringCommands(maxStringBytes).rows(),
@@ -153,50 +119,77 @@ record CommandCatalog(
                 encodings(),
                 clock,
                 new SecureRandom(),
-                history,
-                timer,
+                new HistoryOfKeys(store, parts.dataLimits().maxMemory()),
+                clients.housekeeping()::after,
                 new StoreLog(store))
             .rows(),
         new EntryCommand(store, clock).rows(),
-        new MigrateCommand(otherServers).rows());
+        new MigrateCommand(new CommandSender(base.loops())).rows());
   }
 
   private Stream<List<CommandSpec>> clientCommands() {
     return Stream.of(
         new ConnectionCommands(
                 RedisCompatibility.VERSION,
-                cluster != null,
+                ClusterSettings.isCluster(config),
                 databases(),
-                users.users(),
-                sessions,
-                tracked,
-                monitors,
-                subscriptions,
-                pause,
-                unblocking,
+                clients.users().users(),
+                clients.sessions(),
+                clients.tracked(),
+                clients.monitors(),
+                clients.subscriptions(),
+                clients.pause(),
+                clients.blocked()::unblock,
                 clock)
             .rows(),
         new PubSubCommands(
-                subscriptions,
-                broadcast,
+                clients.subscriptions(),
+                others.broadcast(),
                 () -> config.get(ClusterSettings.PUBSUB_COUNTS) == PubSubCounts.CLUSTER)
             .rows(),
         new TransactionCommands().rows(),
-        scripting.rows(),
+        scripting().rows(),
         new ConsistencyCommands().rows(),
         new SiblingCommands().rows());
   }
 
+  private ScriptingCommands scripting() {
+    Lanes lanes =
+        new Lanes(
+            base.memory().scriptThreads(),
+            RedisCompatibility.VERSION,
+            System::nanoTime,
+            () -> config.get(MonitoringSettings.BUSY_REPLY_THRESHOLD));
+    base.resources().add(lanes, Lanes::close);
+    return new ScriptingCommands(
+        lanes,
+        new ScriptTransactions(
+            lanes, base.replica(), base.memory().interpreterBytes(), clients.waiting()::hold),
+        new ScriptCache(),
+        base.data().libraries(),
+        others.libraries(),
+        clients.subscriptions(),
+        ClusterSettings.isCluster(config),
+        others::spreadsSlots);
+  }
+
   private Stream<List<CommandSpec>> serverCommands() {
+    RocksStore store = base.store();
+    UsersConfig users = clients.users();
+    CommandMetrics metrics = parts.metrics();
+    Background background = new Background(base.background());
+    SharedSettings shared = parts.dataLimits().confirmedBy(others.settings(), base.background());
     return Stream.of(
-        new AclCommands(users.users(), userSharing, users.file(), users.log(), background, clock)
+        new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
-        new ClusterCommands(cluster, ringChanges, repair, background).rows(),
-        new BackupCommands(backups).rows(),
+        new ClusterCommands(others.control(), background).rows(),
+        new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
         new ConfigCommands(config, metrics::reset, background, shared).rows(),
         new DebugCommand(
-                () -> config.get(NetworkSettings.ENABLE_DEBUG_COMMAND), timer, store::pauseExpiry)
+                () -> config.get(NetworkSettings.ENABLE_DEBUG_COMMAND),
+                clients.housekeeping()::after,
+                store::pauseExpiry)
             .rows(),
         new InfoCommand(sections -> InfoReport.render(figures.get(), sections)).rows(),
         new LatencyCommands(
@@ -205,15 +198,18 @@ record CommandCatalog(
                 () -> config.get(MonitoringSettings.LATENCY_MONITOR_THRESHOLD),
                 clock)
             .rows(),
-        new LoadCommands(metrics.load(), bigKeys).rows(),
+        new LoadCommands(metrics.load(), parts.bigKeys()).rows(),
         new RebalanceCommands(
-                new NodeId(store.actor()), ring, () -> store.statistics().diskBytes(), background)
+                new NodeId(store.actor()),
+                others::ring,
+                () -> store.statistics().diskBytes(),
+                background)
             .rows(),
         new LolwutCommand(RedisCompatibility.VERSION, new SecureRandom()).rows(),
         new MemoryCommands(figures, System::gc, background).rows(),
-        new MonitorCommand(monitors).rows(),
-        new PersistenceCommands(checkpoints).rows(),
-        new ServerCommands(clock, cluster != null).rows(),
+        new MonitorCommand(clients.monitors()).rows(),
+        new PersistenceCommands(parts.snapshots().checkpoints()).rows(),
+        new ServerCommands(clock, ClusterSettings.isCluster(config)).rows(),
         new ShutdownCommand(shutdown).rows(),
         new SlowlogCommands(metrics.slowLog()).rows());
   }

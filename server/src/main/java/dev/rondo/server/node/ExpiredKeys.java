@@ -9,7 +9,7 @@ final class ExpiredKeys implements RocksExtras.ExpiryListener {
   private volatile RocksExtras.ExpiryListener listener = RocksExtras.NONE.expired();
 
   /** Sets the listener. */
-  void tell(RocksExtras.ExpiryListener newListener) {
+  void listener(RocksExtras.ExpiryListener newListener) {
     listener = newListener;
   }
 

@@ -4,6 +4,7 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -37,11 +38,11 @@ final class Housekeeping implements AutoCloseable {
     this.idleTimeoutSeconds = idleTimeoutSeconds;
   }
 
-  /** Starts; {@code sample} is called each time too. */
-  void start(Runnable sample) {
+  /** Starts, with further tasks to repeat. */
+  void start(Runnable... tasks) {
     repeat(pause::tick);
     repeat(this::disconnectIdle);
-    repeat(sample);
+    List.of(tasks).forEach(this::repeat);
   }
 
   private void repeat(Runnable task) {

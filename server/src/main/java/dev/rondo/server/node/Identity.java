@@ -1,10 +1,10 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.config.Version;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.config.Version;
 import dev.rondo.server.metrics.NodeFigures;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

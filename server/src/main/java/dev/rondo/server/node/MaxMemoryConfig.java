@@ -1,6 +1,5 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.config.Config;
@@ -18,10 +17,8 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,28 +53,16 @@ final class MaxMemoryConfig {
   private final StateFile confirmation;
   private volatile boolean isActive;
 
-  /**
-   * @param keyspace where keys are evicted
-   * @param coordinates whether this node coordinates a slot
-   * @param confirmation exists when the limits are in force
-   */
   MaxMemoryConfig(
-      Config config,
-      Store store,
-      Keyspace keyspace,
-      IntPredicate coordinates,
-      ClientPause pause,
-      ServerStatistics statistics,
-      StateFile confirmation,
-      InstantSource clock) {
-    this.config = config;
-    this.store = store;
-    this.confirmation = confirmation;
+      NodeBase base, OtherNodes others, ClientPause pause, ServerStatistics statistics) {
+    this.config = base.config();
+    this.store = base.store();
+    this.confirmation = WholeFile.maxmemory(base.directory());
     this.maxMemory =
         new MaxMemory(
             store,
-            keyspace,
-            coordinates,
+            others.keyspace(),
+            others::coordinates,
             new MaxMemory.Tuning(
                 () -> config.get(EvictionSettings.MAXMEMORY_SAMPLES),
                 () -> config.get(EvictionSettings.LFU_LOG_FACTOR),
@@ -93,7 +78,7 @@ final class MaxMemoryConfig {
                 pause.awaitEviction(anything);
               }
             },
-            clock,
+            base.clock(),
             new SecureRandom());
     Limits limits = limits(config);
     if (confirmation.load() != null) {

@@ -1,8 +1,6 @@
 package dev.rondo.server.node;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.rondo.server.command.cluster.ClusterReport;
-import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.StorageSettings;
@@ -18,8 +16,6 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.Objects;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Measures how much of this node is used, for the metrics. Thread-safe. */
 final class NodeCapacity {
@@ -37,19 +33,15 @@ final class NodeCapacity {
     this.load = load;
   }
 
-  /**
-   * Registers the meters of load and capacity.
-   *
-   * @param cluster the cluster now; null when this node is in none
-   */
-  void bind(BigKeys bigKeys, @Nullable Supplier<ClusterReport> cluster, MeterRegistry registry) {
+  /** Registers the meters of load and capacity. */
+  void bind(BigKeys bigKeys, OtherNodes others, MeterRegistry registry) {
     LoadMetrics.bind(
         new LoadMetrics.Sources(
             load,
             bigKeys,
             this::now,
-            () -> cluster == null ? 1 : cluster.get().liveNodes(),
-            cluster == null ? 1 : config.get(ClusterSettings.REPLICAS),
+            others::liveNodes,
+            others.keyspace().replicas(),
             () -> config.get(MonitoringSettings.CAPACITY_TARGET) / PERCENT),
         registry);
   }

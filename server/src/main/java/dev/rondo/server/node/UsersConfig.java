@@ -3,7 +3,6 @@ package dev.rondo.server.node;
 import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.CommandNames;
 import dev.rondo.server.acl.RuleException;
-import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.acl.UserFile;
 import dev.rondo.server.acl.Users;
@@ -58,20 +57,17 @@ final class UsersConfig {
   /**
    * Reads the users, and applies each change to their clients from then on.
    *
-   * @param shared what the nodes of a cluster know of changes; null for a single node
    * @throws ConfigException when the users cannot be read
    */
-  void start(CommandTable table, Sessions sessions, @Nullable SharedUsers shared, Sharing sharing) {
+  void start(CommandTable table, Sessions sessions, OtherNodes others) {
     load(table.namesForRules());
-    if (shared != null) {
-      shared.start();
-    }
+    others.restoreUsers();
     users.listener(new LostAccess(sessions, table));
     config.onChange(
         NetworkSettings.REQUIREPASS,
         password -> {
           users.passwordRequired();
-          sharing.publish(Sharing.UNANSWERED);
+          others.users().publish(Sharing.UNANSWERED);
         });
   }
 

@@ -1,11 +1,11 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandRouting;
 import dev.rondo.server.command.CommandSpec;

@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.storage.version.HybridClock;
 import org.jspecify.annotations.Nullable;
 

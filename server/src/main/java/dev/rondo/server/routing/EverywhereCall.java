@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Reply;

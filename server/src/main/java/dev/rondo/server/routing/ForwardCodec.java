@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.NodeId;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.blocking.Place;
@@ -11,10 +11,10 @@ import dev.rondo.server.events.KeyNotification;
 import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.server.command.Bytes;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.StoreException;
+import dev.rondo.storage.store.ScanPage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.ForeignAccounts;
 import dev.rondo.server.blocking.Place;
@@ -80,7 +80,8 @@ sealed interface ForwardRequest {
       implements ForwardRequest {}
 
   /**
-   * Some of the live keys that the node holds; answered with a {@link dev.rondo.storage.store.ScanPage}.
+   * Some of the live keys that the node holds; answered with a {@link
+   * dev.rondo.storage.store.ScanPage}.
    *
    * @param cursor where to begin
    * @param maxKeys about how many keys

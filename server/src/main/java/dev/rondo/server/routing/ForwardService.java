@@ -2,10 +2,10 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;

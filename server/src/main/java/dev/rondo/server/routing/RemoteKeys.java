@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.blocking.AwaitedKeys;
 import dev.rondo.server.blocking.Place;
 import dev.rondo.storage.Completion;

@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;

@@ -3,8 +3,8 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
 import java.util.List;
 
 /** Pages of neighbouring slots: the part of a scan over all nodes that one node can answer. */

@@ -1,10 +1,10 @@
 package dev.rondo.server.script;
 
-import dev.rondo.cluster.replica.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.replica.Claims;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;

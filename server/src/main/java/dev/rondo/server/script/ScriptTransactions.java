@@ -2,8 +2,8 @@ package dev.rondo.server.script;
 
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.TransactionRunner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Runs transactions with scripts on the script threads. Thread-safe.
  *
  * <p>An attempt reads the keys, changes a copy, and applies the changes if the keys are still the
- * same. Otherwise the next attempt {@linkplain dev.rondo.cluster.replica.Claims claims} the keys: other
- * writes to them wait until it has ended.
+ * same. Otherwise the next attempt {@linkplain dev.rondo.cluster.replica.Claims claims} the keys:
+ * other writes to them wait until it has ended.
  */
 public final class ScriptTransactions implements TransactionRunner {
   private final Lanes lanes;

@@ -2,21 +2,21 @@ package dev.rondo.server.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.version.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.rondo.server.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.Scheduler;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
@@ -31,10 +31,10 @@ import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.version.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

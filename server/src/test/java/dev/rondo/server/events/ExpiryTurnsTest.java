@@ -6,10 +6,10 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -98,7 +98,7 @@ final class ExpiryTurnsTest {
   @Test
   void aReplicaLeavesItToTheOneThatOrdersTheWrites() {
     tick();
-    assertThat(turns.isToldHere(KEY, ended(now - 1))).isFalse();
+    assertThat(turns.publishesHere(KEY, ended(now - 1))).isFalse();
     tick();
     assertThat(toldLater).isEmpty();
   }
@@ -106,28 +106,28 @@ final class ExpiryTurnsTest {
   @Test
   void coordinatorPublishesExpiryOnce() {
     takeOver();
-    assertThat(turns.isToldHere(KEY, ended(now))).isTrue();
-    assertThat(turns.isToldHere(KEY, ended(now))).isFalse();
-    assertThat(turns.isToldHere(KEY, ended(now + 1))).isTrue();
+    assertThat(turns.publishesHere(KEY, ended(now))).isTrue();
+    assertThat(turns.publishesHere(KEY, ended(now))).isFalse();
+    assertThat(turns.publishesHere(KEY, ended(now + 1))).isTrue();
     now += ExpiryTurns.MEMORY_MILLIS;
-    assertThat(turns.isToldHere(KEY, ended(now))).isTrue();
+    assertThat(turns.publishesHere(KEY, ended(now))).isTrue();
     now += 2;
-    assertThat(turns.isToldHere(KEY, ended(now - 1))).isTrue();
-    assertThat(turns.isToldHere(KEY, ended(now - 2))).isFalse();
+    assertThat(turns.publishesHere(KEY, ended(now - 1))).isTrue();
+    assertThat(turns.publishesHere(KEY, ended(now - 2))).isFalse();
   }
 
   @Test
   void successorPublishesRecentExpiries() {
     tick();
-    turns.isToldHere(key("long ago"), ended(now - ExpiryTurns.OVERLAP_MILLIS - 1));
-    turns.isToldHere(key("just now"), ended(now - ExpiryTurns.OVERLAP_MILLIS));
+    turns.publishesHere(key("long ago"), ended(now - ExpiryTurns.OVERLAP_MILLIS - 1));
+    turns.publishesHere(key("just now"), ended(now - ExpiryTurns.OVERLAP_MILLIS));
     takeOver();
     assertThat(toldLater).containsExactly(key("just now"));
-    assertThat(turns.isToldHere(key("just now"), ended(now - ExpiryTurns.OVERLAP_MILLIS)))
+    assertThat(turns.publishesHere(key("just now"), ended(now - ExpiryTurns.OVERLAP_MILLIS)))
         .isFalse();
-    assertThat(turns.isToldHere(key("older"), ended(now - ExpiryTurns.OVERLAP_MILLIS - 1)))
+    assertThat(turns.publishesHere(key("older"), ended(now - ExpiryTurns.OVERLAP_MILLIS - 1)))
         .isFalse();
-    assertThat(turns.isToldHere(key("newer"), ended(now))).isTrue();
+    assertThat(turns.publishesHere(key("newer"), ended(now))).isTrue();
   }
 
   @Test
@@ -135,7 +135,7 @@ final class ExpiryTurnsTest {
     takeOver();
     gone.clear();
     tick();
-    assertThat(turns.isToldHere(KEY, ended(now))).isFalse();
+    assertThat(turns.publishesHere(KEY, ended(now))).isFalse();
     assertThat(toldLater).isEmpty();
   }
 
@@ -143,16 +143,16 @@ final class ExpiryTurnsTest {
   void oldExpiryIsNotPublishedAgain() {
     takeOver();
     long end = now;
-    assertThat(turns.isToldHere(KEY, ended(end))).isTrue();
+    assertThat(turns.publishesHere(KEY, ended(end))).isTrue();
     now += ExpiryTurns.MEMORY_MILLIS + 1;
-    assertThat(turns.isToldHere(KEY, ended(end))).isFalse();
+    assertThat(turns.publishesHere(KEY, ended(end))).isFalse();
   }
 
   @Test
   void memoryOfExpiriesIsBounded() {
     tick();
     for (int i = 0; i <= ExpiryTurns.MAX_REMEMBERED; i++) {
-      turns.isToldHere(key("k" + i), ended(now));
+      turns.publishesHere(key("k" + i), ended(now));
     }
     takeOver();
     assertThat(toldLater).hasSize(ExpiryTurns.MAX_REMEMBERED).doesNotContain(key("k0"));

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import org.junit.jupiter.api.Test;
 

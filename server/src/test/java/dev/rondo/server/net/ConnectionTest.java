@@ -3,8 +3,8 @@ package dev.rondo.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.session.Session.ReplyMode;
-import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.store.Store.Commit;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;

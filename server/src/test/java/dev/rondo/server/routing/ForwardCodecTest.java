@@ -3,9 +3,9 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.NodeId;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.blocking.Place;

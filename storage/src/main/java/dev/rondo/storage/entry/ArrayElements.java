@@ -1,8 +1,8 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

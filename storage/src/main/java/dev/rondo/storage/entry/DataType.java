@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+
 /** The type of a key. The name is the reply of {@code TYPE}, the code is stored in rows. */
 public enum DataType {
   STRING(1, "string"),

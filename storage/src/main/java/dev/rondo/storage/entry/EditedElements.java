@@ -1,7 +1,7 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

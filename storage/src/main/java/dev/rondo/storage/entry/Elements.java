@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.version.VectorClock;
+
 /**
  * The contents of an entry, as a map from element keys to dotted values. Every type is such a map,
  * and one rule merges all of them. How the map is stored depends on the implementation, so that

@@ -64,7 +64,9 @@ public record EntryDelta(
         : Collections.unmodifiableSortedMap(changed);
   }
 
-  /** The latest time anywhere in this, for {@link dev.rondo.storage.version.HybridClock#observe}. */
+  /**
+   * The latest time anywhere in this, for {@link dev.rondo.storage.version.HybridClock#observe}.
+   */
   public long latestHybridTime() {
     return changed.values().stream()
         .mapToLong(SingleElement::latestHybridTime)

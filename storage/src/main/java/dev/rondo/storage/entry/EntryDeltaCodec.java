@@ -1,8 +1,8 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

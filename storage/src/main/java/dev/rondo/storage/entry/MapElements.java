@@ -1,9 +1,9 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Murmur3;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

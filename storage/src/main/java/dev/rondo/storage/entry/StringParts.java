@@ -1,7 +1,7 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.version.Dot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

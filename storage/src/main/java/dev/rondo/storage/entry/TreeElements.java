@@ -1,11 +1,11 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.tree.Summary;
+import dev.rondo.storage.version.Dot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.version.VectorClock;
+
 /**
  * The contents of an entry that were not read from the disk. The version is in memory, which is
  * enough for TTL, EXISTS and TYPE, and for a write that replaces the contents.

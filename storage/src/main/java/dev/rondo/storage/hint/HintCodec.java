@@ -1,8 +1,8 @@
 package dev.rondo.storage.hint;
 
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.key.Key;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

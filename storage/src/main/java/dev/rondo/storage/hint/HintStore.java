@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * misses. The mark stays until {@link #repaired}, also after restarts.
  *
  * <p>All methods may be called on any thread, also on event loops; none waits for the disk. Changes
- * become durable with the store's next {@link dev.rondo.storage.store.Store#commit}, together with the changed rows.
- * Database numbers are stored as they were given: flushing or swapping databases does not change
- * hints.
+ * become durable with the store's next {@link dev.rondo.storage.store.Store#commit}, together with
+ * the changed rows. Database numbers are stored as they were given: flushing or swapping databases
+ * does not change hints.
  */
 public interface HintStore {
   /**
@@ -28,9 +28,9 @@ public interface HintStore {
    * <p>A hint without a row also covers later writes of the same key until {@link #next} returns
    * it: then nothing is added, if the store still remembers it.
    *
-   * @param row the entry to send, as {@link dev.rondo.storage.entry.EntryCodec} encodes it; must not be empty, and the
-   *     caller must not use it any more. Null when this node's row at the time of delivery is to be
-   *     sent
+   * @param row the entry to send, as {@link dev.rondo.storage.entry.EntryCodec} encodes it; must
+   *     not be empty, and the caller must not use it any more. Null when this node's row at the
+   *     time of delivery is to be sent
    * @return false when the hint was dropped: it exceeds a limit, the disk is nearly full, too many
    *     changes wait to be written, or writing is impossible. A fallback node must not acknowledge
    *     the write then

@@ -1,6 +1,4 @@
-/**
- * The name of an entry, and the slot that it belongs to. May use {@code bytes}.
- */
+/** The name of an entry, and the slot that it belongs to. May use {@code bytes}. */
 @NullMarked
 package dev.rondo.storage.key;
 

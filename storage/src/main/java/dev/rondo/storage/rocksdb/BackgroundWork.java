@@ -1,9 +1,9 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.store.StoreStatistics;
-import dev.rondo.storage.entry.StoredRow;
 
 /** The regular background work of a store, and its figures. */
 final class BackgroundWork {

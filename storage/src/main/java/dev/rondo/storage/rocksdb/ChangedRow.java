@@ -1,9 +1,9 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.entry.Elements;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.tree.PageSource;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.tree.PageSource;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
@@ -83,8 +83,8 @@ public final class CheckpointReader implements AutoCloseable {
   /**
    * Opens a checkpoint, or the data of a stopped node.
    *
-   * @param directory a copy by {@link dev.rondo.storage.store.Store#checkpoint}, or a data directory; not
-   *     changed
+   * @param directory a copy by {@link dev.rondo.storage.store.Store#checkpoint}, or a data
+   *     directory; not changed
    * @param logDirectory an existing directory for RocksDB's own log, for unreadable rows, and for a
    *     copy of a data directory's latest changes
    * @throws StoreException when it cannot be read or is damaged
@@ -193,7 +193,10 @@ public final class CheckpointReader implements AutoCloseable {
     return value;
   }
 
-  /** The event up to which a logical database was flushed, see {@link dev.rondo.storage.store.Store}. */
+  /**
+   * The event up to which a logical database was flushed, see {@link
+   * dev.rondo.storage.store.Store}.
+   */
   public long flushedUpTo(int logical) {
     return logical < databases.databases() ? databases.flushedUpTo(logical) : 0;
   }

@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.Store.CommitListener;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.entry.StoredRow;
 import java.util.BitSet;
 import java.util.List;
 

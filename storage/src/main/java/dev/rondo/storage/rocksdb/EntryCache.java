@@ -2,8 +2,8 @@ package dev.rondo.storage.rocksdb;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 

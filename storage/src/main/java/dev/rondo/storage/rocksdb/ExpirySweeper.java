@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rocksdb.RowLookup.Loaded;
 import java.util.ArrayList;
 import java.util.Arrays;

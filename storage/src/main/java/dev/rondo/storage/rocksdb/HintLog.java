@@ -1,14 +1,14 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.hint.Hint;
 import dev.rondo.storage.hint.HintCodec;
 import dev.rondo.storage.hint.HintLimits;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.Store.Commit;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.rocksdb.StoreThreads.Task;
+import dev.rondo.storage.store.Store.Commit;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
-import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

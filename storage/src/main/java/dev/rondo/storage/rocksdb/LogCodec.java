@@ -1,14 +1,14 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.hint.HintCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.log.Frame;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.rocksdb.ChangedRows.Generation;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.rocksdb.ChangedRows.Generation;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

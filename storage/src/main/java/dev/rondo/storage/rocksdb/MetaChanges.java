@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.hint.HintCodec;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.hint.HintCodec;
 import dev.rondo.storage.rocksdb.BatchOperation.OfMeta;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.store.SlotLeaves;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.SlotLeaves;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.entry.StoredRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.log.CommitLog;
 import dev.rondo.storage.log.DiskReserve;
 import dev.rondo.storage.log.LogFile;
+import dev.rondo.storage.store.StoreSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Key;
@@ -8,7 +9,6 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;

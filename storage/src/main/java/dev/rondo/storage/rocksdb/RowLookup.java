@@ -1,10 +1,10 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.entry.StoredRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

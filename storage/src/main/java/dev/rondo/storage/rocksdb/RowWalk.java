@@ -1,12 +1,12 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.entry.StoredRow;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;

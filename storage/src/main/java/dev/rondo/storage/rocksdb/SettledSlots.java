@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The event up to which each slot is settled; see {@link dev.rondo.storage.store.Store#settledUpTo}. On
- * disk in the column family {@code meta}.
+ * The event up to which each slot is settled; see {@link
+ * dev.rondo.storage.store.Store#settledUpTo}. On disk in the column family {@code meta}.
  */
 final class SettledSlots {
   private final AtomicLongArray upTo = new AtomicLongArray(Slots.COUNT);

@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.rocksdb.SlotCounts.Counting;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.rocksdb.SlotCounts.Counting;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;

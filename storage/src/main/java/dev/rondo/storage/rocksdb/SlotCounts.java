@@ -1,7 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rocksdb.PageScanner.Range;
 import dev.rondo.storage.rocksdb.RowLookup.Loaded;
+import dev.rondo.storage.store.ScanPage;
 
 /**
  * Deletes all rows of some slots, in limited steps. Each row is purged under its own lock, so that

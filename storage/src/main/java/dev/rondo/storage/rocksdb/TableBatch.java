@@ -1,11 +1,11 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageTree;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.rocksdb;
 
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.log.CommitLog;
 import dev.rondo.storage.rocksdb.ChangedRows.Generation;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.hint.HintCodec;
 import dev.rondo.storage.hint.HintLimits;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.entry.StoredRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

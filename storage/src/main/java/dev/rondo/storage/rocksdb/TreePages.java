@@ -2,14 +2,14 @@ package dev.rondo.storage.rocksdb;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageSource;

@@ -1,8 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package dev.rondo.storage.store;
 
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,8 +1,9 @@
 package dev.rondo.storage.store;
 
-import dev.rondo.storage.version.VectorClock;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+
 /**
  * The hash of a key with its version, equal on every replica that has this version. It does not
  * contain local data of a row: its place in the expiry index, the form of a collection, and the

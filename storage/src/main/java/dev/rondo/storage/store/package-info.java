@@ -1,7 +1,10 @@
 /**
- * The interface of a node's rows, {@link dev.rondo.storage.store.Store}, with its transactions, scans and Merkle leaves.
+ * The interface of a node's rows, {@link dev.rondo.storage.store.Store}, with its transactions,
+ * scans and Merkle leaves.
  *
- * <p>A change is a {@link dev.rondo.storage.store.Mutation}, applied under the key's lock. It is durable after the next commit, which every event loop requests once in an iteration, before it sends replies.
+ * <p>A change is a {@link dev.rondo.storage.store.Mutation}, applied under the key's lock. It is
+ * durable after the next commit, which every event loop requests once in an iteration, before it
+ * sends replies.
  *
  * <p>May use {@code key}, {@code version}, {@code entry} and {@code hint}.
  */

@@ -1,7 +1,7 @@
 package dev.rondo.storage.stream;
 
-import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 

@@ -1,6 +1,4 @@
-/**
- * What orders writes: dots, vector clocks and hybrid time. Uses no other sub-package.
- */
+/** What orders writes: dots, vector clocks and hybrid time. Uses no other sub-package. */
 @NullMarked
 package dev.rondo.storage.version;
 

@@ -1,11 +1,11 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.version.Dot;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,11 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.StoreException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -1,12 +1,12 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.StoreException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.ManualClock;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.rondo.storage.ManualClock;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.version.Dot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.StoreException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.version.Dot;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

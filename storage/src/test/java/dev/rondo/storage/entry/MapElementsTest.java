@@ -1,11 +1,11 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.StoreException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.version.Dot;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

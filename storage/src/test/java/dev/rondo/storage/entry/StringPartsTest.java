@@ -1,9 +1,9 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.version.VectorClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;

@@ -1,9 +1,9 @@
 package dev.rondo.storage.entry;
 
-import dev.rondo.storage.version.Dot;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.version.Dot;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.hint;
 
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.key.Key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;

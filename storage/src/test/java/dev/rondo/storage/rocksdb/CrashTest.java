@@ -4,16 +4,16 @@ import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,12 +3,12 @@ package dev.rondo.storage.rocksdb;
 import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
-import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.ManualClock;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import org.junit.jupiter.api.Test;
 

@@ -5,14 +5,14 @@ import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.version.Dot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.hint.Hint;
 import dev.rondo.storage.hint.HintCodec;
 import dev.rondo.storage.hint.HintLimits;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;

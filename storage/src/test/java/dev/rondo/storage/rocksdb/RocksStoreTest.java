@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
-import dev.rondo.storage.entry.StoredRow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.store;
 
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.StoreException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.rondo.storage.version;
 
-import dev.rondo.storage.ManualClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.ManualClock;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;

@@ -1,10 +1,10 @@
 package dev.rondo.storage.version;
 
-import dev.rondo.storage.StoreException;
 import static dev.rondo.storage.version.VectorClock.EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.version.VectorClock.Order;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

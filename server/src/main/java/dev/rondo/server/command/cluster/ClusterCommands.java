@@ -21,8 +21,8 @@ import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,25 +75,15 @@ public final class ClusterCommands {
           "WEIGH <node-id> <weight>",
           "    Begin to give a node another weight. Rondo's own.");
 
-  private final @Nullable Supplier<ClusterReport> report;
-  private final @Nullable RingChanges changes;
-  private final @Nullable RepairControl repair;
+  private final @Nullable ClusterControl cluster;
   private final Background background;
 
   /**
-   * @param report gives the cluster as it is now; null when this node is no member of one
-   * @param changes what can be done to the ring; null likewise
-   * @param repair of this node; null likewise
-   * @param background for what takes long
+   * @param cluster null on a single node
+   * @param background runs long work
    */
-  public ClusterCommands(
-      @Nullable Supplier<ClusterReport> report,
-      @Nullable RingChanges changes,
-      @Nullable RepairControl repair,
-      Background background) {
-    this.report = report;
-    this.changes = changes;
-    this.repair = repair;
+  public ClusterCommands(@Nullable ClusterControl cluster, Background background) {
+    this.cluster = cluster;
     this.background = background;
   }
 
@@ -117,7 +107,7 @@ public final class ClusterCommands {
             .with(tellingAdmins())
             .with(movingSlots())
             .with(changingMembers())
-            .with(new PlanCommands(changes, background, this::inCluster).rows())
+            .with(new PlanCommands(this::changes, background, this::inCluster).rows())
             .with(repairing())
             .since("3.0.0")
             .complexity("Depends on the subcommand")
@@ -221,10 +211,7 @@ public final class ClusterCommands {
   }
 
   private void repair(Invocation call) {
-    if (repair == null) {
-      throw new IllegalStateException("no member of a cluster");
-    }
-    RepairReplies.run(call, repair);
+    RepairReplies.run(call, cluster().repair());
   }
 
   private CommandSpec varying(String name, int arity, Handler handler, String summary) {
@@ -242,7 +229,7 @@ public final class ClusterCommands {
   }
 
   private Handler inCluster(Handler handler) {
-    return report == null ? ClusterCommands::refuse : handler;
+    return cluster == null ? ClusterCommands::refuse : handler;
   }
 
   private static void refuse(Invocation call) {
@@ -258,18 +245,16 @@ public final class ClusterCommands {
             + " is not supported: nodes join and share slots by themselves");
   }
 
+  private ClusterControl cluster() {
+    return Objects.requireNonNull(cluster, "a single node refuses these commands");
+  }
+
   private ClusterReport now() {
-    if (report == null) {
-      throw new IllegalStateException("no member of a cluster");
-    }
-    return report.get();
+    return cluster().report().get();
   }
 
   private RingChanges changes() {
-    if (changes == null) {
-      throw new IllegalStateException("no member of a cluster");
-    }
-    return changes;
+    return cluster().changes();
   }
 
   /** The cluster as this client can use it. */

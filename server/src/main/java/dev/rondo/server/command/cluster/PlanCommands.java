@@ -21,6 +21,7 @@ import dev.rondo.server.text.Numbers;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * PLAN. A change goes on after the answer.
  */
 final class PlanCommands {
-  private final @Nullable RingChanges changes;
+  private final Supplier<RingChanges> changes;
   private final Background background;
   private final UnaryOperator<Handler> inCluster;
 
@@ -39,7 +40,7 @@ final class PlanCommands {
    * @param inCluster makes a handler refuse on a node that is no member of a cluster
    */
   PlanCommands(
-      @Nullable RingChanges changes, Background background, UnaryOperator<Handler> inCluster) {
+      Supplier<RingChanges> changes, Background background, UnaryOperator<Handler> inCluster) {
     this.changes = changes;
     this.background = background;
     this.inCluster = inCluster;
@@ -47,29 +48,23 @@ final class PlanCommands {
 
   CommandSpec[] rows() {
     return new CommandSpec[] {
-      changing("cancel", 2, call -> changes().cancel(), "Cancels a change of the ring."),
-      changing("leave", 3, call -> changes().leave(node(call, 2)), "Takes a node out of the ring."),
+      changing("cancel", 2, call -> changes.get().cancel(), "Cancels a change of the ring."),
+      changing(
+          "leave", 3, call -> changes.get().leave(node(call, 2)), "Takes a node out of the ring."),
       changing(
           "replace",
           4,
-          call -> changes().replace(node(call, 2), node(call, 3)),
+          call -> changes.get().replace(node(call, 2), node(call, 3)),
           "Puts a new node in a lost one's place."),
       changing(
           "weigh",
           4,
-          call -> changes().reweigh(node(call, 2), weight(call)),
+          call -> changes.get().reweigh(node(call, 2), weight(call)),
           "Gives a node another weight."),
       row("plan", 2, this::plan, "Shows the change of the ring that is under way.")
           .flags(STALE)
           .tips("nondeterministic_output")
     };
-  }
-
-  private RingChanges changes() {
-    if (changes == null) {
-      throw new IllegalStateException("no member of a cluster");
-    }
-    return changes;
   }
 
   private interface Step {
@@ -111,8 +106,8 @@ final class PlanCommands {
   }
 
   private void plan(Invocation call) {
-    Topology topology = changes().topology();
-    MoveProgress progress = changes().progress();
+    Topology topology = changes.get().topology();
+    MoveProgress progress = changes.get().progress();
     Map<String, Object> fields = new LinkedHashMap<>();
     Plan plan = topology == null ? null : topology.plan();
     fields.put("epoch", topology == null ? 0L : topology.epoch());
@@ -136,14 +131,14 @@ final class PlanCommands {
     }
     return topology.isSwitching()
         ? 0
-        : topology.toBeGained(changes().self()).stream().mapToLong(SlotRun::slots).sum();
+        : topology.toBeGained(changes.get().self()).stream().mapToLong(SlotRun::slots).sum();
   }
 
   private String waitsFor(Topology topology) {
     return String.join(
         ",",
         topology.participants().stream()
-            .filter(node -> !changes().isServing(node))
+            .filter(node -> !changes.get().isServing(node))
             .map(ClusterIds::of)
             .toList());
   }

@@ -19,8 +19,8 @@ import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.server.command.streams.StreamDump;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

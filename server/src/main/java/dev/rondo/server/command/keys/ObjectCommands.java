@@ -14,8 +14,8 @@ import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.List;
 

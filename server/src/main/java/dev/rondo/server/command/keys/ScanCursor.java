@@ -1,8 +1,8 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
 
 /**
  * SCAN's cursor as text: an unsigned 64-bit decimal. Parsed as leniently as by Redis with C's

@@ -11,8 +11,8 @@ import dev.rondo.server.command.keys.ElementScan;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package dev.rondo.server.command.sort;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

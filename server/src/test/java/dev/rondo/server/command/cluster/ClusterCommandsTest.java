@@ -2,8 +2,8 @@ package dev.rondo.server.command.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.membership.MembershipView.Status;
 import dev.rondo.cluster.movement.MoveProgress;
@@ -69,7 +69,9 @@ final class ClusterCommandsTest {
   private CommandHarness open(@Nullable Supplier<ClusterReport> report) {
     List<CommandSpec> rows =
         new ArrayList<>(
-            new ClusterCommands(report, new TestChanges(), repair, new Background(Runnable::run))
+            new ClusterCommands(
+                    report == null ? null : new ClusterControl(report, new TestChanges(), repair),
+                    new Background(Runnable::run))
                 .rows());
     rows.addAll(new StringCommands(() -> 512L << 20).rows());
     rows.addAll(new TransactionCommands().rows());
@@ -269,7 +271,7 @@ final class ClusterCommandsTest {
   @Test
   void theRowsTellWhatRedisTells() throws IOException {
     List<CommandSpec> rows =
-        new ClusterCommands(null, null, null, new Background(Runnable::run))
+        new ClusterCommands(null, new Background(Runnable::run))
             .rows().stream()
                 .flatMap(row -> Stream.concat(Stream.of(row), row.subcommands().values().stream()))
                 .toList();

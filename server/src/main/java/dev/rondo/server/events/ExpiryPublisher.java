@@ -5,12 +5,12 @@ import dev.rondo.storage.key.Key;
 
 /** Decides whether this node publishes an expiry. Thread-safe. */
 @FunctionalInterface
-public interface ExpiryTellers {
+public interface ExpiryPublisher {
   /** For a single node. */
-  ExpiryTellers ALONE = (key, ended) -> true;
+  ExpiryPublisher ALONE = (key, ended) -> true;
 
   /**
    * Whether to publish the expiry of an entry; asked once for each expiry that this node notices.
    */
-  boolean isToldHere(Key key, Entry ended);
+  boolean publishesHere(Key key, Entry ended);
 }

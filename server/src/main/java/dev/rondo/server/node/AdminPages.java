@@ -1,0 +1,65 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.Version;
+import dev.rondo.server.metrics.AdminServer;
+import dev.rondo.server.metrics.NodeMetrics;
+import dev.rondo.server.metrics.StoredDataMeters;
+import dev.rondo.server.metrics.TlsMeters;
+import dev.rondo.server.tls.Tls;
+import dev.rondo.storage.store.Store;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/** Connects the HTTP pages for metrics and health with the parts of a node. */
+final class AdminPages {
+  private AdminPages() {}
+
+  /** Serves the pages, if {@code admin-port} is set. */
+  static void open(NodeParts parts) throws IOException {
+    NodeBase base = parts.base();
+    Config config = base.config();
+    int port = config.get(MonitoringSettings.ADMIN_PORT);
+    if (port == 0) {
+      return;
+    }
+    Tls tls = base.tls();
+    AdminServer pages =
+        AdminServer.start(
+            new InetSocketAddress(config.get(MonitoringSettings.ADMIN_BIND), port),
+            tls != null && config.get(MonitoringSettings.ADMIN_TLS) ? tls.forPages() : null,
+            meters(parts)::scrape,
+            () -> health(base.store()));
+    base.resources().add(pages, AdminServer::close);
+  }
+
+  private static NodeMetrics meters(NodeParts parts) {
+    NodeBase base = parts.base();
+    CommandMetrics metrics = parts.metrics();
+    NodeMetrics.Sources sources =
+        new NodeMetrics.Sources(
+            metrics.server(),
+            metrics.commands(),
+            metrics.errors(),
+            base.store()::statistics,
+            parts.clients()::figures);
+    NodeMetrics meters =
+        base.resources().add(new NodeMetrics(sources, Version.TEXT), NodeMetrics::close);
+    StoredDataMeters.bind(meters.registry(), parts.dataLimits()::figures);
+    parts.others().bindMeters(meters.registry());
+    Tls tls = base.tls();
+    if (tls != null) {
+      TlsMeters.bind(meters.registry(), tls::report);
+    }
+    new NodeCapacity(base.config(), base.store(), metrics.load())
+        .bind(parts.bigKeys(), parts.others(), meters.registry());
+    return meters;
+  }
+
+  private static AdminServer.Health health(Store store) {
+    return store.statistics().writable()
+        ? new AdminServer.Health(true, "serving")
+        : new AdminServer.Health(false, "the disk is full or failed: reads and deletes only");
+  }
+}

@@ -1,0 +1,96 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.acl.Users;
+import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.ProcessSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.metrics.ServerStatistics;
+import dev.rondo.server.net.BindAddress;
+import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.NetworkContext;
+import dev.rondo.server.net.NetworkMemory;
+import dev.rondo.server.net.PayloadPool;
+import dev.rondo.server.tls.Tls;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** The ports and the Unix socket on which a node accepts clients. */
+final class ClientPorts {
+  private final NodeBase base;
+  private final Config config;
+  private final Listener listener;
+
+  ClientPorts(NodeBase base, Clients clients, Dispatcher dispatcher, ServerStatistics statistics) {
+    this.base = base;
+    this.config = base.config();
+    Users users = clients.users().users();
+    NetworkConfig limits = new NetworkConfig(config);
+    NetworkContext network =
+        new NetworkContext(
+            dispatcher,
+            clients.sessions(),
+            clients.monitors(),
+            clients.subscriptions(),
+            clients::disconnected,
+            clients.pause(),
+            new CountedTraffic(statistics),
+            new PayloadPool(base.memory().payloadBytes()),
+            // half of it, because buffers are not full
+            new NetworkMemory(base.memory().directBytes() / 2),
+            clients.waiting(),
+            limits::requestLimits,
+            limits::pushLimit,
+            users.defaultAccount(),
+            (session, name) -> dispatcher.access().certified(session, name, users.find(name)),
+            base.clock());
+    this.listener =
+        new Listener(
+            network,
+            base.store(),
+            base.loops(),
+            () -> config.get(NetworkSettings.MAXCLIENTS),
+            () ->
+                config.get(NetworkSettings.PROTECTED_MODE)
+                    && users.defaultAccount().needsNoPassword(),
+            () -> config.get(NetworkSettings.TCP_KEEPALIVE));
+    base.resources().add(listener, Listener::close);
+  }
+
+  /**
+   * Listens, and returns the plain address, else the encrypted one; null if there is only a Unix
+   * socket.
+   */
+  @Nullable InetSocketAddress open() throws IOException {
+    Tls tls = base.tls();
+    if (tls != null) {
+      tls.start();
+    }
+    Path unixSocket = ProcessSettings.file(config, NetworkSettings.UNIXSOCKET);
+    if (unixSocket != null) {
+      listener.listenUnix(
+          unixSocket,
+          config.get(NetworkSettings.UNIXSOCKETPERM),
+          config.get(NetworkSettings.TCP_BACKLOG));
+    }
+    InetSocketAddress encrypted =
+        tls == null || config.get(TlsSettings.PORT) == 0
+            ? null
+            : listen(config.get(TlsSettings.PORT), tls);
+    return config.get(NetworkSettings.PORT) == 0 && (unixSocket != null || encrypted != null)
+        ? encrypted
+        : listen(config.get(NetworkSettings.PORT), null);
+  }
+
+  private InetSocketAddress listen(int port, @Nullable Tls encryption) throws BindException {
+    return listener.listen(
+        BindAddress.parse(config.get(NetworkSettings.BIND)),
+        port,
+        config.get(NetworkSettings.TCP_BACKLOG),
+        encryption);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.blocking.BlockedClients;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.metrics.NodeFigures;
+import dev.rondo.server.net.WaitingMemory;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Monitors;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Sessions;
+import dev.rondo.server.session.SubscriptionKind;
+import dev.rondo.server.session.Subscriptions;
+import dev.rondo.server.tracking.TrackedKeys;
+import java.time.InstantSource;
+
+/**
+ * What a node knows about its clients.
+ *
+ * @param blocked clients that wait in commands such as BLPOP
+ * @param tracked the keys that clients have cached
+ * @param waiting bounds the memory of requests that have not run yet
+ * @param housekeeping ends pauses and disconnects idle clients
+ */
+record Clients(
+    Sessions sessions,
+    UsersConfig users,
+    Monitors monitors,
+    Subscriptions subscriptions,
+    ClientPause pause,
+    BlockedClients blocked,
+    TrackedKeys tracked,
+    WaitingMemory waiting,
+    Housekeeping housekeeping) {
+  /** In a cluster a notification may be lost, so a blocked client checks its keys this often. */
+  private static final long RECHECK_MILLIS = 1000;
+
+  /** How long after its reply a write may reach a healthy replica: a request's timeout. */
+  private static final long LATE_NANOS = 2_000_000_000;
+
+  static Clients open(NodeBase base) {
+    Config config = base.config();
+    InstantSource clock = base.clock();
+    boolean alone = !ClusterSettings.isCluster(config);
+    Sessions sessions = new Sessions();
+    ClientPause pause = new ClientPause(clock);
+    ThreadScheduler timer =
+        base.resources().add(new ThreadScheduler("rondo-blocking"), ThreadScheduler::close);
+    TrackedKeys tracked =
+        new TrackedKeys(
+            sessions,
+            () -> config.get(NetworkSettings.TRACKING_TABLE_MAX_KEYS),
+            System::nanoTime,
+            alone ? 0 : LATE_NANOS);
+    config.onChange(
+        NetworkSettings.TRACKING_TABLE_MAX_KEYS,
+        most -> base.background().execute(tracked::makeRoom));
+    Housekeeping housekeeping =
+        new Housekeeping(sessions, pause, clock, () -> config.get(NetworkSettings.TIMEOUT));
+    return new Clients(
+        sessions,
+        new UsersConfig(config, clock),
+        new Monitors(clock),
+        new Subscriptions(),
+        pause,
+        new BlockedClients(timer, System::nanoTime, alone ? 0 : RECHECK_MILLIS),
+        tracked,
+        new WaitingMemory(base.memory().waitingBytes()),
+        base.resources().add(housekeeping, Housekeeping::close));
+  }
+
+  /** Forgets what a client waited for and what it had cached. */
+  void disconnected(Session session) {
+    blocked.disconnected(session);
+    tracked.disable(session);
+  }
+
+  /** The current numbers of clients, for INFO and metrics. */
+  NodeFigures.Clients figures() {
+    return new NodeFigures.Clients(
+        sessions.count(),
+        pause.waitingCount() + blocked.count(),
+        blocked.keyCount(),
+        tracked.clients(),
+        subscriptions.count(SubscriptionKind.CHANNEL),
+        subscriptions.count(SubscriptionKind.PATTERN),
+        subscriptions.count(SubscriptionKind.SHARD_CHANNEL),
+        tracked.keys(),
+        tracked.items(),
+        tracked.prefixes());
+  }
+}

@@ -1,0 +1,82 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.CoordinatorSettings;
+import dev.rondo.cluster.coordinator.InFlightLimits;
+import dev.rondo.cluster.membership.Member;
+import dev.rondo.cluster.membership.MemberState;
+import dev.rondo.cluster.node.NodeSettings;
+import dev.rondo.cluster.repair.RepairSettings;
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.routing.RoutingSettings;
+import java.util.List;
+
+/** Turns the settings into what the parts of a cluster's member take. */
+final class ClusterConfig {
+  private ClusterConfig() {}
+
+  static RoutingSettings routing(Config config) {
+    return new RoutingSettings(
+        config.get(ClusterSettings.REQUEST_TIMEOUT),
+        RoutingSettings.DEFAULT.firstBackoffMillis(),
+        RoutingSettings.DEFAULT.maxAttempts(),
+        config.get(ClusterSettings.RETRIES),
+        RoutingSettings.DEFAULT.maxReplyBytes());
+  }
+
+  /** What this node first reports about itself by gossip. */
+  static Member member(Config config, NodeId self, NodeAddresses addresses, long nowMillis) {
+    return new Member(
+        self,
+        nowMillis,
+        0,
+        MemberState.JOINING,
+        addresses.bus(),
+        addresses.client(),
+        config.get(ClusterSettings.RACK),
+        config.get(ClusterSettings.DATA_CENTRE),
+        config.get(ClusterSettings.WEIGHT),
+        0,
+        Member.MESSAGE_LEVEL,
+        config.get(TlsSettings.PORT));
+  }
+
+  static NodeSettings node(Config config, NodeAddresses addresses) {
+    List<NodeAddress> seeds = config.get(ClusterSettings.SEEDS);
+    boolean mayFound = seeds.isEmpty() || addresses.isAmong(seeds);
+    return NodeSettings.of(
+            config.get(ClusterSettings.REPLICAS), config.get(StorageSettings.DATABASES), mayFound)
+        .with(
+            new CoordinatorSettings(
+                config.get(ClusterSettings.REQUEST_TIMEOUT),
+                config.get(ClusterSettings.SLOPPY_QUORUM),
+                config.get(ClusterSettings.HEDGED_READS),
+                config.get(ClusterSettings.RETRIES),
+                new InFlightLimits(
+                    config.get(ClusterSettings.MAX_REQUESTS_PER_NODE),
+                    config.get(ClusterSettings.MAX_REQUEST_BYTES_PER_NODE),
+                    config.get(ClusterSettings.MAX_REQUESTS),
+                    config.get(ClusterSettings.MAX_REQUEST_BYTES))))
+        .withTogether(config.get(ClusterSettings.KEEP_TOGETHER))
+        .withMovement(
+            config.get(ClusterSettings.JOIN_PATIENCE) * 1000,
+            config.get(ClusterSettings.MOVE_BANDWIDTH))
+        .with(repairSettings(config));
+  }
+
+  private static RepairSettings repairSettings(Config config) {
+    RepairSettings usual = RepairSettings.DEFAULT;
+    long passMillis = config.get(ClusterSettings.REPAIR_INTERVAL) * 1000L;
+    return new RepairSettings(
+        () -> config.get(ClusterSettings.REPAIR_BANDWIDTH),
+        passMillis,
+        Math.min(passMillis, usual.firstPassMillis()),
+        usual.recheckMillis(),
+        config.get(ClusterSettings.SETTLE_AGE) * 1000L,
+        usual.timeoutMillis());
+  }
+}

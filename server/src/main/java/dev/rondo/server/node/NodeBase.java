@@ -1,0 +1,84 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.clock.ClusterClock;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.metrics.ProcessProbe;
+import dev.rondo.server.net.EventLoops;
+import dev.rondo.server.tls.Tls;
+import dev.rondo.storage.rocksdb.RocksStore;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What all parts of a node build on: settings, time, data and threads.
+ *
+ * @param clock the machine's time, or in a cluster the time that the members agree on
+ * @param tls null if nothing is encrypted
+ * @param background one thread for work that must not delay an event loop
+ * @param resources closes what the parts open
+ */
+record NodeBase(
+    Config config,
+    MemoryPlan memory,
+    InstantSource clock,
+    NodeData data,
+    @Nullable Tls tls,
+    Executor background,
+    EventLoops loops,
+    Resources resources) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeBase.class);
+
+  /** Checks the settings against the machine, opens the data and starts the threads. */
+  static NodeBase open(Config config, Resources resources) {
+    MemoryPlan memory =
+        MemoryPlan.of(config, ProcessProbe.machineBytes())
+            .withinHeap(Runtime.getRuntime().maxMemory());
+    // a mistake is found before anything is opened
+    var unused = MaxMemoryConfig.limits(config);
+    if (memory.nodeBytes() > ProcessProbe.machineBytes()) {
+      LOG.warn(
+          "node-memory is {} MB, more than the machine or container has: the system may kill the node",
+          memory.nodeBytes() >> 20);
+    }
+
+    boolean isCluster = ClusterSettings.isCluster(config);
+    ClientLimit.enforce(config, ProcessProbe.maxOpenFiles(), isCluster);
+    InstantSource machine = InstantSource.system();
+    InstantSource clock = isCluster ? new ClusterClock(machine, System::nanoTime) : machine;
+    return new NodeBase(
+        config,
+        memory,
+        clock,
+        NodeData.open(config, memory, clock, resources),
+        TlsSettings.isUsed(config) ? resources.add(Tls.open(config, clock), Tls::close) : null,
+        resources.add(
+            Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-background")),
+            ExecutorService::shutdown),
+        resources.add(new EventLoops(new NetworkConfig(config).eventLoops()), EventLoops::close),
+        resources);
+  }
+
+  RocksStore store() {
+    return data.store();
+  }
+
+  Replica replica() {
+    return data.replica();
+  }
+
+  /** The data directory. */
+  Path directory() {
+    return config.get(StorageSettings.DIR).toAbsolutePath();
+  }
+}

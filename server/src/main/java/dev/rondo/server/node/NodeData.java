@@ -1,0 +1,71 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.replica.ClockPruning;
+import dev.rondo.cluster.replica.Deletions;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.functions.Libraries;
+import dev.rondo.storage.rocksdb.RocksExtras;
+import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.version.HybridClock;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+
+/**
+ * What a node keeps in its data directory.
+ *
+ * @param replica the keys in the store, with their versions
+ * @param expired reports the keys that the store's sweeper removes
+ * @param libraries the Lua functions
+ */
+record NodeData(RocksStore store, Replica replica, ExpiredKeys expired, Libraries libraries) {
+  /**
+   * Opens the directory.
+   *
+   * @throws dev.rondo.storage.StoreException when it cannot be used
+   */
+  static NodeData open(Config config, MemoryPlan memory, InstantSource clock, Resources resources) {
+    // in a cluster, deleted and expired keys stay as tombstones until all replicas have these
+    boolean alone = !ClusterSettings.isCluster(config);
+    ExpiredKeys expired = new ExpiredKeys();
+    RocksExtras extras = new RocksExtras((key, entry) -> alone, expired);
+    RocksStore store =
+        resources.add(
+            RocksStore.open(settings(config, memory), clock, new SecureRandom(), extras),
+            RocksStore::close);
+    store.pauseExpiry(!alone); // until the nodes agree on the time
+    UnpackedLibraries.delete();
+    config.onChange(StorageSettings.APPENDFSYNC, store::setFsync);
+    Replica replica =
+        new Replica(
+            store,
+            clock,
+            new HybridClock(clock),
+            alone ? Deletions.PURGE : Deletions.KEEP_TOMBSTONE,
+            new ClockPruning(
+                config.get(ClusterSettings.CLOCK_MAX_ACTORS),
+                config.get(ClusterSettings.CLOCK_PRUNE_AGE) * 1000L));
+    Libraries libraries =
+        new Libraries(
+            WholeFile.libraries(config.get(StorageSettings.DIR)),
+            replica::nextHybridTime,
+            store.actor());
+
+    return new NodeData(store, replica, expired, libraries);
+  }
+
+  private static StoreSettings settings(Config config, MemoryPlan memory) {
+    return new StoreSettings(
+        config.get(StorageSettings.DIR).toAbsolutePath(),
+        config.get(StorageSettings.DATABASES),
+        config.get(StorageSettings.APPENDFSYNC),
+        memory.entryCacheBytes(),
+        memory.blockCacheBytes(),
+        config.get(StorageSettings.MIN_FREE_DISK),
+        config.get(StorageSettings.READ_THREADS));
+  }
+}

@@ -1,0 +1,87 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.server.command.AccessControl;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.connection.ClientLine;
+import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.events.KeyspaceNotifications;
+import dev.rondo.server.load.BigKeys;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.io.IOException;
+import java.time.InstantSource;
+
+/**
+ * The parts of a node that commands work with.
+ *
+ * @param bigKeys the largest values that were written here
+ * @param dataLimits enforces {@code maxmemory}
+ */
+record NodeParts(
+    NodeBase base,
+    Clients clients,
+    OtherNodes others,
+    CommandMetrics metrics,
+    BigKeys bigKeys,
+    MaxMemoryConfig dataLimits,
+    Snapshots snapshots) {
+  /** Creates the parts and connects them. None serves a request yet. */
+  static NodeParts open(NodeBase base) throws IOException {
+    Clients clients = Clients.open(base);
+    OtherNodes others = OtherNodes.open(base, clients);
+    CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
+    MaxMemoryConfig dataLimits =
+        new MaxMemoryConfig(base, others, clients.pause(), metrics.server());
+    NodeParts parts =
+        new NodeParts(
+            base,
+            clients,
+            others,
+            metrics,
+            new BigKeys(),
+            dataLimits,
+            Snapshots.open(base, others));
+    parts.listenToKeys();
+    return parts;
+  }
+
+  private void listenToKeys() {
+    KeyspaceNotifications notifications = others.notifications();
+    notifications.choose(base.config().get(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS));
+    base.config().onChange(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS, notifications::choose);
+    PutListener local =
+        PutListener.both(bigKeys, PutListener.both(clients.blocked(), clients.tracked()));
+    base.replica().listener(others.withRemoteClients(local));
+    base.replica().events(notifications);
+    base.data().expired().listener(this::expired);
+  }
+
+  private void expired(Key key, Entry entry) {
+    others.notifications().expired(key, entry);
+    bigKeys.removed(key);
+    clients.tracked().changed(key, 0);
+    others.expired(key);
+  }
+
+  /** Creates the dispatcher for the commands of this node's clients. */
+  Dispatcher dispatcher(CommandTable table) {
+    InstantSource clock = base.clock();
+    ConsistencyConfig policy = new ConsistencyConfig(base.config(), others.keyspace().replicas());
+    return new Dispatcher(
+        table,
+        others.keyspace(),
+        metrics,
+        clients.monitors(),
+        clients.pause(),
+        clock,
+        System::nanoTime,
+        policy::now,
+        others.routing(),
+        clients.blocked(),
+        dataLimits.maxMemory(),
+        new AccessControl(
+            clients.users().log(), session -> ClientLine.of(session, clock.millis())));
+  }
+}

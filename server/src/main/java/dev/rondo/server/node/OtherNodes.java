@@ -1,0 +1,95 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.clock.ClusterClock;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.server.acl.Sharing;
+import dev.rondo.server.backup.Manifest;
+import dev.rondo.server.command.CommandRouting;
+import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.admin.SharedSettings;
+import dev.rondo.server.command.cluster.ClusterControl;
+import dev.rondo.server.command.pubsub.Broadcast;
+import dev.rondo.server.events.KeyspaceNotifications;
+import dev.rondo.server.shared.Exchange;
+import dev.rondo.storage.key.Key;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything in which a member of a cluster ({@link ClusterMember}) differs from a node without one
+ * ({@link SingleNode}). Thread-safe.
+ */
+interface OtherNodes {
+  /**
+   * Returns the implementation that the settings ask for.
+   *
+   * @throws IOException when the port for other nodes is not available
+   */
+  static OtherNodes open(NodeBase base, Clients clients) throws IOException {
+    return base.clock() instanceof ClusterClock clock
+        ? new ClusterMember(base, clients, clock)
+        : new SingleNode(base, clients);
+  }
+
+  /** All keys, wherever they are stored. */
+  Keyspace keyspace();
+
+  /** Sends commands to the node that must run them; null if all run here. */
+  @Nullable CommandRouting routing();
+
+  /**
+   * Whether this node coordinates a slot, and so does what must happen only once, such as eviction.
+   */
+  boolean coordinates(int slot);
+
+  /** Whether slots have different coordinators, so that a script must stay within one. */
+  boolean spreadsSlots();
+
+  /** The current ring; null if there is none. */
+  @Nullable Ring ring();
+
+  /** What the CLUSTER commands use; null if they are refused. */
+  @Nullable ClusterControl control();
+
+  /** The number of reachable nodes, including this one. */
+  int liveNodes();
+
+  /** Sends published messages to the subscribers of other nodes. */
+  Broadcast broadcast();
+
+  /** Publishes keyspace events to the subscribers of all nodes. */
+  KeyspaceNotifications notifications();
+
+  /** Extends a listener so that clients of other nodes are notified of changed keys, too. */
+  PutListener withRemoteClients(PutListener local);
+
+  /** Notifies the clients of other nodes that have cached an expired key. */
+  void expired(Key key);
+
+  /** Shares libraries of functions. */
+  Exchange libraries();
+
+  /** Shares changes of users. */
+  Sharing users();
+
+  /** Applies the shared changes of users on top of the users from files. */
+  void restoreUsers();
+
+  /** Shares the settings that belong to the whole cluster. */
+  SharedSettings settings();
+
+  /** How a backup describes this node and its cluster. */
+  Manifest.Origin backupOrigin();
+
+  /** Registers the metrics of the cluster. */
+  void bindMeters(MeterRegistry registry);
+
+  /**
+   * Begins to take part; commands that other nodes forward get the same checks as in this
+   * dispatcher.
+   */
+  void start(Dispatcher dispatcher);
+}

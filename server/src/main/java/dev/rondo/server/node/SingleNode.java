@@ -1,0 +1,114 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.server.acl.Sharing;
+import dev.rondo.server.backup.Manifest;
+import dev.rondo.server.command.CommandRouting;
+import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.admin.SharedSettings;
+import dev.rondo.server.command.cluster.ClusterControl;
+import dev.rondo.server.command.pubsub.Broadcast;
+import dev.rondo.server.events.ExpiryPublisher;
+import dev.rondo.server.events.KeyspaceNotifications;
+import dev.rondo.server.events.RemoteSubscribers;
+import dev.rondo.server.shared.Exchange;
+import dev.rondo.storage.key.Key;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.jspecify.annotations.Nullable;
+
+/** A node without a cluster: it has all keys, and nothing to share. */
+final class SingleNode implements OtherNodes {
+  private final NodeBase base;
+  private final KeyspaceNotifications notifications;
+
+  SingleNode(NodeBase base, Clients clients) {
+    this.base = base;
+    this.notifications =
+        new KeyspaceNotifications(
+            clients.subscriptions(), RemoteSubscribers.NONE, ExpiryPublisher.ALONE);
+  }
+
+  @Override
+  public Keyspace keyspace() {
+    return base.replica();
+  }
+
+  @Override
+  public @Nullable CommandRouting routing() {
+    return null;
+  }
+
+  @Override
+  public boolean coordinates(int slot) {
+    return true;
+  }
+
+  @Override
+  public boolean spreadsSlots() {
+    return false;
+  }
+
+  @Override
+  public @Nullable Ring ring() {
+    return null;
+  }
+
+  @Override
+  public @Nullable ClusterControl control() {
+    return null;
+  }
+
+  @Override
+  public int liveNodes() {
+    return 1;
+  }
+
+  @Override
+  public Broadcast broadcast() {
+    return Broadcast.NOBODY;
+  }
+
+  @Override
+  public KeyspaceNotifications notifications() {
+    return notifications;
+  }
+
+  @Override
+  public PutListener withRemoteClients(PutListener local) {
+    return local;
+  }
+
+  @Override
+  public void expired(Key key) {}
+
+  @Override
+  public Exchange libraries() {
+    return Exchange.ALONE;
+  }
+
+  @Override
+  public Sharing users() {
+    return Sharing.NONE;
+  }
+
+  @Override
+  public void restoreUsers() {}
+
+  @Override
+  public SharedSettings settings() {
+    return SharedSettings.NONE;
+  }
+
+  @Override
+  public Manifest.Origin backupOrigin() {
+    return Manifest.Origin.single(base.store().actor());
+  }
+
+  @Override
+  public void bindMeters(MeterRegistry registry) {}
+
+  @Override
+  public void start(Dispatcher dispatcher) {}
+}

@@ -1,0 +1,40 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.backup.BackupWriter;
+import dev.rondo.server.backup.NodeBackups;
+import dev.rondo.server.command.admin.Checkpoints;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.functions.Libraries;
+import dev.rondo.server.functions.Library;
+import dev.rondo.server.rdb.FunctionPayload;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * The two ways to copy a node's data.
+ *
+ * @param checkpoints for SAVE and BGSAVE
+ * @param backups for this node's parts of {@code rondo backup}
+ */
+record Snapshots(Checkpoints checkpoints, NodeBackups backups) {
+  static Snapshots open(NodeBase base, OtherNodes others) {
+    Libraries libraries = base.data().libraries();
+    BackupWriter writer =
+        new BackupWriter(
+            base.directory().resolve("backup.unfinished"),
+            base.store()::checkpoint,
+            () -> FunctionPayload.dump(libraries.all().stream().map(Library::body).toList()),
+            base.clock());
+    ExecutorService thread =
+        Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-backup"));
+    base.resources().add(thread, ExecutorService::shutdownNow);
+    return new Snapshots(
+        new Checkpoints(
+            base.directory().resolve("checkpoints"),
+            base.store()::checkpoint,
+            base.clock(),
+            base.background()),
+        new NodeBackups(
+            base.config().get(StorageSettings.BACKUP_DIR), writer, others::backupOrigin, thread));
+  }
+}
