@@ -12,9 +12,9 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.replica.Applied;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
@@ -174,7 +174,7 @@ public final class Coordinator implements Keyspace {
         whileLeased(request, lease),
         new Completion<>() {
           @Override
-          public void success(Applied<T> applied) {
+          public void success(RowWrite<T> applied) {
             Entry written = applied.written();
             if (written == null) {
               open.end();
@@ -406,7 +406,7 @@ public final class Coordinator implements Keyspace {
 
   private EncodedEntry encoded(Key key, Entry written, @Nullable EntryDelta delta) {
     if (delta == null) {
-      return EncodedEntry.of(written);
+      return EncodedEntry.whole(written, local);
     }
     local.recent().add(key, delta, written.elements().weightBytes());
     return EncodedEntry.of(written, delta);
@@ -450,7 +450,7 @@ public final class Coordinator implements Keyspace {
             replicate(
                 client,
                 key,
-                EncodedEntry.of(entry),
+                EncodedEntry.whole(entry, local),
                 new Writes.Request(List.of(key), null, level, deadlineNanos),
                 null,
                 UnconfirmedKeys.UNTRACKED,

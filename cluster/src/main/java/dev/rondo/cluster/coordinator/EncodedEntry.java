@@ -1,10 +1,10 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
-import dev.rondo.storage.entry.StoredRow;
 
 /**
  * An entry to send, with its bytes, which are encoded once for all replicas.
@@ -16,8 +16,8 @@ import dev.rondo.storage.entry.StoredRow;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record EncodedEntry(Entry entry, byte[] bytes, boolean isDelta) {
-  static EncodedEntry of(Entry entry) {
-    return new EncodedEntry(entry, EntryCodec.encode(StoredRow.of(entry)), false);
+  static EncodedEntry whole(Entry entry, Replica local) {
+    return new EncodedEntry(entry, local.encode(entry), false);
   }
 
   static EncodedEntry of(Entry entry, EntryDelta delta) {

@@ -59,7 +59,7 @@ final class LateAnswers {
   }
 
   private void write(NodeId node, Entry entry) {
-    client.write(node, key, EncodedEntry.of(entry), null, deadlineNanos, NOBODY_WAITS);
+    client.write(node, key, client.encode(entry), null, deadlineNanos, NOBODY_WAITS);
   }
 
   private static final RowWriter.Outcome NOBODY_WAITS =

@@ -351,7 +351,7 @@ final class ReadOperation {
       succeed(merged);
       return;
     }
-    EncodedEntry encoded = EncodedEntry.of(merged);
+    EncodedEntry encoded = client.encode(merged);
     for (NodeId node : stale) {
       client.write(
           node,

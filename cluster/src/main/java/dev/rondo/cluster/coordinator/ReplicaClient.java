@@ -42,6 +42,11 @@ final class ReplicaClient implements RowWriter {
     this.requests = requests;
   }
 
+  /** A whole entry as other replicas receive it. */
+  EncodedEntry encode(Entry entry) {
+    return EncodedEntry.whole(entry, local);
+  }
+
   /** The result of reading one copy; exactly one of the first three methods is called, once. */
   interface ReadOutcome {
     /** The stored entry; only its version if no more was requested. */

@@ -13,7 +13,6 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
@@ -160,11 +159,11 @@ public final class ReplicaService {
     return Status.FAILED;
   }
 
-  private static byte @Nullable [] encode(@Nullable Entry stored, boolean full) {
+  private byte @Nullable [] encode(@Nullable Entry stored, boolean full) {
     if (stored == null) {
       return null;
     }
-    return full ? EntryCodec.encode(StoredRow.of(stored)) : EntryCodec.encodeVersion(stored);
+    return full ? local.encode(stored) : EntryCodec.encodeVersion(stored);
   }
 
   /** Carries out a write, or keeps it as a hint for another node. */

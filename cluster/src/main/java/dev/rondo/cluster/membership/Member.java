@@ -47,8 +47,11 @@ public record Member(
    */
   public static final int MESSAGE_LEVEL = 5;
 
-  /** The level of nodes that know strings in parts; see {@code storage/FORMAT.md}. */
-  public static final int KNOWS_STRING_PARTS = 4;
+  /**
+   * The level of nodes that can read strings in parts and row version 3; see {@code
+   * storage/FORMAT.md}.
+   */
+  public static final int KNOWS_NEW_ROWS = 4;
 
   /** Refutations are a second apart, and each arrives soon. */
   private static final long MAX_REFUTATION_STEPS = 10;

@@ -12,6 +12,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A page of rows as bytes: each is a {@link KeyedRow}, with the entry as {@link EntryCodec} writes
@@ -19,21 +20,17 @@ import java.util.List;
  */
 final class RowPage {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-  private final ReadKind kind;
+  private final Function<Entry, byte[]> encoder;
 
-  RowPage(ReadKind kind) {
-    this.kind = kind;
+  RowPage(Function<Entry, byte[]> encoder) {
+    this.encoder = encoder;
   }
 
   /** A key and its entry. */
   record Row(Key key, Entry entry) {}
 
   void add(Key key, Entry entry) {
-    byte[] row =
-        kind == ReadKind.FULL
-            ? EntryCodec.encode(StoredRow.of(entry))
-            : EntryCodec.encodeVersion(entry);
-    new KeyedRow(key, row).writeTo(bytes);
+    new KeyedRow(key, encoder.apply(entry)).writeTo(bytes);
   }
 
   int size() {

@@ -8,6 +8,7 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
 import java.util.List;
@@ -89,7 +90,8 @@ public final class SlotSender {
       this.replyTo = replyTo;
       this.rows = page.rows();
       this.endCursor = page.nextCursor();
-      this.filled = new RowPage(pull.kind());
+      this.filled =
+          new RowPage(pull.kind() == ReadKind.FULL ? local::encode : EntryCodec::encodeVersion);
     }
 
     void next() {

@@ -33,6 +33,7 @@ import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
@@ -336,10 +337,16 @@ public final class Node implements Inbox {
     local.recoverLostRows();
     repair.tick();
     notifyCaughtUp(view);
-    local.dividesStrings(
-        view.members().stream()
-            .allMatch(
-                member -> member.hasLeft() || member.messageLevel() >= Member.KNOWS_STRING_PARTS));
+    local.usesNewRows(allHaveLevel(Member.KNOWS_NEW_ROWS, view));
+  }
+
+  /** The ring is asked, too: after a start, gossip has not named all members yet. */
+  private boolean allHaveLevel(int level, MembershipView view) {
+    Ring ring = ring();
+    return ring != null
+        && ring.nodes().stream().allMatch(node -> state.messageLevelOf(node.id()) >= level)
+        && view.members().stream()
+            .allMatch(member -> member.hasLeft() || member.messageLevel() >= level);
   }
 
   private void updateState(long nowNanos) {

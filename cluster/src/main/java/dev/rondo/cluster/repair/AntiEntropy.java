@@ -126,7 +126,8 @@ public final class AntiEntropy {
     this.local = local;
     this.isMoving = isMoving;
     this.bandwidth = new Bandwidth(settings.bytesPerSecond(), nanoClock, scheduler);
-    RepairClient client = new RepairClient(state, requests, bandwidth, settings.timeoutMillis());
+    RepairClient client =
+        new RepairClient(state, local, requests, bandwidth, settings.timeoutMillis());
     this.parts = new RepairParts(store, local, new LeafPages(store), client, scheduler, settings);
     this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis());
     this.promises =

@@ -4,6 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
@@ -12,7 +13,6 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.nio.ByteBuffer;
@@ -29,12 +29,19 @@ final class RepairClient {
   private static final int FRAME_BYTES = 8;
 
   private final ClusterState state;
+  private final Replica local;
   private final Requests requests;
   private final Bandwidth bandwidth;
   private final long timeoutMillis;
 
-  RepairClient(ClusterState state, Requests requests, Bandwidth bandwidth, long timeoutMillis) {
+  RepairClient(
+      ClusterState state,
+      Replica local,
+      Requests requests,
+      Bandwidth bandwidth,
+      long timeoutMillis) {
     this.state = state;
+    this.local = local;
     this.requests = requests;
     this.bandwidth = bandwidth;
     this.timeoutMillis = timeoutMillis;
@@ -112,7 +119,7 @@ final class RepairClient {
 
   /** Merges a loaded entry into the other node's copy. */
   void repairRow(NodeId peer, Key key, Entry entry, long settledUpTo, Completion<Boolean> done) {
-    byte[] row = EntryCodec.encode(StoredRow.of(entry));
+    byte[] row = local.encode(entry);
     demand(peer, id -> new Message.RepairRow(id, state.epoch(), settledUpTo, key, row), done);
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param result the transaction's result
  * @param written the changed keys with their entries as they are stored now
- * @param deltas the changes of large entries; see {@link Applied#delta}
+ * @param deltas the changes of large entries; see {@link RowWrite#delta}
  * @param flushed the databases that were emptied before that, each with the hybrid time up to which
  *     older copies are refused
  * @param <T> the type of the result

@@ -19,6 +19,17 @@ final class ChangedKeys {
   /** As in {@link AppliedTransaction#flushed}. */
   private final Map<Integer, Long> flushed = new LinkedHashMap<>();
 
+  private final Replica.ChangeGuard guard;
+
+  ChangedKeys(Replica.ChangeGuard guard) {
+    this.guard = guard;
+  }
+
+  /** To be asked before each change. */
+  Replica.ChangeGuard guard() {
+    return guard;
+  }
+
   /** Records that a database was emptied. */
   void flushed(int database, long upTo) {
     changed.keySet().removeIf(key -> key.database() == database);
@@ -30,6 +41,7 @@ final class ChangedKeys {
     if (!update.hasEffect()) {
       return;
     }
+    update.computeDelta();
     EntryDelta delta = update.delta();
     if (delta == null) {
       changed.put(key, Optional.empty());

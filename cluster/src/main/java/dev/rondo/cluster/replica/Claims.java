@@ -2,9 +2,7 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.Mutation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -109,9 +107,17 @@ public final class Claims {
     return owners.isEmpty();
   }
 
+  /** Abandons a write if its key is claimed; see {@link #repeating}. */
+  void requireUnclaimed(Key key) {
+    Claim claim = on(key);
+    if (claim != null) {
+      throw new ClaimedException(claim);
+    }
+  }
+
   /** The claim that a write to a key has to wait for; null for none. */
   @Nullable Claim on(Key key) {
-    Claim owner = owners.isEmpty() ? null : owners.get(key);
+    Claim owner = isEmpty() ? null : owners.get(key);
     return owner == null || owner.applying ? null : owner;
   }
 
@@ -133,29 +139,5 @@ public final class Claims {
       }
     }
     write.run();
-  }
-
-  /** A client's change of one key, which is abandoned if the key is claimed. */
-  record Respecting<T extends @Nullable Object>(Claims claims, Key key, Mutation<T> mutation)
-      implements Mutation<T> {
-    @Override
-    public boolean needsElements() {
-      return mutation.needsElements();
-    }
-
-    @Override
-    public boolean needsVersion() {
-      return mutation.needsVersion();
-    }
-
-    @Override
-    public Outcome<T> apply(@Nullable Entry stored) {
-      Outcome<T> outcome = mutation.apply(stored);
-      Claim claim = outcome.action() == Action.KEEP ? null : claims.on(key);
-      if (claim != null) {
-        throw new ClaimedException(claim);
-      }
-      return outcome;
-    }
   }
 }

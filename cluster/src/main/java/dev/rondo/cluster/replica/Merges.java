@@ -1,17 +1,15 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.store.StoreTransaction;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** Merges what other replicas have written into this node's copies. Thread-safe. */
 public final class Merges {
@@ -61,50 +59,32 @@ public final class Merges {
     incoming.forEach(row -> replica.observe(row.latestHybridTime()));
     flushed.values().forEach(replica::observe);
     long nowMillis = clock.millis();
-    RecordedEvents recorder = replica.recorder();
-    StoreTransaction<Boolean> work =
-        rows -> {
-          Replica.restart(recorder);
+    Function<RowTransaction.Attempt, Boolean> work =
+        attempt -> {
           for (IncomingRow row : incoming) {
             EntryDelta delta = row.delta();
-            if (delta != null && !deltaMerge(row.key(), delta).fits(rows.read(row.key()))) {
+            if (delta != null
+                && !deltaMerge(row.key(), delta).fits(attempt.rows().read(row.key()))) {
               return false;
             }
           }
-          flushed.forEach(rows::flush);
-          incoming.forEach(row -> merge(row, rows, nowMillis, recorder));
+          flushed.forEach(attempt::flush);
+          incoming.forEach(row -> merge(row, attempt, nowMillis));
           return true;
         };
-    NotifyingTransaction<Boolean> announced = replica.notifying(work, recorder, done);
-    List<Key> keys = incoming.stream().map(IncomingRow::key).toList();
-    announced.begin(
-        () -> {
-          if (flushed.isEmpty()) {
-            store.transact(keys, announced, announced);
-          } else {
-            store.transactExclusively(announced, announced);
-          }
-        });
+    List<Key> keys = flushed.isEmpty() ? incoming.stream().map(IncomingRow::key).toList() : null;
+    new RowTransaction<>(replica, keys, work, 0, done).start();
   }
 
-  private void merge(
-      IncomingRow row,
-      StoreTransaction.Rows rows,
-      long nowMillis,
-      @Nullable RecordedEvents recorder) {
+  private void merge(IncomingRow row, RowTransaction.Attempt attempt, long nowMillis) {
     Key key = row.key();
     Entry entry = row.entry();
     EntryDelta delta = row.delta();
     if (entry != null) {
-      ExpiredByMerge merge =
-          new ExpiredByMerge(
-              new EntryMerge(entry, store, key, EntryMerge.UNKNOWN, nowMillis, true), nowMillis);
-      rows.mutate(key, merge);
-      if (recorder != null) {
-        merge.publish(key, recorder);
-      }
+      EntryMerge merge = new EntryMerge(entry, store, key, EntryMerge.UNKNOWN, nowMillis, true);
+      attempt.write(key, RowWrite.ofMerge(merge, nowMillis, attempt.isObserved()));
     } else if (delta != null) {
-      rows.mutate(key, deltaMerge(key, delta));
+      attempt.write(key, RowWrite.ofMerge(deltaMerge(key, delta), nowMillis, false));
     }
   }
 
@@ -163,9 +143,9 @@ public final class Merges {
    */
   public void merge(Key key, EntryDelta delta, Completion<Boolean> done) {
     replica.observe(delta.latestHybridTime());
-    replica.mutate(
+    write(
         key,
-        deltaMerge(key, delta),
+        RowWrite.ofMerge(deltaMerge(key, delta), clock.millis(), false),
         Completions.map(
             done,
             merged -> {
@@ -173,17 +153,14 @@ public final class Merges {
                 recent.add(key, delta, Long.MAX_VALUE);
               }
               return merged;
-            }),
-        0);
+            }));
   }
 
   private void mergeOnce(Key key, EntryMerge merge, Completion<EntryMerge.Result> done) {
-    KeyEventListener events = replica.events();
-    if (events.isListening()) {
-      ExpiredByMerge watched = new ExpiredByMerge(merge, clock.millis());
-      replica.mutate(key, watched, watched.notifying(key, events, done), 0);
-    } else {
-      replica.mutate(key, merge, done, 0);
-    }
+    write(key, RowWrite.ofMerge(merge, merge.nowMillis(), replica.events().isListening()), done);
+  }
+
+  private <T> void write(Key key, RowWrite<T> write, Completion<T> done) {
+    new SingleWrite<>(replica, SingleWrite.Kind.MERGED, key, write, 0, done).start();
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Is notified of every change of this node's copies, by its own writes and by merges from other
@@ -85,6 +86,15 @@ public interface PutListener {
 
   /** A key was deleted without a tombstone. */
   void removed(Key key);
+
+  /** Calls {@link #put}, or {@link #removed} if there is no entry. */
+  default void written(Key key, @Nullable Entry entry) {
+    if (entry == null) {
+      removed(key);
+    } else {
+      put(key, entry);
+    }
+  }
 
   /** Databases were emptied; all their keys are absent. */
   void flushed();

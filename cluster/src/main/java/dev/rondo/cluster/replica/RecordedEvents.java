@@ -32,11 +32,6 @@ public final class RecordedEvents implements KeyEventListener {
     return events.isEmpty();
   }
 
-  /** Forgets all events, because the transaction starts again. */
-  void clear() {
-    events.clear();
-  }
-
   /** Publishes all events. */
   public void publish(KeyEventListener listener) {
     events.forEach(event -> event.accept(listener));

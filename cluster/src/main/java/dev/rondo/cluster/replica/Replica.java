@@ -16,18 +16,14 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +44,8 @@ public final class Replica implements Keyspace {
   private final RowRecovery lost;
   private final RecentDeltas recent = new RecentDeltas(RECENT_BYTES);
 
-  /** Whether long strings may be stored in parts. */
-  private volatile boolean dividesStrings;
+  /** Whether all nodes can read strings in parts, and rows with a time of creation. */
+  private volatile boolean usesNewRows;
 
   private final Claims claims = new Claims();
   private final Merges merges;
@@ -79,16 +75,22 @@ public final class Replica implements Keyspace {
       ClockPruning pruning) {
     this.store = store;
     this.clock = clock;
-    this.dividesStrings = deletions == Deletions.PURGE;
+    this.usesNewRows = deletions == Deletions.PURGE;
     this.versioning =
-        new Versioning(store.actor(), hybridClock, deletions, pruning, () -> dividesStrings);
+        new Versioning(store.actor(), hybridClock, deletions, pruning, () -> usesNewRows);
     this.lost = new RowRecovery(store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
   }
 
-  /** Sets whether all nodes know strings in parts. */
-  public void dividesStrings(boolean allKnowParts) {
-    dividesStrings = allKnowParts;
+  /** Sets whether all nodes can read strings in parts, and rows with a time of creation. */
+  public void usesNewRows(boolean allCanRead) {
+    usesNewRows = allCanRead;
+  }
+
+  /** Encodes a whole entry for other nodes, in the newest form that all of them can read. */
+  public byte[] encode(Entry entry) {
+    StoredRow row = StoredRow.of(entry.inMemory());
+    return usesNewRows ? EntryCodec.encodeStored(row) : EntryCodec.encode(row);
   }
 
   /** From now on, rows that cannot be read are replaced by the copies of other replicas. */
@@ -109,6 +111,18 @@ public final class Replica implements Keyspace {
   /** Sets the listener for changes of this node's copies; there is at most one. */
   public void listener(PutListener newListener) {
     listener = newListener;
+  }
+
+  PutListener listener() {
+    return listener;
+  }
+
+  Store store() {
+    return store;
+  }
+
+  RowRecovery recovery() {
+    return lost;
   }
 
   /** Sets the listener for the events of this node's writes; there is at most one. */
@@ -160,19 +174,10 @@ public final class Replica implements Keyspace {
   public <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
     if (satisfiable(consistency.write(), "write", done)) {
-      boolean observed = events.isListening();
-      VersionedUpdate<T> versioned =
-          versioned(key, update, clock.millis(), observed, Authority.WITHOUT_LEASE);
-      if (claims.isEmpty()) {
-        mutate(key, versioned, observed ? notifying(key, versioned, done) : done, update.origin());
-      } else {
-        Completion<T> last = claims.repeating(done, () -> update(key, consistency, update, done));
-        mutate(
-            key,
-            new Claims.Respecting<>(claims, key, versioned),
-            observed ? notifying(key, versioned, last) : last,
-            update.origin());
-      }
+      RowWrite<T> write =
+          versioned(key, update, clock.millis(), events.isListening(), Authority.WITHOUT_LEASE);
+      Completion<T> last = claims.repeating(done, () -> update(key, consistency, update, done));
+      new SingleWrite<>(this, SingleWrite.Kind.LOCAL, key, write, update.origin(), last).start();
     }
   }
 
@@ -188,7 +193,7 @@ public final class Replica implements Keyspace {
         other != null && other.mayHaveRun(nowMillis, authority) ? other : null);
   }
 
-  private <T extends @Nullable Object> VersionedUpdate<T> versioned(
+  <T extends @Nullable Object> VersionedUpdate<T> versioned(
       Key key,
       Update<T> update,
       long nowMillis,
@@ -200,46 +205,29 @@ public final class Replica implements Keyspace {
         versioning, update, nowMillis, observed, isOnlyCopy, authority, otherAttempt);
   }
 
-  /** Publishes the events of an update before its completion continues. */
-  private <A extends @Nullable Object> Completion<A> notifying(
-      Key key, VersionedUpdate<?> update, Completion<A> done) {
-    return new Completion<>() {
-      @Override
-      public void success(A value) {
-        update.publish(key, events);
-        done.success(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        done.failure(cause);
-      }
-    };
-  }
-
   @Override
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
     if (satisfiable(consistency.read(), "read", done)
         && satisfiable(consistency.write(), "write", done)) {
-      RecordedEvents recorder = recorder();
-      Completion<T> last = claims.repeating(done, () -> transact(keys, consistency, work, done));
-      NotifyingTransaction<T> announced =
-          new NotifyingTransaction<>(
-              lost, listener, onRows(work, recorder), notifying(recorder, last), work.origin());
-      announced.begin(() -> store.transact(keys, announced, announced));
+      transactLocally(keys, work, done);
     }
   }
 
   @Override
   public <T extends @Nullable Object> void transactExclusively(
       Transaction<T> work, Completion<T> done) {
-    RecordedEvents recorder = recorder();
-    Completion<T> last = claims.repeating(done, () -> transactExclusively(work, done));
-    NotifyingTransaction<T> announced =
-        new NotifyingTransaction<>(
-            lost, listener, onRows(work, recorder), notifying(recorder, last), work.origin());
-    announced.begin(() -> store.transactExclusively(announced, announced));
+    transactLocally(null, work, done);
+  }
+
+  private <T extends @Nullable Object> void transactLocally(
+      @Nullable Iterable<Key> keys, Transaction<T> work, Completion<T> done) {
+    long nowMillis = clock.millis();
+    Function<RowTransaction.Attempt, T> run =
+        attempt ->
+            new TransactionView(this, attempt, nowMillis, Authority.WITHOUT_LEASE, null).run(work);
+    Completion<T> last = claims.repeating(done, () -> transactLocally(keys, work, done));
+    new RowTransaction<>(this, keys, run, work.origin(), last).start();
   }
 
   @Override
@@ -302,9 +290,7 @@ public final class Replica implements Keyspace {
         key,
         true,
         Completions.<@Nullable Entry, Optional<byte[]>>map(
-            done,
-            stored ->
-                Optional.ofNullable(stored).map(entry -> EntryCodec.encode(StoredRow.of(entry)))));
+            done, stored -> Optional.ofNullable(stored).map(this::encode)));
   }
 
   /**
@@ -314,14 +300,10 @@ public final class Replica implements Keyspace {
    *     is done, and the failure is of kind UNAVAILABLE
    */
   public <T extends @Nullable Object> void apply(
-      Key key, Update<T> update, Authority authority, Completion<Applied<T>> done) {
-    boolean observed = events.isListening();
-    VersionedUpdate<T> versioned = versioned(key, update, clock.millis(), observed, authority);
-    mutate(
-        key,
-        new Claims.Respecting<>(claims, key, new Captured<>(versioned)),
-        observed ? notifying(key, versioned, done) : done,
-        update.origin());
+      Key key, Update<T> update, Authority authority, Completion<RowWrite<T>> done) {
+    RowWrite<T> write = versioned(key, update, clock.millis(), events.isListening(), authority);
+    Completion<T> last = Completions.map(done, result -> write);
+    new SingleWrite<>(this, SingleWrite.Kind.REPLICATED, key, write, update.origin(), last).start();
   }
 
   /**
@@ -336,8 +318,7 @@ public final class Replica implements Keyspace {
       Transaction<T> work,
       Authority authority,
       Completion<AppliedTransaction<T>> done) {
-    var announced = capturing(work, authority, ChangeGuard.NONE, done);
-    announced.begin(() -> store.transact(keys, announced, announced));
+    transactReplicated(keys, work, authority, ChangeGuard.NONE, done);
   }
 
   /** Is asked before a transaction changes something, and may throw to refuse that. */
@@ -369,43 +350,23 @@ public final class Replica implements Keyspace {
       Authority authority,
       ChangeGuard guard,
       Completion<AppliedTransaction<T>> done) {
-    var announced = capturing(work, authority, guard, done);
-    announced.begin(() -> store.transactExclusively(announced, announced));
+    transactReplicated(null, work, authority, guard, done);
   }
 
-  private <T extends @Nullable Object> NotifyingTransaction<AppliedTransaction<T>> capturing(
+  private <T extends @Nullable Object> void transactReplicated(
+      @Nullable Iterable<Key> keys,
       Transaction<T> work,
       Authority authority,
       ChangeGuard guard,
       Completion<AppliedTransaction<T>> done) {
     long nowMillis = clock.millis();
-    RecordedEvents recorder = recorder();
-    StoreTransaction<AppliedTransaction<T>> captured =
-        rows -> {
-          ChangedKeys changed = new ChangedKeys();
-          restart(recorder);
-          RowsView view =
-              new RowsView(rows, nowMillis, recorder, authority) {
-                @Override
-                <R extends @Nullable Object> R mutate(Key key, VersionedUpdate<R> update) {
-                  guard.beforeChange(key);
-                  R answer = super.mutate(key, update);
-                  changed.add(key, update);
-                  return answer;
-                }
-
-                @Override
-                public void flush(int database, long upTo) {
-                  guard.beforeFlush();
-                  long time = upTo == 0 ? versioning.clock().next() : upTo;
-                  super.flush(database, time);
-                  changed.flushed(database, time);
-                }
-              };
-          return changed.applied(view.run(work), rows);
+    Function<RowTransaction.Attempt, AppliedTransaction<T>> run =
+        attempt -> {
+          ChangedKeys changed = new ChangedKeys(guard);
+          T result = new TransactionView(this, attempt, nowMillis, authority, changed).run(work);
+          return changed.applied(result, attempt.rows());
         };
-    return new NotifyingTransaction<>(
-        lost, listener, captured, notifying(recorder, done), work.origin());
+    new RowTransaction<>(this, keys, run, work.origin(), done).start();
   }
 
   /** Merges what other replicas have written into these copies. */
@@ -429,7 +390,7 @@ public final class Replica implements Keyspace {
    *
    * @param recorder see {@link #recorder}; null to record nothing
    */
-  public <T extends @Nullable Object> Applied<T> version(
+  public <T extends @Nullable Object> RowWrite<T> version(
       Key key,
       @Nullable Entry stored,
       Update<T> update,
@@ -437,11 +398,11 @@ public final class Replica implements Keyspace {
       @Nullable RecordedEvents recorder) {
     VersionedUpdate<T> versioned =
         versioned(key, update, nowMillis, recorder != null, Authority.WITHOUT_LEASE);
-    Outcome<T> outcome = versioned.apply(stored);
+    versioned.apply(stored);
     if (recorder != null) {
       versioned.publish(key, recorder);
     }
-    return new Applied<>(outcome.result(), outcome.entry(), null);
+    return versioned;
   }
 
   /** A recorder for the events of a transaction; null when no listener wants events. */
@@ -469,50 +430,9 @@ public final class Replica implements Keyspace {
     };
   }
 
-  static void restart(@Nullable RecordedEvents recorder) {
-    if (recorder != null) {
-      recorder.clear();
-    }
-  }
-
-  /** A transaction that notifies the listeners for changes and events when it has succeeded. */
-  <T extends @Nullable Object> NotifyingTransaction<T> notifying(
-      StoreTransaction<T> work, @Nullable RecordedEvents recorder, Completion<T> done) {
-    return new NotifyingTransaction<>(lost, listener, work, notifying(recorder, done), 0);
-  }
-
   /** This node's time, in milliseconds since 1970. */
   public long nowMillis() {
     return clock.millis();
-  }
-
-  /** A mutation that also returns what it wrote. */
-  private record Captured<T extends @Nullable Object>(VersionedUpdate<T> mutation)
-      implements Mutation<Applied<T>> {
-    @Override
-    public boolean needsElements() {
-      return mutation.needsElements();
-    }
-
-    @Override
-    public boolean needsVersion() {
-      return mutation.needsVersion();
-    }
-
-    @Override
-    public Outcome<Applied<T>> apply(@Nullable Entry stored) {
-      Outcome<T> outcome = mutation.apply(stored);
-      return new Outcome<>(
-          new Applied<>(outcome.result(), outcome.entry(), mutation.delta()),
-          outcome.action(),
-          outcome.entry());
-    }
-  }
-
-  /** Changes a row, and notifies the listener for changes. */
-  <T extends @Nullable Object> void mutate(
-      Key key, Mutation<T> mutation, Completion<T> done, long origin) {
-    new NotifyingUpdate<>(store, lost, listener, key, mutation, done, origin).run();
   }
 
   private boolean satisfiable(Level level, String verb, Completion<?> done) {
@@ -528,20 +448,11 @@ public final class Replica implements Keyspace {
     return false;
   }
 
-  private <T extends @Nullable Object> StoreTransaction<T> onRows(
-      Transaction<T> work, @Nullable RecordedEvents recorder) {
-    long nowMillis = clock.millis();
-    return rows -> {
-      restart(recorder);
-      return new RowsView(rows, nowMillis, recorder, Authority.WITHOUT_LEASE).run(work);
-    };
-  }
-
-  private static @Nullable Entry live(@Nullable Entry stored, long nowMillis) {
+  static @Nullable Entry live(@Nullable Entry stored, long nowMillis) {
     return stored != null && stored.isLive(nowMillis) ? stored : null;
   }
 
-  private static ScanPage liveRows(ScanPage page, long nowMillis) {
+  static ScanPage liveRows(ScanPage page, long nowMillis) {
     List<ScanPage.Row> live = new ArrayList<>(page.rows().size());
     for (ScanPage.Row row : page.rows()) {
       if (row.entry().isLive(nowMillis)) {
@@ -549,130 +460,5 @@ public final class Replica implements Keyspace {
       }
     }
     return new ScanPage(page.nextCursor(), live);
-  }
-
-  /** A transaction's view of the store's rows. */
-  private class RowsView implements Transaction.View {
-    private final StoreTransaction.Rows rows;
-    private final long nowMillis;
-    private final @Nullable RecordedEvents recorder;
-    private final Authority authority;
-    private Claims.@Nullable Claim claim;
-
-    /** The rows that a repeated transaction has changed, as they were; null if it is the first. */
-    private @Nullable Map<Key, Optional<Entry>> rowsBefore;
-
-    RowsView(
-        StoreTransaction.Rows rows,
-        long nowMillis,
-        @Nullable RecordedEvents recorder,
-        Authority authority) {
-      this.rows = rows;
-      this.nowMillis = nowMillis;
-      this.recorder = recorder;
-      this.authority = authority;
-    }
-
-    /** Does the work, and abandons it at its end if it has changed a key that is claimed. */
-    <R extends @Nullable Object> R run(Transaction<R> work) {
-      OtherAttempt other = work.otherAttempt();
-      return other != null && other.mayHaveRun(nowMillis, authority)
-          ? repeat(work, other)
-          : runOnce(work);
-    }
-
-    /** Does the work again, and abandons it at its end if that could undo what others wrote. */
-    private <R extends @Nullable Object> R repeat(Transaction<R> work, OtherAttempt otherAttempt) {
-      Map<Key, Optional<Entry>> before = new HashMap<>();
-      rowsBefore = before;
-      R result = runOnce(work);
-      before.forEach(
-          (key, stored) -> {
-            Entry old = stored.orElse(null);
-            otherAttempt.check(old, live(old, nowMillis), read(key), nowMillis);
-          });
-      return result;
-    }
-
-    private <R extends @Nullable Object> R runOnce(Transaction<R> work) {
-      R result = work.run(this);
-      if (claim != null) {
-        throw new Claims.ClaimedException(claim);
-      }
-      return result;
-    }
-
-    @Override
-    public long nowMillis() {
-      return nowMillis;
-    }
-
-    @Override
-    public @Nullable Entry read(Key key) {
-      return live(rows.read(key), nowMillis);
-    }
-
-    @Override
-    public StoreTransaction.Held hold(Key key) {
-      StoreTransaction.Held held = rows.hold(key);
-      Entry entry = held.entry();
-      if (entry == null || entry.isLive(nowMillis)) {
-        return held;
-      }
-      held.close();
-      return StoreTransaction.Held.of(null);
-    }
-
-    @Override
-    public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-      if (rowsBefore != null) {
-        rowsBefore.computeIfAbsent(key, same -> Optional.ofNullable(rows.read(same)));
-      }
-      return mutate(key, versioned(key, update, nowMillis, recorder != null, authority, null));
-    }
-
-    <R extends @Nullable Object> R mutate(Key key, VersionedUpdate<R> versioned) {
-      R result = rows.mutate(key, versioned);
-      if (claim == null && versioned.hasEffect()) {
-        claim = claims.on(key);
-      }
-      if (recorder != null) {
-        versioned.publish(key, recorder);
-      }
-      return result;
-    }
-
-    @Override
-    public void happened(Key key, KeyEvent event) {
-      if (recorder != null) {
-        recorder.happened(key, event);
-      }
-    }
-
-    @Override
-    public void flush(int database, long upTo) {
-      versioning.clock().observe(upTo);
-      rows.flush(database, upTo);
-    }
-
-    @Override
-    public void swap(int one, int other) {
-      rows.swap(one, other);
-    }
-
-    @Override
-    public long size(int database) {
-      return rows.size(database);
-    }
-
-    @Override
-    public long sizeWithExpiry(int database) {
-      return store.sizeWithExpiry(database);
-    }
-
-    @Override
-    public ScanPage scan(int database, long cursor, int maxKeys) {
-      return liveRows(rows.scan(database, cursor, maxKeys), nowMillis);
-    }
   }
 }

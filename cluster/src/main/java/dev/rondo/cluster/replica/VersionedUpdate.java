@@ -3,42 +3,36 @@ package dev.rondo.cluster.replica;
 import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StringParts;
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies an update to a row of the store: hides deleted and expired entries from it, and gives the
  * new entry its version, as the rules of {@link Entry} demand.
  */
-final class VersionedUpdate<T extends @Nullable Object> implements Mutation<T> {
+final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private final Versioning versioning;
   private final Update<T> update;
-  private final long nowMillis;
-  private Supplier<@Nullable EntryDelta> delta = () -> null;
+
   private boolean effective;
-  private final boolean observed;
+
   private final boolean isOnlyCopy;
   private final Authority authority;
   private final @Nullable OtherAttempt otherAttempt;
-  private @Nullable Entry ended;
+
   private List<KeyEvent> events = List.of();
 
   /** An update whose events are not published. */
@@ -60,10 +54,10 @@ final class VersionedUpdate<T extends @Nullable Object> implements Mutation<T> {
       boolean isOnlyCopy,
       Authority authority,
       @Nullable OtherAttempt otherAttempt) {
+    super(nowMillis, observed);
     this.versioning = versioning;
     this.update = update;
-    this.nowMillis = nowMillis;
-    this.observed = observed;
+
     this.isOnlyCopy = isOnlyCopy;
     this.authority = authority;
     this.otherAttempt = otherAttempt;
@@ -80,14 +74,11 @@ final class VersionedUpdate<T extends @Nullable Object> implements Mutation<T> {
   }
 
   @Override
-  public Outcome<T> apply(@Nullable Entry stored) {
+  Outcome<T> version(@Nullable Entry stored) {
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
-    delta = () -> null;
     Change<T> change = update.apply(current, nowMillis);
     Outcome<T> outcome = outcome(stored, current, change);
     if (observed) {
-      boolean tookAway = current == null && outcome.action() != Action.KEEP;
-      ended = tookAway && stored != null && !stored.isTombstone() ? stored.unloaded() : null;
       events = ChangeEvents.of(current, change, outcome.entry(), nowMillis);
     }
     return outcome;
@@ -105,7 +96,6 @@ final class VersionedUpdate<T extends @Nullable Object> implements Mutation<T> {
     if (written == null) {
       return delete(stored, change.result());
     }
-    delta = () -> current == null ? null : EntryDelta.between(current, written);
     return Outcome.put(change.result(), written);
   }
 
@@ -121,22 +111,9 @@ final class VersionedUpdate<T extends @Nullable Object> implements Mutation<T> {
     return effective;
   }
 
-  /**
-   * What the last application changed; null when the whole entry is to be sent. To be called right
-   * after it, while the collection's pages can be read.
-   */
-  @Nullable EntryDelta delta() {
-    return delta.get();
-  }
-
-  /** Publishes the events of the last application, which must have been observed. */
-  void publish(Key key, KeyEventListener listener) {
-    if (ended != null) {
-      listener.expired(key, ended);
-    }
-    for (KeyEvent event : events) {
-      listener.happened(key, event);
-    }
+  @Override
+  List<KeyEvent> events() {
+    return events;
   }
 
   /** The new entry after an effect other than {@link Change.Keep}; null for none. */

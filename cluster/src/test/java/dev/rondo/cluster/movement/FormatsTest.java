@@ -21,7 +21,7 @@ final class FormatsTest {
   @Test
   void rowPageBytesAreFixed() {
     Entry entry = TestPeers.written(1, 5, "v");
-    RowPage rows = new RowPage(ReadKind.FULL);
+    RowPage rows = new RowPage(row -> EntryCodec.encode(StoredRow.of(row)));
     rows.add(TestPeers.key("k1").inDatabase(2), entry);
     byte[] row = EntryCodec.encode(StoredRow.of(entry));
     HexFormat hex = HexFormat.of();
@@ -43,7 +43,7 @@ final class FormatsTest {
   @Test
   void versionPageHasNoContents() {
     Entry entry = TestPeers.written(1, 5, "v".repeat(1000));
-    RowPage rows = new RowPage(ReadKind.VERSION);
+    RowPage rows = new RowPage(EntryCodec::encodeVersion);
     rows.add(TestPeers.key("k1"), entry);
     assertThat(rows.size()).isLessThan(100);
     assertThat(RowPage.read(rows.toBytes(), ReadKind.VERSION))

@@ -1,0 +1,152 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores several {@link RowWrite}s together, and notifies listeners once all have succeeded.
+ *
+ * <p>If a row is unreadable and other replicas have it, the row is recovered and the whole
+ * transaction is repeated.
+ */
+final class RowTransaction<T extends @Nullable Object>
+    implements StoreTransaction<T>, Completion<T> {
+  private final Replica replica;
+  private final @Nullable Iterable<Key> keys;
+  private final Function<Attempt, T> work;
+  private final long origin;
+  private final Completion<T> done;
+  private final Set<Key> recovered = new HashSet<>();
+  private @Nullable Attempt last;
+
+  /**
+   * @param keys the keys to lock; null for all
+   * @param origin the client, as in {@link PutListener#changed}
+   */
+  RowTransaction(
+      Replica replica,
+      @Nullable Iterable<Key> keys,
+      Function<Attempt, T> work,
+      long origin,
+      Completion<T> done) {
+    this.replica = replica;
+    this.keys = keys;
+    this.work = work;
+    this.origin = origin;
+    this.done = done;
+  }
+
+  void start() {
+    if (keys == null) {
+      replica.store().transactExclusively(this, this);
+    } else {
+      replica.store().transact(keys, this, this);
+    }
+  }
+
+  @Override
+  public T run(Rows rows) {
+    last = new Attempt(rows, replica.listener().isListening(), replica.recorder());
+    return work.apply(last);
+  }
+
+  @Override
+  public void success(T result) {
+    Objects.requireNonNull(last).publish(replica.listener(), replica.events(), origin);
+    done.success(result);
+  }
+
+  @Override
+  public void failure(Throwable cause) {
+    Key key = replica.recovery().lostBy(cause);
+    if (key != null && recovered.add(key)) {
+      replica.recovery().recover(key, Completions.then(done, replaced -> start()));
+    } else {
+      done.failure(cause);
+    }
+  }
+
+  /** One run of the work: makes its changes, and records them for the listeners. */
+  static final class Attempt {
+    private final Rows rows;
+    private final boolean notifies;
+    private final @Nullable RecordedEvents events;
+
+    /** The last entry of each changed key; empty if it was purged or flushed. */
+    private final Map<Key, Optional<Entry>> written = new LinkedHashMap<>();
+
+    private boolean flushed;
+    private boolean swapped;
+
+    private Attempt(Rows rows, boolean notifies, @Nullable RecordedEvents events) {
+      this.rows = rows;
+      this.notifies = notifies;
+      this.events = events;
+    }
+
+    /** The rows, to be read only. */
+    Rows rows() {
+      return rows;
+    }
+
+    /** Whether events are wanted. */
+    boolean isObserved() {
+      return events != null;
+    }
+
+    <R extends @Nullable Object> R write(Key key, RowWrite<R> write) {
+      R result = rows.mutate(key, write);
+      if (notifies && write.changes()) {
+        written.put(key, Optional.ofNullable(write.written()));
+      }
+      if (events != null) {
+        write.publish(key, events);
+      }
+      return result;
+    }
+
+    void happened(Key key, KeyEvent event) {
+      if (events != null) {
+        events.happened(key, event);
+      }
+    }
+
+    void flush(int database, long upTo) {
+      written.replaceAll((key, entry) -> key.database() == database ? Optional.empty() : entry);
+      flushed = notifies;
+      rows.flush(database, upTo);
+    }
+
+    void swap(int one, int other) {
+      swapped = notifies;
+      rows.swap(one, other);
+    }
+
+    private void publish(PutListener listener, KeyEventListener eventListener, long origin) {
+      written.forEach((key, entry) -> listener.written(key, entry.orElse(null)));
+      written.keySet().forEach(key -> listener.changed(key, origin));
+      if (flushed) {
+        listener.flushed();
+      }
+      if (swapped) {
+        listener.swapped();
+      }
+      if (events != null) {
+        events.publish(eventListener);
+      }
+    }
+  }
+}

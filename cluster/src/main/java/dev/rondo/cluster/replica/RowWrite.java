@@ -1,0 +1,126 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One write of one row: the entry before, the entry after, what changed, and the events.
+ *
+ * <p>A subclass makes the new version, under the key's lock. The later steps only read this object:
+ * {@link SingleWrite} or {@link RowTransaction} notifies listeners, and then the coordinator
+ * replicates. The store may apply a write more than once; it describes the last time.
+ *
+ * @param <T> the type of the result
+ */
+public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T> {
+  /** The time that decides what has expired, in milliseconds since 1970. */
+  final long nowMillis;
+
+  /** Whether its events are wanted. */
+  final boolean observed;
+
+  private @Nullable Entry before;
+  private @Nullable Outcome<T> outcome;
+  private @Nullable Entry expired;
+  private @Nullable EntryDelta delta;
+
+  RowWrite(long nowMillis, boolean observed) {
+    this.nowMillis = nowMillis;
+    this.observed = observed;
+  }
+
+  /**
+   * A write whose version another replica has made. Its only event is the expiry of the entry that
+   * it replaces.
+   */
+  static <T extends @Nullable Object> RowWrite<T> ofMerge(
+      Mutation<T> merge, long nowMillis, boolean observed) {
+    return new RowWrite<>(nowMillis, observed) {
+      @Override
+      public boolean needsElements() {
+        return merge.needsElements();
+      }
+
+      @Override
+      Outcome<T> version(@Nullable Entry stored) {
+        return merge.apply(stored);
+      }
+    };
+  }
+
+  /** Makes the new version from the stored one. */
+  abstract Outcome<T> version(@Nullable Entry stored);
+
+  /** The events of the change itself, if it is observed. */
+  List<KeyEvent> events() {
+    return List.of();
+  }
+
+  @Override
+  public final Outcome<T> apply(@Nullable Entry stored) {
+    outcome = version(stored);
+    before = stored;
+    expired =
+        observed && stored != null && changes() && isExpired(stored) && !isExpired(written())
+            ? stored.unloaded()
+            : null;
+    return outcome;
+  }
+
+  private boolean isExpired(@Nullable Entry entry) {
+    return entry != null && !entry.isTombstone() && entry.isExpired(nowMillis);
+  }
+
+  /** The result for the client. */
+  public final T result() {
+    return outcome().result();
+  }
+
+  /** The new entry, which may be a tombstone; null if nothing changed or the row was purged. */
+  public final @Nullable Entry written() {
+    return outcome().entry();
+  }
+
+  /**
+   * What changed, for other replicas; null if they need the whole entry. With a delta, the contents
+   * of {@link #written} must be read again before they are used.
+   */
+  public final @Nullable EntryDelta delta() {
+    return delta;
+  }
+
+  /** Computes {@link #delta}. Needs the key's lock, because it may read pages of a collection. */
+  final void computeDelta() {
+    Entry after = written();
+    delta =
+        before != null && after != null && before.isLive(nowMillis)
+            ? EntryDelta.between(before, after)
+            : null;
+  }
+
+  /** Whether the row is written or purged. */
+  final boolean changes() {
+    return outcome().action() != Action.KEEP;
+  }
+
+  /** Publishes the events; there are none unless the write is observed. */
+  final void publish(Key key, KeyEventListener listener) {
+    if (observed) {
+      if (expired != null) {
+        listener.expired(key, expired);
+      }
+      events().forEach(event -> listener.happened(key, event));
+    }
+  }
+
+  private Outcome<T> outcome() {
+    return Objects.requireNonNull(outcome, "the write was not applied");
+  }
+}

@@ -1,0 +1,96 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a {@link RowWrite} outside a transaction through its steps. Under the key's lock it gets
+ * its version and its delta. Once it is stored, listeners are notified, and then the caller.
+ *
+ * <p>If the row is unreadable and other replicas have it, the row is recovered and the write is
+ * repeated.
+ */
+final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion<T> {
+  /** Where a write comes from and goes to. */
+  enum Kind {
+    /** A client's write that stays on this node. */
+    LOCAL,
+    /** A client's write that is sent to other replicas, and so needs a delta. */
+    REPLICATED,
+    /** Another replica's write; it does not wait for scripts. */
+    MERGED
+  }
+
+  private final Replica replica;
+  private final Kind kind;
+  private final Key key;
+  private final RowWrite<T> write;
+  private final long origin;
+  private final Completion<T> done;
+  private boolean notifies;
+  private boolean recovered;
+
+  /**
+   * @param origin the client, as in {@link PutListener#changed}
+   */
+  SingleWrite(
+      Replica replica, Kind kind, Key key, RowWrite<T> write, long origin, Completion<T> done) {
+    this.replica = replica;
+    this.kind = kind;
+    this.key = key;
+    this.write = write;
+    this.origin = origin;
+    this.done = done;
+  }
+
+  void start() {
+    replica.store().mutate(key, this, this);
+  }
+
+  @Override
+  public boolean needsElements() {
+    return write.needsElements();
+  }
+
+  @Override
+  public boolean needsVersion() {
+    return write.needsVersion();
+  }
+
+  @Override
+  public Outcome<T> apply(@Nullable Entry stored) {
+    Outcome<T> outcome = write.apply(stored);
+    if (kind != Kind.MERGED && write.changes()) {
+      replica.claims().requireUnclaimed(key);
+    }
+    if (kind == Kind.REPLICATED) {
+      write.computeDelta();
+    }
+    notifies = write.changes() && replica.listener().isListening();
+    return outcome;
+  }
+
+  @Override
+  public void success(T result) {
+    if (notifies) {
+      replica.listener().written(key, write.written());
+      replica.listener().changed(key, origin);
+    }
+    write.publish(key, replica.events());
+    done.success(result);
+  }
+
+  @Override
+  public void failure(Throwable cause) {
+    if (recovered || replica.recovery().lostBy(cause) == null) {
+      done.failure(cause);
+    } else {
+      recovered = true;
+      replica.recovery().recover(key, Completions.then(done, replaced -> start()));
+    }
+  }
+}
