@@ -128,7 +128,8 @@ public final class ReplyWriter {
     if (length == text.length()) {
       ByteBufUtil.writeAscii(room, text);
     } else {
-      ByteBufUtil.writeUtf8(room, text);
+      // writeUtf8 would demand room for three bytes per character
+      ByteBufUtil.reserveAndWriteUtf8(room, text, length);
     }
     room.writeShort(LINE_END);
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,18 @@ class ReplyBufferTest {
     assertThat(buffer.isEmpty()).isTrue();
     assertThat(buffer.poll()).isNull();
     assertThat(allocator.metric().usedDirectMemory()).isZero();
+  }
+
+  @Test
+  void textBeyondAsciiFitsAtTheEndOfASegment() {
+    for (int left = 0; left < 40; left++) {
+      int filled = ReplyBuffer.SEGMENT_BYTES - left;
+      buffer.room(filled).writeZero(filled);
+      writer.bulk("Zürich");
+      assertThat(buffer.takeBytes())
+          .hasSize(filled + 13)
+          .endsWith("$7\r\nZürich\r\n".getBytes(StandardCharsets.UTF_8));
+    }
   }
 
   @Test
