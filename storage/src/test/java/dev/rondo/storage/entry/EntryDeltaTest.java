@@ -88,6 +88,15 @@ class EntryDeltaTest {
     assertThat(EntryDelta.between(AFTER, AFTER.asTombstone())).isNull();
   }
 
+  /** The tombstone of an expired entry has that entry's version. */
+  @Test
+  void touchDoesNotFitATombstoneOfTheSameVersion() {
+    EntryDelta touch =
+        new EntryDelta(
+            DataType.STRING, BEFORE.clock(), AFTER.clock(), 99, 99, MapElements.NO_CHANGES);
+    assertThat(touch.fits(BEFORE.asTombstone())).isFalse();
+  }
+
   @Test
   void needsAReplicaThatHasSeenWhatTheWriterHad() {
     assertThat(DELTA.fits(BEFORE)).isTrue();

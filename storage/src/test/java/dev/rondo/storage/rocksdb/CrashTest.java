@@ -20,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -59,30 +58,7 @@ class CrashTest {
 
   /** The files as a killed process leaves them. */
   private Path crashed(TestStore store, Path from) throws IOException {
-    Path copy = Files.createDirectories(directory.resolve("copy" + copies++));
-    // the log first: what is deleted from it afterwards is in the table by then
-    while (!copiesLog(from.resolve("log"), copy.resolve("log"))) {
-      // a file was deleted in between, and what it had is in the table
-    }
-    store.store.parts().files().checkpoint(copy.resolve("db"));
-    Files.copy(from.resolve("NODE"), copy.resolve("NODE"));
-    return copy;
-  }
-
-  private static boolean copiesLog(Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    try (Stream<Path> stale = Files.list(to);
-        Stream<Path> files = Files.list(from)) {
-      for (Path file : stale.toList()) {
-        Files.delete(file);
-      }
-      for (Path file : files.sorted().toList()) {
-        Files.copy(file, to.resolve(file.getFileName()));
-      }
-      return true;
-    } catch (NoSuchFileException deleted) {
-      return false;
-    }
+    return CrashedFiles.copy(store, from, directory.resolve("copy" + copies++));
   }
 
   private Mutation<Boolean> editing(TestStore store, ElementEdits edits) {
