@@ -14,6 +14,11 @@
   <name>Rondo :: cluster</name>
   <description>Ring, membership, coordinator, repair, and the transport between nodes.</description>
 
+  <properties>
+    <!-- simulations run long enough for the optimizing compiler -->
+    <rondo.test.jvm>-XX:+UseParallelGC -Xmn512m</rondo.test.jvm>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
