@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The classes of the packaged server as a Java virtual machine keeps them in memory. A node that
@@ -13,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * makes the archive once, by starting and stopping a node.
  */
 final class ClassArchive {
-  private static final int LIMIT_SECONDS = 60;
+
   private static final Path FILE = make();
 
   private ClassArchive() {}
@@ -38,9 +37,7 @@ final class ClassArchive {
         client.call("SET", "k", "v");
         client.call("EVAL", "return redis.call('GET', KEYS[1])", "1", "k");
       }
-      ProcessHandle process = ProcessHandle.of(node.pid()).orElseThrow();
-      process.destroy(); // the archive is written at its end
-      process.onExit().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
+      node.terminate(); // the archive is written at its end
     }
     return file;
   }

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +43,16 @@ public final class RondoCluster implements AutoCloseable {
    * @param options further options of each node
    */
   public static RondoCluster start(int nodes, String... options) {
+    return startFrom(RondoProcess.libDirectory(), nodes, options);
+  }
+
+  /** As {@link #start}, with the version whose jars are in {@code lib}. */
+  public static RondoCluster startFrom(Path lib, int nodes, String... options) {
     List<Integer> ports = freePorts(nodes);
     String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     RondoCluster cluster = new RondoCluster(seeds, List.of(options));
     try {
-      ports.forEach(cluster::startNode);
+      ports.forEach(port -> cluster.startNode(lib, port));
       cluster.awaitAllUp();
     } catch (RuntimeException e) {
       cluster.close();
@@ -55,20 +61,20 @@ public final class RondoCluster implements AutoCloseable {
     return cluster;
   }
 
-  private RondoProcess startNode(int port) {
+  private RondoProcess startNode(Path lib, int port) {
     List<String> all =
         new ArrayList<>(
             List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--seeds", seeds));
     all.addAll(options);
     RondoProcess node =
-        RondoProcess.start(RondoProcess.jvmOptions("256m"), all.toArray(String[]::new));
+        RondoProcess.startFrom(lib, List.of(), RondoProcess.jvmOptions("256m"), all);
     nodes.add(node);
     return node;
   }
 
   /** Starts one more node, which joins by itself; it is not waited for. */
   public RondoProcess add() {
-    return startNode(freePorts(1).get(0));
+    return startNode(RondoProcess.libDirectory(), freePorts(1).get(0));
   }
 
   /** Ports that are free, and whose bus ports are. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -29,8 +30,12 @@ public final class RondoProcess extends ServerProcess {
   private final List<String> jvmOptions;
   private final List<String> options;
 
-  private RondoProcess(List<String> prefix, List<String> jvmOptions, List<String> options) {
+  private Path lib;
+
+  private RondoProcess(
+      Path lib, List<String> prefix, List<String> jvmOptions, List<String> options) {
     super("rondo");
+    this.lib = lib;
     this.prefix = List.copyOf(prefix);
     this.jvmOptions = List.copyOf(jvmOptions);
     this.options = List.copyOf(options);
@@ -67,12 +72,32 @@ public final class RondoProcess extends ServerProcess {
    */
   public static RondoProcess startIn(
       List<String> prefix, List<String> jvmOptions, String... options) {
-    if (!isPackaged()) {
-      throw new IllegalStateException("no packaged server in " + libDirectory());
+    return startFrom(libDirectory(), prefix, jvmOptions, List.of(options));
+  }
+
+  /** Starts a node of the version whose jars are in {@code lib}. */
+  static RondoProcess startFrom(
+      Path lib, List<String> prefix, List<String> jvmOptions, List<String> options) {
+    if (!Files.isDirectory(lib)) {
+      throw new IllegalStateException("no packaged server in " + lib);
     }
-    RondoProcess rondo = new RondoProcess(prefix, jvmOptions, List.of(options));
+    RondoProcess rondo = new RondoProcess(lib, prefix, jvmOptions, options);
     rondo.start();
     return rondo;
+  }
+
+  /** Stops the node as an operator does, and starts the current version on its data. */
+  public void upgrade() {
+    terminate();
+    lib = libDirectory();
+    restart();
+  }
+
+  /** Sends SIGTERM, and waits until the process has ended. */
+  void terminate() {
+    ProcessHandle process = ProcessHandle.of(pid()).orElseThrow();
+    process.destroy();
+    process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
   }
 
   /**
@@ -157,7 +182,7 @@ public final class RondoProcess extends ServerProcess {
     line.add(java());
     line.add("-Dio.netty.leakDetection.level=advanced");
     line.addAll(jvmOptions);
-    line.addAll(List.of("-cp", classPath(), MAIN, "server"));
+    line.addAll(List.of("-cp", lib.resolve("*").toString(), MAIN, "server"));
     line.addAll(List.of("--port", "0", "--dir", dataDirectory().toString()));
     line.addAll(options);
     return line;
