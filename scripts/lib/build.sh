@@ -7,7 +7,7 @@
 # shellcheck disable=SC2154  # root is the sourcing script's
 lib="$root/server/target/rondo/lib"
 
-# Directories count as well: their times tell of deleted files.
+# Directories count as well: their times change when a file is deleted.
 is_fresh() {
   local jar newer
   jar="$(compgen -G "$lib/rondo-server-*.jar" | head -n 1)" || return 1
@@ -33,7 +33,7 @@ build() {
   rm -f "$log" "$begun"
 }
 
-# Whoever names a directory of jars wants those.
+# Jars in RONDO_LIB are used as they are.
 build_if_needed() {
   [[ -n "${RONDO_LIB:-}" ]] || is_fresh || build
 }

@@ -16,7 +16,7 @@ find_java() {
   fi
   java_version="$(read_java_version)"
   java_feature="${java_version%%.*}"
-  [[ "$java_feature" =~ ^[0-9]+$ ]] || die "Cannot tell the version of $java."
+  [[ "$java_feature" =~ ^[0-9]+$ ]] || die "Cannot determine the version of $java."
   ((java_feature >= 17)) || die "Java $java_version at $java is too old: $install."
 }
 

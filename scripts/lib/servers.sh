@@ -40,7 +40,7 @@ await() {
   done
 }
 
-# A port that nobody listens on.
+# A free port.
 free_port() {
   local port
   while port=$((20000 + RANDOM % 12000)); (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do :; done

@@ -47,7 +47,7 @@ class CrashTest {
   }
 
   @Test
-  void aServerThatForgetsIsFoundOut() {
+  void detectsAServerThatLosesWrites() {
     try (RedisUnderTest server = ServerKind.REDIS.start()) {
       List<CrashWriter> writers = writers();
       writeUntilKilled(server, writers, 500);

@@ -116,7 +116,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
   }
 
   @Test
-  void subscribersOfEveryNodeHearOfEachChangeOnce() {
+  void subscribersOfEveryNodeReceiveEachChangeOnce() {
     choose("EA");
     List<EventCollector> collectors = collectors("*");
     try {

@@ -208,7 +208,7 @@ class ReplyBufferTest {
   }
 
   @Test
-  void tellsWhichArraysItOccupies() {
+  void reportsWhichArraysItOccupies() {
     CountedArrays mine = new CountedArrays();
     CountedArrays others = new CountedArrays();
     byte[] payload = new byte[MIB];

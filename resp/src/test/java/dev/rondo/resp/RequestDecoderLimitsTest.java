@@ -155,7 +155,7 @@ class RequestDecoderLimitsTest {
   }
 
   @Test
-  void heedsChangedLimitsAtTheNextHeader() {
+  void appliesChangedLimitsAtTheNextHeader() {
     connection.receive("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n");
     limits = limits.withMaxBulkBytes(10).withMaxArguments(2);
     connection.receive("$10\r\n0123456789\r\n");

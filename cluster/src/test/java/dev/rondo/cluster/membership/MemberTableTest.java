@@ -65,7 +65,7 @@ final class MemberTableTest {
   }
 
   @Test
-  void departedMemberIsForgottenAndStaysAway() {
+  void departedMemberIsForgottenAndDoesNotReturn() {
     table.merge(report(2, 5, 7, MemberState.UP), 0);
     table.merge(report(2, 5, 8, MemberState.LEFT), 100);
     table.forgetLeft(149, 50);

@@ -86,7 +86,7 @@ final class UserEditorTest {
         "(+foo) = (+foo) = Unknown command or category name in ACL",
         ") = ) = Syntax error"
       })
-  void whatCannotBeAppliedIsNamedWithTheReason(String rule, String shown, String reason) {
+  void invalidRuleIsNamedWithTheReason(String rule, String shown, String reason) {
     assertThatThrownBy(() -> edited("on", rule))
         .isInstanceOfSatisfying(
             RuleException.class,

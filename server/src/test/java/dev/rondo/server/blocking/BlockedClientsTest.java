@@ -135,7 +135,7 @@ final class BlockedClientsTest {
   }
 
   @Test
-  void whoComesWhileOthersAreServedWaitsForItsTurn() {
+  void newClientWaitsWhileEarlierOnesAreServed() {
     Client first = client().send("BLPOP k 0");
     client().send("RPUSH k a");
     Client second = client().send("BLPOP k 0");
@@ -169,7 +169,7 @@ final class BlockedClientsTest {
   }
 
   @Test
-  void anErrorOfALaterAttemptIsToldAndTheNextIsServed() {
+  void errorOfALaterAttemptIsReturnedAndTheNextClientIsServed() {
     client().send("ZADD other 1 a");
     Client moving = client().send("BLMOVE k other LEFT LEFT 0");
     Client popping = client().send("BLPOP k 0");
@@ -257,7 +257,7 @@ final class BlockedClientsTest {
   }
 
   @Test
-  void whoIsGoneTakesNothing() {
+  void disconnectedClientTakesNothing() {
     Client gone = client().send("BLPOP k 0");
     Client hungUp = client().send("BLPOP k 0");
     Client stays = client().send("BLPOP k 0");

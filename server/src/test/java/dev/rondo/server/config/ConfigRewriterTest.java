@@ -33,7 +33,7 @@ class ConfigRewriterTest {
   }
 
   @Test
-  void aRuleALineMayBeAddedAndTakenAway() throws IOException {
+  void addsAndRemovesOneLinePerRule() throws IOException {
     List<String> two =
         List.of("consistency-pattern a* read=one", "consistency-pattern b* read=two");
     assertThat(rewritten(two, List.of(), "maxclients", "7")).startsWith(two.get(0), two.get(1));

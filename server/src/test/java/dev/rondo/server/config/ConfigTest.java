@@ -44,7 +44,7 @@ class ConfigTest {
   }
 
   @Test
-  void tellsNewValuesAndOnlyNewOnes() {
+  void notifiesOnlyOfChangedValues() {
     List<Integer> seen = new ArrayList<>();
     config.onChange(NetworkSettings.TIMEOUT, seen::add);
 

@@ -113,7 +113,7 @@ class RedisConfTest {
         "cluster-config-file",
         "rdbchecksum"
       })
-  void whatRedisReadsOnceCannotBeSetLater(String name) {
+  void immutableSettingsCannotBeSetLater(String name) {
     assertThatThrownBy(() -> Config.defaults().set(name, ""))
         .hasMessageContaining("can't set immutable config");
   }

@@ -190,7 +190,7 @@ class MaxMemoryTest {
   }
 
   @Test
-  void evictsOnlyKeysOfPatternsThatMayGo() throws Exception {
+  void evictsOnlyKeysOfEvictablePatterns() throws Exception {
     setMany(0, "sess:");
     setMany(1, "cache:");
 

@@ -80,7 +80,7 @@ class CatalogCodecTest {
   }
 
   @Test
-  void whatIsNoCatalogIsRefused() {
+  void malformedCatalogIsRefused() {
     byte[] bytes = CatalogCodec.encode(example());
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);

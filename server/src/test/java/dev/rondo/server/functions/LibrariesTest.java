@@ -34,7 +34,7 @@ class LibrariesTest {
   }
 
   @Test
-  void whatWasMadeIsKept() {
+  void loadedLibraryIsKept() {
     one.make(Edit.load(library("a", "old", "f"), false));
     one.make(Edit.load(library("a", "new", "f"), true));
     one.make(Edit.load(library("b", "x", "g"), false));
@@ -43,7 +43,7 @@ class LibrariesTest {
   }
 
   @Test
-  void aDraftIsSeenByNobodyUntilItIsTaken() {
+  void draftIsInvisibleUntilCommitted() {
     one.make(Edit.load(library("a", "x", "f"), false));
     Draft draft = one.draft();
     draft.make(Edit.delete("a"));
@@ -142,7 +142,7 @@ class LibrariesTest {
   }
 
   @Test
-  void whatWasDeletedStaysDeleted() {
+  void deletedLibraryStaysDeleted() {
     one.make(Edit.load(library("a", "x", "f"), false));
     other.merge(one.bytes());
     one.make(Edit.delete("a"));
@@ -169,7 +169,7 @@ class LibrariesTest {
   }
 
   @Test
-  void ofTwoLibrariesWithAFunctionTheLaterHasIt() {
+  void laterLibraryWinsAFunctionName() {
     one.make(Edit.load(library("late", "x", "f", "g"), false));
     time.addAndGet(-1);
     other.make(Edit.load(library("early", "y", "f", "h"), false));

@@ -19,7 +19,7 @@ final class CapacityTest {
     "0.00, 0.00, 0.00, 3",
     "1.00, 1.00, 1.00, 9"
   })
-  void theScarcestDecides(double disk, double memory, double operations, int nodes) {
+  void scarcestResourceDecides(double disk, double memory, double operations, int nodes) {
     assertThat(new Capacity(disk, memory, operations).nodes(6, 3, 0.7)).isEqualTo(nodes);
   }
 

@@ -42,7 +42,7 @@ final class ReplyQueueTest {
   }
 
   @Test
-  void aPushGoesBeforeWhatIsStillOwed() {
+  void pushOvertakesPendingReplies() {
     ReplyQueue.Place place = place(false);
     queue.reserve(place, false);
     queue.push(text("push"));
@@ -51,7 +51,7 @@ final class ReplyQueueTest {
   }
 
   @Test
-  void aPushBehindRepliesWaitsForThoseThatWereOwed() {
+  void pushBehindRepliesWaitsForPendingOnes() {
     ReplyQueue.Place first = place(false);
     queue.reserve(first, false);
     queue.give(text("second"), false);

@@ -245,7 +245,7 @@ class RdbPayloadTest {
   }
 
   @Test
-  void aZeroChecksumIsNoExcuse() {
+  void zeroChecksumIsRefused() {
     byte[] payload = version10.dumpString(ascii("a"));
     Arrays.fill(payload, payload.length - 8, payload.length, (byte) 0);
     assertRefused(payload, WRONG_CHECKSUM);

@@ -270,7 +270,7 @@ final class ForwardCodecTest {
             + "00000000000000000000000000000000",
         "0102050303820000" + "00" + "0105016b02"
       })
-  void whatIsNoneIsRefused(String hex) {
+  void malformedBytesAreRefused(String hex) {
     assertThatThrownBy(() -> decode(HexFormat.of().parseHex(hex)))
         .isInstanceOf(MalformedForwardException.class);
   }

@@ -85,7 +85,7 @@ final class ForwardServiceTest {
   }
 
   @Test
-  void whatItRunsIsNeverHandedOn() {
+  void forwardedCommandIsNotForwardedAgain() {
     String theirs = cluster.keyOf(cluster.node(1), "k");
     assertThat(run(command(0, "set %s v".formatted(theirs))).join()).isEqualTo(Bytes.of("+OK\r\n"));
     assertThat(cluster.forwarded).isEmpty();
@@ -105,7 +105,7 @@ final class ForwardServiceTest {
         "at one set k v",
         "nosuch k"
       })
-  void onlyWhatARouterHandsOnIsRun(String line) {
+  void runsOnlyCommandsThatARouterForwards(String line) {
     assertRefused(command(0, line));
     assertThat(cluster.node(0).completed).isEmpty();
   }

@@ -57,7 +57,7 @@ final class ForwardedTransactionTest {
   }
 
   @Test
-  void aQueueOfOnesOwnKeysStays() {
+  void transactionOnLocalKeysIsNotForwarded() {
     assertThat(exec(here, "incr " + ours, "incr " + ours)).isEqualTo("*2\r\n:1\r\n:2\r\n");
     assertThat(exec(here, "ping")).isEqualTo("*1\r\n+PONG\r\n");
     assertThat(exec(here)).isEqualTo("*0\r\n");

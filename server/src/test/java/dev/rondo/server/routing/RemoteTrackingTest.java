@@ -167,7 +167,7 @@ final class RemoteTrackingTest {
   }
 
   @Test
-  void aWatcherHearsOfKeysItHasNoCopyOf() {
+  void watcherIsNotifiedOfKeysWithoutLocalCopy() {
     holder().changed(key("before"), 0);
     assertThat(begin()).isTrue();
     holder().changed(key("k"), 0);

@@ -62,7 +62,7 @@ final class RoutingTest {
   }
 
   @Test
-  void whatNeedsNobodyElseStaysHere() {
+  void localCommandIsNotForwarded() {
     here.run("set %s v".formatted(ours));
     here.run("get " + ours);
     here.run("at one get " + theirs);
@@ -82,7 +82,7 @@ final class RoutingTest {
   }
 
   @Test
-  void keysOfOneSlotAreHandedOnTogether() {
+  void keysOfOneSlotAreForwardedTogether() {
     String tag = "{" + theirs + "}";
     assertThat(here.run("mset %sx 1 %sy 2".formatted(tag, tag))).isEqualTo("+OK\r\n");
     assertThat(here.run("rename %sx %sz".formatted(tag, tag))).isEqualTo("+OK\r\n");
@@ -149,14 +149,14 @@ final class RoutingTest {
   }
 
   @Test
-  void whatWasNotRunIsTriedAgain() {
+  void commandThatDidNotRunIsRetried() {
     cluster.mishaps.addAll(List.of(Mishap.UNAVAILABLE, Mishap.UNAVAILABLE));
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
     assertThat(cluster.waits).containsExactly(10L, 20L);
   }
 
   @Test
-  void whatIsTooMuchIsSaidAtOnceAndNotTriedAgain() {
+  void overloadIsReportedWithoutRetry() {
     cluster.mishaps.add(Mishap.OVERLOADED);
     assertThat(here.run("incr " + theirs)).isEqualTo("-BUSY too much waits, nothing was done\r\n");
     assertThat(cluster.waits).isEmpty();
@@ -202,7 +202,7 @@ final class RoutingTest {
   }
 
   @Test
-  void whatMayHaveRunIsRepeatedOnlyIfThatDoesNoHarm() {
+  void commandThatMayHaveRunIsRepeatedOnlyIfHarmless() {
     cluster.mishaps.add(Mishap.ANSWER_LOST);
     assertThat(here.run("set %s 1".formatted(theirs))).isEqualTo("+OK\r\n");
     assertThat(cluster.forwarded).hasSize(2);
@@ -213,7 +213,7 @@ final class RoutingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ANSWER_LOST", "LOST"})
-  void whatAnotherClientWroteMeanwhileIsNotUndone(Mishap mishap) {
+  void repetitionDoesNotUndoAnotherClientsWrite(Mishap mishap) {
     cluster.mishaps.add(mishap);
     cluster.whileWaiting = () -> third.run("set " + theirs + " 2");
     assertThat(here.run("set " + theirs + " 1")).startsWith("-TIMEOUT the command may have run");
@@ -240,7 +240,7 @@ final class RoutingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"expire %s 100", "set %s 1 px 5000", "append %s x", "setrange %s 0 x"})
-  void whatIsAsItWasLeftIsAnswered(String line) {
+  void repetitionOnAnUnchangedKeyIsAnswered(String line) {
     here.run("set " + theirs + " 0");
     cluster.mishaps.add(Mishap.ANSWER_LOST);
     boolean isRepeatable = !line.startsWith("append");
@@ -309,7 +309,7 @@ final class RoutingTest {
   }
 
   @Test
-  void whatWaitedTooLongInAPauseIsNotRun() {
+  void commandThatWaitedTooLongInAPauseIsNotRun() {
     there.pause.pause(ClientPause.Mode.ALL, cluster.clock.millis() + 5000);
     var answer = here.start(here.session, "set %s v".formatted(theirs));
     cluster.clock.advanceMillis(5001);

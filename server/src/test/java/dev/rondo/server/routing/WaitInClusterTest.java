@@ -114,7 +114,7 @@ final class WaitInClusterTest {
   }
 
   @Test
-  void ofSeveralKeysTheOneThatFewestHaveCounts() {
+  void keyWithTheFewestCopiesCounts() {
     writeWithoutThird("mset %s 1 %s 2".formatted(ours, theirs));
     third.run("at all get " + ours); // repairs one of them
     assertThat(here.run("wait 2 10")).isEqualTo(":1\r\n");

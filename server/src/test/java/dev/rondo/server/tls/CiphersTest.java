@@ -55,7 +55,7 @@ class CiphersTest {
   }
 
   @Test
-  void namesTheWordThatIsNoCipher() {
+  void namesTheUnknownCipher() {
     assertThatThrownBy(() -> Ciphers.choose("RC4-MD5", "", KNOWN))
         .hasMessageStartingWith("'RC4-MD5' is no cipher that can be used; there are ECDHE-RSA");
   }

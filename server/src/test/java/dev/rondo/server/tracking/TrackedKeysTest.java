@@ -59,7 +59,7 @@ final class TrackedKeysTest {
   }
 
   @Test
-  void aChangeIsToldOnceToEachThatReadTheKey() {
+  void eachReaderGetsOneInvalidation() {
     Client one = new Client().tracking(PLAIN);
     Client other = new Client().tracking(PLAIN);
     one.reads("k", "l");
@@ -78,7 +78,7 @@ final class TrackedKeysTest {
   }
 
   @Test
-  void whatMayHaveBeenSeenAlreadyDoesNotForgetWhoRead() {
+  void lateChangeKeepsTheReadersTracked() {
     long[] nanos = {0};
     TrackedKeys inCluster = new TrackedKeys(sessions, () -> 0, () -> nanos[0], 100);
     Client client = new Client();
@@ -104,7 +104,7 @@ final class TrackedKeysTest {
   }
 
   @Test
-  void broadcastTellsOfPrefixes() {
+  void broadcastInvalidatesByPrefix() {
     Client client =
         new Client().tracking(new TrackingOptions(0, true, false, false, false, List.of("a:")));
     tracked.changed(key("a:1"), 0);
@@ -115,7 +115,7 @@ final class TrackedKeysTest {
   }
 
   @Test
-  void aFlushTellsToForgetEverything() {
+  void flushInvalidatesEverything() {
     Client client = new Client().tracking(PLAIN);
     client.reads("k");
     tracked.flushed();
@@ -126,7 +126,7 @@ final class TrackedKeysTest {
   }
 
   @Test
-  void whoMayHaveMissedSomethingForgetsWhatItRead() {
+  void missedChangesInvalidateEverything() {
     Client client = new Client().tracking(PLAIN);
     Client broadcast =
         new Client().tracking(new TrackingOptions(0, true, false, false, false, List.of("")));

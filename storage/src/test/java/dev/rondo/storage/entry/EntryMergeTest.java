@@ -195,7 +195,7 @@ class EntryMergeTest {
   }
 
   @Test
-  void ofConflictingTypesTheLaterIsShownAndNothingIsForgotten() {
+  void conflictingTypesAreKeptAndTheLaterIsShown() {
     Entry string = write(NEW, 1, 30, "string");
     Entry hash = hset(NEW, 2, 20, "f", "hash");
     Entry older = write(NEW, 3, 10, "older string");
@@ -229,7 +229,7 @@ class EntryMergeTest {
   }
 
   @Test
-  void ofOneFieldSetOnBothSidesTheLaterIsShownUntilTheNextWriteOfIt() {
+  void concurrentFieldShowsTheLaterValueUntilItsNextWrite() {
     Entry first = hset(NEW, 1, 10, "a", "1");
     Entry both = hset(first, 1, 20, "a", "left").merge(hset(first, 2, 21, "a", "right"));
     assertThat(fields(both)).isEqualTo("a=right");

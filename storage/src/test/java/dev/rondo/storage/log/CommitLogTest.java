@@ -129,7 +129,7 @@ class CommitLogTest {
   }
 
   @Test
-  void oldFilesGo() throws IOException {
+  void oldFilesAreDeleted() throws IOException {
     try (CommitLog log = open()) {
       append(log, "old");
       long next = log.roll();

@@ -96,7 +96,7 @@ class CheckpointReaderTest {
   }
 
   @Test
-  void tellsUpToWhatADatabaseWasFlushed() {
+  void reportsWhenADatabaseWasFlushed() {
     try (TestStore store = TestStore.open(directory.resolve("data"))) {
       store.exclusively(
           rows -> {

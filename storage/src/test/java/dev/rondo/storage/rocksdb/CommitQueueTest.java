@@ -162,7 +162,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   }
 
   @Test
-  void somebodyElsesRequestWritesWithoutListeners() {
+  void requestOfAnotherThreadWritesWithoutListeners() {
     append(10);
     queue.commitSoon();
     await().until(() -> writtenRows.get() == 1);

@@ -173,7 +173,7 @@ class CrashTest {
   }
 
   @Test
-  void everythingAcknowledgedIsThereAndNothingTwice() throws IOException {
+  void acknowledgedChangesAreAppliedExactlyOnce() throws IOException {
     Path path = directory.resolve("data");
     TestStore store = TestStore.open(settings(path), RocksExtras.NONE);
     try {

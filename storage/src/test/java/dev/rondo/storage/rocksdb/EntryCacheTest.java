@@ -59,7 +59,7 @@ class EntryCacheTest {
   }
 
   @Test
-  void tellsHowLongAKeyWasIdle() {
+  void reportsIdleTime() {
     assertThat(cache.idleMillis(key("k"))).isEqualTo(-1);
     cache.loaded(key("k"), row(1, 10));
     clock.advance(5000);

@@ -90,7 +90,7 @@ class FirstFormatTest {
   }
 
   @Test
-  void aSingleNodesDataIsThereAndCanBeChanged() throws IOException {
+  void singleNodeOpensAndCanBeChanged() throws IOException {
     unpack("node");
     String actor = Files.readAllLines(data.resolve("NODE")).get(1);
     try (TestStore store = TestStore.open(data)) {
@@ -113,7 +113,7 @@ class FirstFormatTest {
   }
 
   @Test
-  void aClusterNodesDataIsThereWithItsTombstonesAndHints() throws IOException {
+  void clusterNodeOpensWithTombstonesAndHints() throws IOException {
     unpack("cluster-node");
     try (TestStore store = TestStore.open(data)) {
       assertWhole(store);

@@ -132,7 +132,7 @@ class LogCodecTest {
   }
 
   @Test
-  void aRowThatGoes() {
+  void aPurgedRow() {
     assertThat(written(RowChange.purge(KEY, StoredRow.of(FIRST))))
         .isEqualTo("0303016b [remove 3/k]");
     assertThat(written(RowChange.reindex(KEY, StoredRow.of(FIRST))))

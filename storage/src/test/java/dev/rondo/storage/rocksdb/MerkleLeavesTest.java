@@ -100,7 +100,7 @@ class MerkleLeavesTest {
   }
 
   @Test
-  void anEmptySlotIsNothing() {
+  void emptySlotHasEmptyLeaves() {
     assertThat(store.leaves(0, Slots.COUNT - 1))
         .hasSize(Slots.COUNT)
         .allMatch(each -> each.root() == 0);

@@ -252,7 +252,7 @@ class RocksStoreTest {
 
   /** TTL, TYPE and EXISTS look at the version alone, and do not reset OBJECT IDLETIME. */
   @Test
-  void aLookAtTheVersionIsNoUseOfAKey() {
+  void readingTheVersionKeepsTheIdleTime() {
     try (TestStore store = TestStore.open(directory)) {
       store.set("k", "v");
       for (int i = 0; i < 2; i++) {

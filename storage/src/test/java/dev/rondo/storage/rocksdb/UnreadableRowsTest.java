@@ -133,7 +133,7 @@ class UnreadableRowsTest {
   }
 
   @Test
-  void itsBytesAreKeptForPeople() throws RocksDBException, IOException {
+  void itsBytesAreQuarantined() throws RocksDBException, IOException {
     setBoth();
     damage(BAD, NONSENSE);
     assertUnreadable(BAD, () -> store.read(BAD));
@@ -248,7 +248,7 @@ class UnreadableRowsTest {
   }
 
   @Test
-  void itGoesWithItsSlotAndItsDatabase() throws RocksDBException {
+  void isRemovedWithItsSlotOrDatabase() throws RocksDBException {
     setBoth();
     damage(BAD, NONSENSE);
     assertThat(store.dropSlots(BAD.slot(), BAD.slot())).isEqualTo(2);

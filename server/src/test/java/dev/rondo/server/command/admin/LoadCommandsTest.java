@@ -16,7 +16,7 @@ final class LoadCommandsTest {
   @TempDir private Path directory;
 
   @Test
-  void tellsLoadAndKeys() {
+  void reportsLoadAndKeys() {
     LoadMeter meter = new LoadMeter(() -> 0);
     Key key = new Key(2, "k\n".getBytes(UTF_8));
     for (int i = 0; i < 60; i++) {

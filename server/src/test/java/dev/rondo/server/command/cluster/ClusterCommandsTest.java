@@ -118,7 +118,7 @@ final class ClusterCommandsTest {
           () -> repairs++);
 
   @Test
-  void tellsOfRepairAndHasItBegin() {
+  void reportsAndStartsRepair() {
     CommandHarness client = member();
     assertThat(shown(client.run("CLUSTER", "REPAIR")))
         .startsWith("*28 $7 pressed :1 $9 under-way :1 $10 slots-done :64 $5 slots :128")
@@ -235,7 +235,7 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void forgetsWhoIsGone() {
+  void forgetsALostNode() {
     CommandHarness client = member();
     assertThat(client.run("CLUSTER", "FORGET", ID_1))
         .isEqualTo("-ERR I tried hard but I can't forget myself...\r\n");
@@ -269,7 +269,7 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void theRowsTellWhatRedisTells() throws IOException {
+  void commandInfoMatchesRedis() throws IOException {
     List<CommandSpec> rows =
         new ClusterCommands(null, new Background(Runnable::run))
             .rows().stream()

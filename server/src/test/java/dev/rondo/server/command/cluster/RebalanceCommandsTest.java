@@ -38,7 +38,7 @@ final class RebalanceCommandsTest {
   }
 
   @Test
-  void tellsWhatAWeightWouldMove() {
+  void reportsWhatAWeightWouldMove() {
     try (CommandHarness node = open(RING)) {
       String reply = node.run("REBALANCE", "DRYRUN", "WEIGHT", "0000000000000002", "300");
       assertThat(reply)

@@ -174,7 +174,7 @@ final class ConnectionCommandsTest {
   }
 
   @Test
-  void letsNobodyInWithoutThePassword() {
+  void refusesClientsWithoutThePassword() {
     clients.requirePassword("pw");
     check(
         clients.connect(),

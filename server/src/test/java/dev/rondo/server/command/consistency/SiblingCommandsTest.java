@@ -142,7 +142,7 @@ class SiblingCommandsTest {
   }
 
   @Test
-  void ofAHashTheFieldsWithSeveralValues() {
+  void listsHashFieldsWithSeveralValues() {
     put(
         "h",
         written(0xa, 1, DataType.HASH, "both", "left", "l", "1")
@@ -155,7 +155,7 @@ class SiblingCommandsTest {
   }
 
   @Test
-  void ofASortedSetTheMembersWithSeveralScores() {
+  void listsSortedSetMembersWithSeveralScores() {
     put(
         "z",
         written(0xa, 1, DataType.SORTED_SET, "m", "1")

@@ -56,7 +56,7 @@ final class GeoCommandsTest {
   }
 
   @Test
-  void ofSeveralTargetsTheLastOneIsAKey() {
+  void onlyTheLastStoreTargetIsAKey() {
     CommandSpec row =
         new GeoCommands()
             .rows().stream()

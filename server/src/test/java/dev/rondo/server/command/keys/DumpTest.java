@@ -42,7 +42,7 @@ final class DumpTest {
   }
 
   @Test
-  void aStreamWithoutEntriesIsThere() {
+  void streamWithoutEntriesExists() {
     // An empty stream of Redis 5.
     String payload =
         "\u000f\u0000\u0000\u0000\u0000\u0000\n" + "\u0000\u00ca\u00f7\u00bd-\u009bY@\u0099";

@@ -19,7 +19,7 @@ class EntryCommandTest {
   @TempDir private Path directory;
 
   @Test
-  void tellsWhatAReplicaHasAndNotTheValue() {
+  void reportsMetadataWithoutTheValue() {
     SettableClock clock = new SettableClock();
     StoreSettings settings =
         new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 8 << 20, 8 << 20, 0, 1);

@@ -104,7 +104,7 @@ final class ScanTest {
 
   @ParameterizedTest
   @CsvSource({"18446744073709551615", "-1", "70368744177664"})
-  void behindTheRingThereIsNothing(String cursor) {
+  void cursorBeyondTheRingReturnsNothing(String cursor) {
     KeysClient client = withKeys(new MemoryStore(3), 10);
     assertThat(client.run("scan", cursor)).isEqualTo("*2\r\n$1\r\n0\r\n*0\r\n");
   }

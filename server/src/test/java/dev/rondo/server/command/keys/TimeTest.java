@@ -22,7 +22,7 @@ final class TimeTest {
   }
 
   @Test
-  void aKeyIsThereInItsLastMillisecondAndGoneInTheNext() {
+  void keyExistsUntilItsLastMillisecond() {
     client.run("set", "a", "1", "px", "100");
     client.advanceMillis(100);
     assertThat(client.run("exists", "a")).isEqualTo(":1\r\n");
@@ -53,7 +53,7 @@ final class TimeTest {
   }
 
   @Test
-  void anExpiredTargetIsNoObstacle() {
+  void expiredTargetCountsAsAbsent() {
     client.run("set", "a", "1");
     client.run("set", "b", "2", "px", "100");
     client.advanceMillis(101);

@@ -27,7 +27,7 @@ final class WaitTest {
   }
 
   @Test
-  void withoutATimeoutThereIsNoAnswer() {
+  void waitsForeverWithoutATimeout() {
     start("wait", "1", "0");
     client.advanceMillis(1_000_000);
     assertThat(replies).isEmpty();

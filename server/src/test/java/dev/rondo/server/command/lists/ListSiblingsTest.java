@@ -144,7 +144,7 @@ final class ListSiblingsTest {
         "LSET l 1 x           | one x third",
         "LINSERT l BEFORE third x | one other x third",
       })
-  void aListThatIsNothingButSiblings(String command, String expected) {
+  void listOfSiblingsOnly(String command, String expected) {
     one.runLine("RPUSH l one");
     other.runLine("RPUSH l other");
     merge();

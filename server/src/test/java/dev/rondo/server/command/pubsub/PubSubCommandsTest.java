@@ -71,7 +71,7 @@ class PubSubCommandsTest {
   }
 
   @Test
-  void whatNeverBeganEnds() {
+  void unsubscribesWithoutASubscription() {
     assertThat(one.send("UNSUBSCRIBE a")).isEqualTo("*3 $11 unsubscribe $1 a :0");
     assertThat(one.send("PUNSUBSCRIBE a*")).isEqualTo("*3 $12 punsubscribe $2 a* :0");
     assertThat(one.send("SUNSUBSCRIBE a")).isEqualTo("*3 $12 sunsubscribe $1 a :0");
@@ -113,7 +113,7 @@ class PubSubCommandsTest {
   }
 
   @Test
-  void tellsWhoListens() {
+  void reportsSubscribers() {
     one.send("SUBSCRIBE apple");
     one.send("PSUBSCRIBE x* y*");
     two.send("HELLO 3");

@@ -95,7 +95,7 @@ final class StreamSiblingsTest {
   }
 
   @Test
-  void ofEntriesWithOneIdTheLaterIsShown() {
+  void laterEntryWinsAmongEqualIds() {
     both("XADD s 1 f v");
     one.runLine("XADD s 2 f one");
     other.runLine("XADD s 2 f other");
