@@ -1,5 +1,7 @@
 package dev.rondo.cluster;
 
+import java.util.HexFormat;
+
 /**
  * A node's id, under which its writes are counted in vector clocks. It belongs to the data
  * directory: a node that lost its disk gets another id.
@@ -21,6 +23,6 @@ public record NodeId(long actor) implements Comparable<NodeId> {
   /** Sixteen hexadecimal digits. */
   @Override
   public String toString() {
-    return "%016x".formatted(actor);
+    return HexFormat.of().toHexDigits(actor);
   }
 }

@@ -13,6 +13,8 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -314,20 +317,18 @@ final class SimStore implements Store, HintStore {
         () -> {
           Map<Integer, List<Map.Entry<Key, Entry>>> bySlot =
               contents.rows.entrySet().stream()
-                  .filter(row -> inSlots(firstSlot, lastSlot).test(row.getKey()))
+                  .filter(
+                      row -> row.getKey().slot() >= firstSlot && row.getKey().slot() <= lastSlot)
                   .collect(Collectors.groupingBy(row -> row.getKey().slot()));
-          List<SlotLeaves> all = new ArrayList<>();
-          for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            all.add(leavesOf(bySlot.getOrDefault(slot, List.of())));
-          }
+          List<SlotLeaves> all =
+              new ArrayList<>(Collections.nCopies(lastSlot - firstSlot + 1, SlotLeaves.EMPTY));
+          bySlot.forEach((slot, rows) -> all.set(slot - firstSlot, leavesOf(rows)));
           done.success(all);
         });
   }
 
   private static SlotLeaves leavesOf(List<Map.Entry<Key, Entry>> rows) {
-    if (rows.isEmpty()) {
-      return SlotLeaves.EMPTY;
-    }
+
     long[] sums = new long[SlotLeaves.COUNT];
     int tombstones = 0;
     for (Map.Entry<Key, Entry> row : rows) {

@@ -100,9 +100,7 @@ public final class Simulation {
 
   /** Puts something into the trace, so that runs that differ in it have different hashes. */
   public void trace(String what, long detail) {
-    for (int i = 0; i < what.length(); i++) {
-      traceHash = (traceHash ^ what.charAt(i)) * FNV_PRIME;
-    }
+    traceHash = (traceHash ^ what.hashCode()) * FNV_PRIME;
     traceHash = (traceHash ^ detail) * FNV_PRIME;
     traceHash = (traceHash ^ nowNanos) * FNV_PRIME;
     lastEvents.add(new Traced(nowNanos, what));

@@ -19,6 +19,7 @@ public final class SlotLeaves {
 
   private final long[] sums;
   private final int tombstones;
+  private final long root;
 
   /**
    * @param sums one for each leaf; the caller must not use it any more
@@ -30,6 +31,7 @@ public final class SlotLeaves {
     }
     this.sums = sums;
     this.tombstones = tombstones;
+    this.root = rootOf(sums);
   }
 
   /** The leaf of a key. */
@@ -54,6 +56,10 @@ public final class SlotLeaves {
 
   /** One hash for the whole slot; 0 when it is empty. */
   public long root() {
+    return root;
+  }
+
+  private static long rootOf(long[] sums) {
     long any = 0;
     for (long sum : sums) {
       any |= sum;
