@@ -1,6 +1,7 @@
 package dev.rondo.cluster;
 
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's id, under which its writes are counted in vector clocks. It belongs to the data
@@ -18,6 +19,17 @@ public record NodeId(long actor) implements Comparable<NodeId> {
   @Override
   public int compareTo(NodeId other) {
     return Long.compareUnsigned(actor, other.actor);
+  }
+
+  // Written out: the generated methods are slow until the optimizing compiler has seen them.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NodeId id && id.actor == actor;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(actor);
   }
 
   /** Sixteen hexadecimal digits. */

@@ -75,10 +75,8 @@ public final class CopyComparison {
         return;
       }
       List<NodeId> replicas = state.replicas(first);
-      int end = first + 1;
-      while (end - first < MAX_SLOTS && open.get(end) && state.replicas(end).equals(replicas)) {
-        end++;
-      }
+      int limit = Math.min(first + MAX_SLOTS, open.nextClearBit(first));
+      int end = SlotRuns.endOfSameReplicas(first, limit, state::replicas);
       next = end;
       underWay.incrementAndGet();
       new Run(first, end - 1, replicas, leases.gaps()).begin();

@@ -88,8 +88,8 @@ final class GrantedLeases {
     /** The slots that it was the last to hold. */
     final BitSet slots = new BitSet(Slots.COUNT);
 
-    /** Whether its present grant includes all of them. */
-    boolean holdsAll;
+    /** Those of them that its present grant includes. */
+    BitSet renewed = new BitSet();
 
     long heard;
     long heardNanos;
@@ -139,13 +139,14 @@ final class GrantedLeases {
     if (!hearsAnswers(tenant, request.heard(), nowNanos) || silentUntilNanos - nowNanos > 0) {
       return Answer.refusal(tenant);
     }
-    if (isSwitching == null && tenant.holdsAll && request.slots().equals(tenant.slots)) {
+    if (isSwitching == null && request.slots().equals(tenant.renewed)) {
       renew(tenant.grant, request.number(), nowNanos); // the usual case
       return new Answer(request.slots(), 0, tenant.changed);
     }
-    BitSet granted = new BitSet(Slots.COUNT);
+    BitSet granted = isSwitching == null ? (BitSet) tenant.renewed.clone() : new BitSet();
     long after = 0;
-    BitSet wanted = request.slots();
+    BitSet wanted = (BitSet) request.slots().clone();
+    wanted.andNot(granted);
     for (int slot = next(wanted, 0); slot >= 0; slot = next(wanted, slot + 1)) {
       Grant last = bySlot.get(slot);
       boolean isOther = last != null && !last.node.equals(from);
@@ -169,12 +170,7 @@ final class GrantedLeases {
 
   private BitSet stillGranted(Tenant tenant, BitSet slots) {
     BitSet granted = (BitSet) slots.clone();
-    granted.and(tenant.slots);
-    for (int slot = next(granted, 0); slot >= 0; slot = next(granted, slot + 1)) {
-      if (bySlot.get(slot) != tenant.grant) {
-        granted.clear(slot);
-      }
-    }
+    granted.and(tenant.renewed);
     return granted;
   }
 
@@ -182,7 +178,7 @@ final class GrantedLeases {
     Tenant former = tenants.get(lastHolder);
     if (former != null) {
       former.slots.clear(slot);
-      former.holdsAll = false;
+      former.renewed.clear(slot);
       former.changed++;
     }
   }
@@ -191,19 +187,19 @@ final class GrantedLeases {
     Grant present = tenant.grant;
     Grant notRenewed =
         new Grant(present.node, present.number, present.lastTime, present.untilNanos);
-    for (int slot = next(tenant.slots, 0); slot >= 0; slot = next(tenant.slots, slot + 1)) {
-      if (!granted.get(slot) && bySlot.get(slot) == present) {
-        bySlot.set(slot, notRenewed);
-      }
+    BitSet refused = (BitSet) tenant.renewed.clone();
+    refused.andNot(granted);
+    for (int slot = next(refused, 0); slot >= 0; slot = next(refused, slot + 1)) {
+      bySlot.set(slot, notRenewed);
     }
+    BitSet added = (BitSet) granted.clone();
+    added.andNot(tenant.renewed);
     renew(present, number, nowNanos); // first: others read it as soon as a slot refers to it
-    for (int slot = next(granted, 0); slot >= 0; slot = next(granted, slot + 1)) {
-      if (bySlot.get(slot) != present) {
-        bySlot.set(slot, present);
-      }
+    for (int slot = next(added, 0); slot >= 0; slot = next(added, slot + 1)) {
+      bySlot.set(slot, present);
     }
     tenant.slots.or(granted);
-    tenant.holdsAll = tenant.slots.equals(granted);
+    tenant.renewed = (BitSet) granted.clone();
   }
 
   private static void renew(Grant grant, long number, long nowNanos) {
@@ -216,12 +212,13 @@ final class GrantedLeases {
   private void takeBack(Tenant tenant, Request request, long nowNanos) {
     // the holder had no open write when it sent this request, so it gave no later time to any
     Grant ended = new Grant(tenant.grant.node, request.number(), request.number(), nowNanos);
-    for (int slot = next(tenant.slots, 0); slot >= 0; slot = next(tenant.slots, slot + 1)) {
-      if (!request.slots().get(slot)) {
-        bySlot.set(slot, ended);
-      }
+    BitSet returned = (BitSet) tenant.slots.clone();
+    returned.andNot(request.slots());
+    for (int slot = next(returned, 0); slot >= 0; slot = next(returned, slot + 1)) {
+      bySlot.set(slot, ended);
     }
-    tenant.slots.and(request.slots());
+    tenant.slots.andNot(returned);
+    tenant.renewed.andNot(returned);
   }
 
   private static int next(BitSet slots, int from) {

@@ -45,14 +45,7 @@ final class HeldLeases {
   }
 
   /** The replicas that have granted a slot's lease: at least as many as are needed. */
-  private static final class Majority {
-    private final List<Grantor> grantors;
-    private final int needed;
-
-    Majority(List<Grantor> grantors, int needed) {
-      this.grantors = grantors;
-      this.needed = needed;
-    }
+  private record Majority(List<Grantor> grantors, int needed) {
 
     /** The latest round that enough of them granted. */
     @Nullable Round round() {
@@ -80,6 +73,9 @@ final class HeldLeases {
   private final AtomicReferenceArray<@Nullable Majority> bySlot =
       new AtomicReferenceArray<>(Slots.COUNT);
 
+  /** The reverse of {@link #bySlot}, so that a round need not visit each slot. */
+  private final Map<Majority, BitSet> byMajority = new HashMap<>();
+
   /** The latest round in which a majority granted a slot's lease; null for none. */
   @Nullable Round round(int slot) {
     Majority majority = bySlot.get(slot);
@@ -88,19 +84,13 @@ final class HeldLeases {
 
   /** Those of some slots whose lease this node does not hold. */
   BitSet missing(BitSet slots, Predicate<@Nullable Round> isValid) {
-    BitSet missing = new BitSet(Slots.COUNT);
-    Majority last = null; // neighbouring slots mostly have the same
-    boolean isHeld = false;
-    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      Majority majority = bySlot.get(slot);
-      if (majority != last) {
-        last = majority;
-        isHeld = majority != null && isValid.test(majority.round());
-      }
-      if (!isHeld) {
-        missing.set(slot);
-      }
-    }
+    BitSet missing = (BitSet) slots.clone();
+    byMajority.forEach(
+        (majority, granted) -> {
+          if (isValid.test(majority.round())) {
+            missing.andNot(granted);
+          }
+        });
     return missing;
   }
 
@@ -133,6 +123,7 @@ final class HeldLeases {
   /** Gives up the leases of some slots at once. */
   void drop(BitSet slots) {
     slots.stream().forEach(slot -> bySlot.set(slot, null));
+    forgetMajorities(slots);
     for (Grantor grantor : grantors.values()) {
       if (grantor.slots.intersects(slots)) {
         BitSet rest = (BitSet) grantor.slots.clone();
@@ -144,22 +135,39 @@ final class HeldLeases {
 
   /** Finds the majorities of some slots anew. */
   private void count(BitSet slots, IntFunction<List<NodeId>> replicas) {
-    Map<List<Grantor>, Majority> shared = new HashMap<>();
-    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      List<NodeId> all = replicas.apply(slot);
+    forgetMajorities(slots);
+    int end = 0;
+    for (int first = slots.nextSetBit(0); first >= 0; first = slots.nextSetBit(end)) {
+      // a run of slots with the same replicas and the same grantors has one majority
+      List<NodeId> all = replicas.apply(first);
       List<Grantor> having = new ArrayList<>(all.size());
+      int limit = slots.nextClearBit(first);
       for (NodeId node : all) {
         Grantor grantor = grantors.get(node);
-        if (grantor != null && grantor.slots.get(slot)) {
+        int next = grantor == null ? -1 : grantor.slots.nextSetBit(first);
+        if (grantor != null && next == first) {
           having.add(grantor);
+          next = grantor.slots.nextClearBit(first);
         }
+        limit = next < 0 ? limit : Math.min(limit, next);
       }
+      end = SlotRuns.endOfSameReplicas(first, limit, replicas);
       int needed = all.size() / 2 + 1;
-      bySlot.set(
-          slot,
-          having.size() < needed
-              ? null
-              : shared.computeIfAbsent(having, same -> new Majority(same, needed)));
+      set(first, end, having.size() < needed ? null : new Majority(having, needed));
     }
+  }
+
+  private void set(int first, int end, @Nullable Majority majority) {
+    for (int slot = first; slot < end; slot++) {
+      bySlot.setRelease(slot, majority);
+    }
+    if (majority != null) {
+      byMajority.computeIfAbsent(majority, same -> new BitSet()).set(first, end);
+    }
+  }
+
+  private void forgetMajorities(BitSet slots) {
+    byMajority.values().forEach(granted -> granted.andNot(slots));
+    byMajority.values().removeIf(BitSet::isEmpty);
   }
 }

@@ -5,6 +5,7 @@ import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.coordinator.SlotLeases;
+import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -389,10 +390,12 @@ public final class Leases implements SlotLeases {
   private Map<NodeId, byte[]> bySlotsOfNodes(BitSet slots) {
     Map<NodeId, BitSet> byNode = new HashMap<>();
     asked.forEach(node -> byNode.put(node, new BitSet())); // returns what it had granted
-    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      for (NodeId node : state.replicas(slot)) {
+    int end = 0;
+    for (int first = slots.nextSetBit(0); first >= 0; first = slots.nextSetBit(end)) {
+      end = SlotRuns.endOfSameReplicas(first, slots.nextClearBit(first), state::replicas);
+      for (NodeId node : state.replicas(first)) {
         if (!node.equals(state.self())) {
-          byNode.computeIfAbsent(node, id -> new BitSet(Slots.COUNT)).set(slot);
+          byNode.computeIfAbsent(node, id -> new BitSet(Slots.COUNT)).set(first, end);
         }
       }
     }

@@ -1,10 +1,13 @@
 package dev.rondo.cluster.lease;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Slots;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * Encodes a set of slots as runs, because a node's slots are runs: for each run the number of slots
@@ -15,6 +18,16 @@ final class SlotRuns {
   private static final int MAX_BYTES = 6 * (Slots.COUNT / 2);
 
   private SlotRuns() {}
+
+  /** The first slot after {@code first} that has other replicas; at most {@code limit}. */
+  static int endOfSameReplicas(int first, int limit, IntFunction<List<NodeId>> replicas) {
+    List<NodeId> same = replicas.apply(first);
+    int end = first + 1;
+    while (end < limit && replicas.apply(end).equals(same)) {
+      end++;
+    }
+    return end;
+  }
 
   static byte[] encode(BitSet slots) {
     ByteBuffer into = ByteBuffer.allocate(MAX_BYTES);
