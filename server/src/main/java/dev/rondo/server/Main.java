@@ -13,7 +13,7 @@ public final class Main {
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
     NodeStarter starter = config -> new Running(RondoServer.start(config));
-    System.exit(RondoCli.create(starter, System.getenv()).execute(arguments));
+    System.exit(RondoCli.execute(starter, System.getenv(), arguments));
   }
 
   private record Running(RondoServer server) implements NodeStarter.Node {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -37,31 +38,51 @@ public final class RondoCli implements Runnable {
    * @param environment the environment variables
    */
   public static CommandLine create(NodeStarter starter, Map<String, String> environment) {
-    CommandLine line =
-        withHelp(new CommandLine(new RondoCli()))
-            .addSubcommand(withHelp(settingsCommand(new ServerCommand(starter, environment))))
-            .addSubcommand(settingsCommand(new JvmOptionsCommand(environment)))
-            .addSubcommand(withHelp(new CommandLine(new PingCommand())))
-            .addSubcommand(withHelp(new CommandLine(new StatusCommand())))
-            .addSubcommand(withHelp(new CommandLine(new NodesCommand())))
-            .addSubcommand(withHelp(new CommandLine(new RingCommand())))
-            .addSubcommand(withHelp(new CommandLine(new KeyCommand())))
-            .addSubcommand(withHelp(new CommandLine(new LeaveCommand())))
-            .addSubcommand(withHelp(new CommandLine(new ReplaceCommand())))
-            .addSubcommand(withHelp(new CommandLine(new WeighCommand())))
-            .addSubcommand(withHelp(new CommandLine(new CancelCommand())))
-            .addSubcommand(withHelp(new CommandLine(new ForgetCommand())))
-            .addSubcommand(withHelp(new CommandLine(new RepairCommand())))
-            .addSubcommand(withHelp(new CommandLine(new BackupCommand())))
-            .addSubcommand(withHelp(new CommandLine(new RestoreCommand())))
-            .addSubcommand(withHelp(new CommandLine(new ImportCommand(environment))))
-            .addSubcommand(withHelp(new CommandLine(new ExportCommand(environment))))
-            .addSubcommand(withHelp(new CommandLine(new HotspotsCommand())))
-            .addSubcommand(withHelp(new CommandLine(new RebalanceCommand())))
-            .addSubcommand(withHelp(new CommandLine(new PlanCommand())))
-            .addSubcommand(withHelp(new CommandLine(new ConfigCommand())))
-            .addSubcommand(withHelp(new CommandLine(new VersionCommand())))
-            .addSubcommand(new HelpCommand());
+    CommandLine line = forNode(starter, environment);
+    Stream.of(
+            new PingCommand(),
+            new StatusCommand(),
+            new NodesCommand(),
+            new RingCommand(),
+            new KeyCommand(),
+            new LeaveCommand(),
+            new ReplaceCommand(),
+            new WeighCommand(),
+            new CancelCommand(),
+            new ForgetCommand(),
+            new RepairCommand(),
+            new BackupCommand(),
+            new RestoreCommand(),
+            new ImportCommand(environment),
+            new ExportCommand(environment),
+            new HotspotsCommand(),
+            new RebalanceCommand(),
+            new PlanCommand(),
+            new ConfigCommand(),
+            new VersionCommand())
+        .forEach(command -> line.addSubcommand(withHelp(new CommandLine(command))));
+    return configured(line.addSubcommand(new HelpCommand()));
+  }
+
+  /**
+   * Runs a command and returns its exit code. A node starts sooner without the other commands,
+   * whose options are found by reflection.
+   */
+  public static int execute(
+      NodeStarter starter, Map<String, String> environment, String... arguments) {
+    CommandLine forNode = forNode(starter, environment);
+    boolean suffices = arguments.length > 0 && forNode.getSubcommands().containsKey(arguments[0]);
+    return (suffices ? configured(forNode) : create(starter, environment)).execute(arguments);
+  }
+
+  private static CommandLine forNode(NodeStarter starter, Map<String, String> environment) {
+    return withHelp(new CommandLine(new RondoCli()))
+        .addSubcommand(withHelp(settingsCommand(new ServerCommand(starter, environment))))
+        .addSubcommand(settingsCommand(new JvmOptionsCommand(environment)));
+  }
+
+  /** Applies to the subcommands that were added before. */
+  private static CommandLine configured(CommandLine line) {
     line.setUsageHelpWidth(HELP_WIDTH);
     line.setExpandAtFiles(false);
     line.setExecutionExceptionHandler(RondoCli::failed);
