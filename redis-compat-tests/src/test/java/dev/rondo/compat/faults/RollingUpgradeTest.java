@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of the first release becomes one of this version, node by node and under load. */
+@Tag("slow")
 class RollingUpgradeTest {
   private static final int NODES = 3;
   private static final int FIELDS = 1000;
