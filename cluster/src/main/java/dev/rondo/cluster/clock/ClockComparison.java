@@ -214,16 +214,25 @@ public final class ClockComparison {
     if (nowNanos - sentNanos > TIMEOUT_MILLIS * NANOS_PER_MILLI) {
       return; // the answer of a busy node, or a delay of this one
     }
-    long onItsWayNanos = (nowNanos - sentNanos) / 2;
+    long tookNanos = nowNanos - sentNanos;
     PeerClock reported =
         new PeerClock(
-            clock.originOf(reply.machineMillis()) + onItsWayNanos,
-            clock.originOf(reply.clockMillis()) + onItsWayNanos,
+            estimate(reply.machineMillis(), sentNanos, tookNanos),
+            estimate(reply.clockMillis(), sentNanos, tookNanos),
             reply.agreed());
     synchronized (this) {
       readings.put(node, new Reading(reported, nowNanos));
     }
     judge();
+  }
+
+  /**
+   * The offset of a clock that was read at some moment between question and answer. Of all possible
+   * ones it is the nearest to this node's time, so that slow answers do not move that time.
+   */
+  private long estimate(long millis, long sentNanos, long tookNanos) {
+    long highest = millis * NANOS_PER_MILLI - sentNanos;
+    return Math.max(highest - tookNanos, Math.min(highest, clock.originNanos()));
   }
 
   private synchronized void judge() {

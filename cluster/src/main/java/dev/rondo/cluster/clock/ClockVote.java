@@ -10,10 +10,9 @@ import java.util.OptionalLong;
  * Decides which time a node uses from the clocks of all machines. Pure. Times are nanoseconds, all
  * read at the same moment.
  *
- * <p>If more than half of the voters have clocks that show the same time, that time wins: a node
- * whose own clock is among them uses that clock, another node uses theirs. Without a majority, a
- * node keeps the last agreed time, and a node that has just started takes it from a node that has
- * one.
+ * <p>If more than half of the voters have clocks that show the same time, that time wins: all nodes
+ * use the median clock, or their own if it is nearly equal to that. Without a majority, a node
+ * keeps the last agreed time, and a node that has just started takes it from a node that has one.
  *
  * <p>If no node has an agreed time, as when two machines start together and their clocks differ,
  * the latest clock wins. A machine that lost the time is behind, and going back from a clock that
@@ -37,6 +36,12 @@ record ClockVote(
   static final long TOLERANCE_NANOS = 500_000_000;
 
   /**
+   * A node uses its own clock only this close to the median. Otherwise a key that has expired on
+   * one node would return when another takes over.
+   */
+  private static final long OWN_CLOCK_NANOS = 5_000_000;
+
+  /**
    * The clock of another node.
    *
    * @param machine the clock of its machine
@@ -57,7 +62,7 @@ record ClockVote(
     OptionalLong majority = majority();
     if (majority.isPresent()) {
       long most = majority.getAsLong();
-      return new Outcome(isNear(machine, most) ? machine : most, true);
+      return new Outcome(Math.abs(machine - most) <= OWN_CLOCK_NANOS ? machine : most, true);
     }
     Optional<Long> agreedBefore =
         others.stream()

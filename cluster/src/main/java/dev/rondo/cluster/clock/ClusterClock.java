@@ -82,9 +82,4 @@ public final class ClusterClock implements InstantSource {
   long machineMillis() {
     return machine.millis();
   }
-
-  /** The offset of a clock that shows this time now. */
-  long originOf(long millis) {
-    return millis * NANOS_PER_MILLI - nanoClock.getAsLong();
-  }
 }

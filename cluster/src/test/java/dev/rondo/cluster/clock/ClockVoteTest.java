@@ -38,14 +38,14 @@ final class ClockVoteTest {
 
   @Test
   void correctClockIsFollowedExactly() {
-    long mine = NOW + SECOND / 5;
+    long mine = NOW + SECOND / 500;
     assertThat(atStart(mine, 3, machines(NOW, NOW))).isEqualTo(agreed(mine));
     assertThat(atStart(mine, 1, List.of())).isEqualTo(agreed(mine));
   }
 
   @Test
   void wrongClockIsOutvoted() {
-    for (long wrong : new long[] {NOW - 2 * HOUR, NOW + 2 * HOUR, NOW + SECOND}) {
+    for (long wrong : new long[] {NOW - 2 * HOUR, NOW + 2 * HOUR, NOW + SECOND, NOW + SECOND / 5}) {
       assertThat(atStart(wrong, 3, machines(NOW, NOW))).isEqualTo(agreed(NOW));
       assertThat(inService(wrong, 3, machines(NOW, NOW))).isEqualTo(agreed(NOW));
       assertThat(inService(NOW, 3, machines(NOW, wrong))).isEqualTo(agreed(NOW));
