@@ -113,7 +113,7 @@ public final class Coordinator implements Keyspace {
   }
 
   /** The deadline of a request that begins now. */
-  long deadline() {
+  private long deadline() {
     return patience.deadline();
   }
 
@@ -232,7 +232,7 @@ public final class Coordinator implements Keyspace {
       return;
     }
     if (!haveOneCoordinator || !isCoordinated) {
-      transactOnMajorities(named, consistency, work, null, done);
+      transactOnMajorities(named, consistency, work, null, deadline(), done);
       return;
     }
     Writes.Request request = Writes.Request.of(named, consistency.write(), deadline());
@@ -247,7 +247,12 @@ public final class Coordinator implements Keyspace {
                 repeating,
                 moved ->
                     transactOnMajorities(
-                        named, consistency, work, work.isBoundHere() ? null : moved, done)),
+                        named,
+                        consistency,
+                        work,
+                        work.isBoundHere() ? null : moved,
+                        request.deadlineNanos(),
+                        done)),
         (lease, ended) -> applyAll(request, lease, work, ended));
   }
 
@@ -259,9 +264,17 @@ public final class Coordinator implements Keyspace {
       Consistency consistency,
       Transaction<T> work,
       @Nullable MovedException moved,
+      long deadlineNanos,
       Completion<T> done) {
     new MultiSlotTransaction<>(
-            this, local, keys, atLeastMajorities(consistency), work, moved, writes.counted(done))
+            this,
+            local,
+            keys,
+            atLeastMajorities(consistency),
+            work,
+            moved,
+            deadlineNanos,
+            writes.counted(done))
         .start();
   }
 

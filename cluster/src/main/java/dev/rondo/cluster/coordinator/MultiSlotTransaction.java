@@ -49,6 +49,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       Consistency consistency,
       Transaction<T> work,
       @Nullable MovedException readOnly,
+      long deadlineNanos,
       Completion<T> done) {
     this.coordinator = coordinator;
     this.local = local;
@@ -57,7 +58,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     this.work = work;
     this.readOnly = readOnly;
     this.done = done;
-    this.deadlineNanos = coordinator.deadline();
+    this.deadlineNanos = deadlineNanos;
   }
 
   void start() {

@@ -33,7 +33,13 @@ final class ReadOperation {
   private final long deadlineNanos;
   private final Key key;
   private final Quorum quorum;
-  private final List<NodeId> candidates;
+
+  /** The replicas that are asked at once. */
+  private final List<NodeId> first = new ArrayList<>();
+
+  /** Those that are asked if others fail or are slow, the best one first. */
+  private final List<NodeId> spares = new ArrayList<>();
+
   private final ExtraReads extraReads;
   private final Ended done;
 
@@ -51,7 +57,7 @@ final class ReadOperation {
 
   private final boolean wantsElements;
   private ReadKind firstKind;
-  private int nextCandidate;
+  private int nextSpare;
   private int outstanding;
   private int fetching;
   private boolean resolved;
@@ -100,27 +106,20 @@ final class ReadOperation {
     this.wantsElements = request.needsElements();
     this.firstKind = wantsElements ? ReadKind.FULL : ReadKind.VERSION;
     this.quorum = new Quorum(requirement);
-    this.candidates = candidates;
+
     this.extraReads = extraReads;
     this.done = done;
+    Quorum planned = quorum.copy();
+    for (NodeId node : candidates) {
+      boolean counts = !planned.isReached() && planned.answered(node, state.dataCentreOf(node));
+      (counts ? first : spares).add(node);
+    }
+    // one more for start(), so that the operation does not end before all are asked
+    this.outstanding = first.size() + 1;
   }
 
   /** Asks as many replicas as needed. */
   void start() {
-    List<NodeId> first = new ArrayList<>();
-    synchronized (this) {
-      Quorum planned = quorum.copy();
-      List<NodeId> rest = new ArrayList<>();
-      for (NodeId node : candidates) {
-        boolean counts = !planned.isReached() && planned.answered(node, state.dataCentreOf(node));
-        (counts ? first : rest).add(node);
-      }
-      candidates.clear();
-      candidates.addAll(rest);
-      outstanding =
-          first.size()
-              + 1; // and this method, so that the operation does not end before all are asked
-    }
     for (NodeId node : first) {
       ask(node, nextKind());
     }
@@ -173,11 +172,11 @@ final class ReadOperation {
   private void askAnother(ReadKind kind, RetryBudget budget) {
     NodeId next;
     synchronized (this) {
-      boolean useless = finished || resolved || nextCandidate >= candidates.size();
+      boolean useless = finished || resolved || nextSpare >= spares.size();
       if (useless || !budget.tryTake()) {
         return;
       }
-      next = candidates.get(nextCandidate++);
+      next = spares.get(nextSpare++);
       outstanding++;
     }
     ask(next, kind);

@@ -9,6 +9,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -213,6 +214,10 @@ final class Reads {
           done.failure(refusal);
         }
         return;
+      }
+      if (requirement.total() > 1) {
+        // a node that hangs counts as live for half a second; reads need not wait for it meanwhile
+        candidates.sort(Comparator.comparing(requests::isOverdue));
       }
       ReadOperation operation =
           new ReadOperation(client, state, request, requirement, candidates, extraReads, this);

@@ -115,6 +115,9 @@ public final class Requests {
     final InFlight inFlight;
     final ResponseTimes readTimes = new ResponseTimes();
 
+    /** See {@link Requests#isOverdue}. */
+    volatile boolean overdue;
+
     Peer(InFlightLimits limits) {
       inFlight = new InFlight(limits.requestsPerNode(), limits.bytesPerNode());
     }
@@ -237,11 +240,20 @@ public final class Requests {
   public void replied(NodeId from, Message.Reply reply) {
     Pending request = pending.get(reply.id());
     if (request != null && request.node.equals(from) && remove(reply.id(), request)) {
+      Peer peer = peer(from);
+      if (peer.overdue) {
+        peer.overdue = false;
+      }
       if (reply instanceof Message.ReadReply || request.outcome.isRead()) {
-        peer(from).readTimes.add(nanoClock.getAsLong() - request.sentNanos);
+        peer.readTimes.add(nanoClock.getAsLong() - request.sentNanos);
       }
       request.outcome.replied(reply);
     }
+  }
+
+  /** Whether a read took longer than usual for a node, which has answered nothing since. */
+  boolean isOverdue(NodeId node) {
+    return peer(node).overdue;
   }
 
   /** The connection to a node broke. */
@@ -274,6 +286,7 @@ public final class Requests {
             again.add(request);
           } else if (request.slowNanos != NEVER && now - request.slowNanos >= 0) {
             request.slowNanos = NEVER;
+            peer(request.node).overdue = true;
             slow.add(request.outcome);
           }
         });

@@ -144,4 +144,9 @@ final class TransactionWriter implements RowWriter {
       rows.forEach(row -> row.writtenBesideLease(byHolder));
     }
   }
+
+  @Override
+  public boolean sendsRowsAlone() {
+    return false;
+  }
 }

@@ -49,7 +49,7 @@ final class WriteOperation {
     return isOfClient ? Message.Write.WITHOUT_LEASE : Message.Write.NO_CLIENT;
   }
 
-  /** The pause before a replica that refused a valid lease is asked again. */
+  /** The pause before a replica that refused a valid lease, or was suspected, is asked again. */
   private static final long REFUSED_MILLIS = 20;
 
   private final RowWriter writer;
@@ -199,7 +199,11 @@ final class WriteOperation {
       @Override
       public void failed() {
         writeToFallback(replica);
-        ended();
+        if (state.isLive(replica)) {
+          ended();
+        } else {
+          awaitReturn(replica);
+        }
       }
 
       /**
@@ -211,6 +215,28 @@ final class WriteOperation {
         requests.later(REFUSED_MILLIS, () -> sendAgain(replica, this));
       }
     };
+  }
+
+  /**
+   * Sends the write again if a suspected replica returns in time and is still needed: a busy
+   * machine is suspected more often than one fails.
+   */
+  private void awaitReturn(NodeId replica) {
+    boolean isNeeded;
+    synchronized (this) {
+      isNeeded = !finished && kept.isEmpty() && !quorum.isReached();
+    }
+    if (!isNeeded
+        || request.lease() == null
+        || !writer.sendsRowsAlone()
+        || requests.deadlineIn(2 * REFUSED_MILLIS) - request.deadlineNanos() >= 0) {
+      ended();
+    } else if (state.isLive(replica)) {
+      send(replica, null);
+      ended();
+    } else {
+      requests.later(REFUSED_MILLIS, () -> awaitReturn(replica));
+    }
   }
 
   /** Sends the write under the renewed lease, if this node held it all the time. */

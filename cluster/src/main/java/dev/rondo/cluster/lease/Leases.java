@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -28,19 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leases of this node: as a replica it grants them, and as a coordinator it requests those of
- * the slots that it should coordinate. For this node, a slot goes through these states:
- *
- * <pre>
- *   NONE      -> REQUESTED  this node should coordinate the slot; see {@link WantedSlots}
- *   REQUESTED -> HELD       a majority granted the lease: writes run here
- *   HELD      -> SETTLED    this node's copy has every acknowledged write: quorum reads need no
- *                           other replica
- *   HELD, SETTLED -> RETURNING  another node should coordinate it, its slots move, or this node
- *                           stops: no request uses the lease any more, but open writes end first
- *   RETURNING -> NONE       the next request does not name the slot, which returns the lease
- *   HELD, SETTLED -> REQUESTED  it was not renewed in time; if no other node wrote to the slot
- *                           meanwhile, it is SETTLED again as soon as it is renewed
- * </pre>
+ * the slots that it should coordinate. This class sends the messages and reads the clocks; {@link
+ * GrantedLeases} and {@link LeaseStates} decide.
  *
  * <p>Thread-safe. Only {@link #tick}, and answers of other nodes, take the lock.
  */
@@ -68,20 +56,11 @@ public final class Leases implements SlotLeases {
 
   private final WantedSlots shouldHold;
   private final GrantedLeases granted;
-  private final HeldLeases held = new HeldLeases();
-
-  /** Since when this node has wanted the lease of a slot without holding it; 0 when it does not. */
-  private final AtomicLongArray missingSinceNanos = new AtomicLongArray(Slots.COUNT);
+  private final LeaseStates states;
 
   // Guarded by this.
 
-  /** The slots that this node should coordinate. */
-  private BitSet wanted = new BitSet(Slots.COUNT);
-
-  /** Those of them whose lease it did not hold in the last round. */
-  private BitSet missing = new BitSet(Slots.COUNT);
-
-  /** Those that it gave to itself in the last round, and those with open writes. */
+  /** The slots that this node gave to itself in the last round, and those with open writes. */
   private BitSet requested = new BitSet(Slots.COUNT);
 
   /** The encoded slots for each replica, as in the last round; empty to find them anew. */
@@ -90,25 +69,10 @@ public final class Leases implements SlotLeases {
   /** The replicas that may have granted something. */
   private final Set<NodeId> asked = new HashSet<>();
 
-  private final Map<NodeId, Heard> heard = new HashMap<>();
   private long lastNumber;
   private long rounds;
-  private long gaps;
-
-  /**
-   * The last answer of a replica.
-   *
-   * @param number of the latest request that it answered
-   * @param changed see {@link Message.LeaseReply#changed}
-   */
-  private record Heard(long number, long changed) {}
 
   private volatile long lastRoundNanos;
-
-  private volatile long heldSince = Long.MAX_VALUE;
-
-  /** Replaced, never changed. */
-  private volatile BitSet settled = new BitSet();
 
   /** Whether this node may have to hold other slots than before. */
   private volatile boolean hasChanged = true;
@@ -117,6 +81,7 @@ public final class Leases implements SlotLeases {
   private volatile boolean isAwaited;
 
   private volatile boolean isCommitting;
+  private volatile long commitBeganNanos;
 
   /** Whether the last commit failed. */
   private volatile boolean hasFailed;
@@ -143,6 +108,7 @@ public final class Leases implements SlotLeases {
     this.incarnation = incarnation;
     this.slotsBeingWritten = slotsBeingWritten;
     this.shouldHold = new WantedSlots(state);
+    this.states = new LeaseStates(state::replicas);
     this.granted = new GrantedLeases(nanoClock.getAsLong());
     this.lastRoundNanos = nanoClock.getAsLong();
   }
@@ -151,7 +117,7 @@ public final class Leases implements SlotLeases {
 
   @Override
   public @Nullable Lease held(int slot) {
-    HeldLeases.Round round = held.round(slot);
+    HeldLeases.Round round = states.round(slot);
     return round != null && isValid(round, nanoClock.getAsLong()) ? round.lease() : null;
   }
 
@@ -168,7 +134,7 @@ public final class Leases implements SlotLeases {
 
   @Override
   public boolean isComing(int slot) {
-    long since = missingSinceNanos.get(slot);
+    long since = states.missingSinceNanos(slot);
     if (!shouldHold.contains(slot)
         || (since != 0 && nanoClock.getAsLong() - since > PATIENCE_NANOS)) {
       return false;
@@ -179,27 +145,24 @@ public final class Leases implements SlotLeases {
 
   @Override
   public boolean isSettled(int slot) {
-    return settled.get(slot);
+    return states.isSettled(slot);
   }
 
   @Override
   public long heldSince() {
-    return heldSince;
+    return states.heldSince();
   }
 
   @Override
-  public void unsettle(int slot) {
+  public synchronized void unsettle(int slot) {
     BitSet one = new BitSet(Slots.COUNT);
     one.set(slot);
-    unsettle(one);
+    states.unsettle(one, local.nextHybridTime());
   }
 
   /** The slots that this node holds the lease of, without those that are settled. */
   synchronized BitSet unsettled() {
-    BitSet open = (BitSet) wanted.clone();
-    open.andNot(missing);
-    open.andNot(settled);
-    return open;
+    return states.unsettled();
   }
 
   @Override
@@ -209,21 +172,12 @@ public final class Leases implements SlotLeases {
 
   /** How often slots were unsettled. */
   synchronized long gaps() {
-    return gaps;
+    return states.gaps();
   }
 
-  /**
-   * This node's copies of some slots have every acknowledged write, as a comparison found.
-   *
-   * @param gapsBefore the {@link #gaps} when it began: it is void if a lease was lost meanwhile
-   */
+  /** See {@link LeaseStates#settle}. */
   synchronized void settle(BitSet slots, long gapsBefore) {
-    if (gaps == gapsBefore) {
-      BitSet more = (BitSet) slots.clone();
-      more.and(wanted);
-      more.or(settled);
-      settled = more;
-    }
+    states.settle(slots, gapsBefore);
   }
 
   @Override
@@ -261,6 +215,7 @@ public final class Leases implements SlotLeases {
     }
     boolean hasAnswered = !hasFailed;
     hasFailed = false;
+    commitBeganNanos = lastRoundNanos;
     isCommitting = true;
     try {
       Store.Commit commit =
@@ -279,16 +234,19 @@ public final class Leases implements SlotLeases {
     }
   }
 
+  /** Whether a commit takes so long that another node should coordinate this node's slots. */
+  public boolean isStoreStuck() {
+    return isCommitting && nanoClock.getAsLong() - commitBeganNanos > PATIENCE_NANOS;
+  }
+
   /** Begins a round; returns what sends the requests. */
   private synchronized List<Runnable> round(long now) {
     if (hasChanged || rounds++ % ROUNDS_A_SECOND == 0) {
       hasChanged = false;
-      BitSet before = wanted;
-      wanted = shouldHold.all();
-      before.andNot(wanted);
-      stopUsing(before); // first, and then the next request returns them
+      states.want(shouldHold.all(), local.nextHybridTime()); // before a request returns slots
       openRequests = Map.of();
     }
+    BitSet wanted = states.wanted();
     BitSet slots = (BitSet) requested.clone();
     slots.andNot(wanted);
     if (!slots.isEmpty()) {
@@ -302,37 +260,11 @@ public final class Leases implements SlotLeases {
     requested = mine;
     HeldLeases.Round round =
         new HeldLeases.Round(
-            new Lease(lastNumber, Terms.lastTime(lastNumber), gaps),
+            new Lease(lastNumber, Terms.lastTime(lastNumber), states.gaps()),
             now,
             clock.machineOffsetNanos(now));
-    BitSet usable = (BitSet) mine.clone();
-    usable.and(wanted);
-    held.granted(state.self(), round, usable, state::replicas);
-    noteMissing(now);
+    states.roundBegan(state.self(), round, mine, last -> isValid(last, now));
     return requestsTo(mine, round);
-  }
-
-  private void stopUsing(BitSet slots) {
-    if (!slots.isEmpty()) {
-      held.drop(slots);
-      unsettle(slots);
-    }
-  }
-
-  private void noteGap() {
-    gaps++;
-    heldSince = local.nextHybridTime();
-  }
-
-  private synchronized void unsettle(BitSet slots) {
-    if (!slots.isEmpty()) {
-      noteGap();
-    }
-    if (settled.intersects(slots)) {
-      BitSet rest = (BitSet) settled.clone();
-      rest.andNot(slots);
-      settled = rest;
-    }
   }
 
   /** This node's own vote; the others are asked only for slots that it gives to itself. */
@@ -357,21 +289,6 @@ public final class Leases implements SlotLeases {
     return state.isSwitching() ? state::isSwitching : null;
   }
 
-  /** Records which leases are missing, and since when. */
-  private void noteMissing(long now) {
-    BitSet before = missing;
-    missing = held.missing(wanted, round -> isValid(round, now));
-    if (missing.equals(before)) {
-      return;
-    }
-    BitSet found = (BitSet) before.clone();
-    found.andNot(missing);
-    found.stream().forEach(slot -> missingSinceNanos.set(slot, 0));
-    BitSet lost = (BitSet) missing.clone();
-    lost.andNot(before);
-    lost.stream().forEach(slot -> missingSinceNanos.set(slot, now == 0 ? 1 : now));
-  }
-
   private List<Runnable> requestsTo(BitSet slots, HeldLeases.Round round) {
     if (openRequests.isEmpty()) {
       openRequests = bySlotsOfNodes(slots);
@@ -379,8 +296,7 @@ public final class Leases implements SlotLeases {
     List<Runnable> sending = new ArrayList<>();
     openRequests.forEach(
         (node, runs) -> {
-          Heard last = heard.get(node);
-          long number = last == null ? 0 : last.number();
+          long number = states.lastAnswered(node);
           sending.add(() -> request(node, runs, round, number));
         });
     return sending;
@@ -437,20 +353,7 @@ public final class Leases implements SlotLeases {
   private void answered(NodeId node, HeldLeases.Round round, Message.LeaseReply reply) {
     BitSet slots = SlotRuns.decode(reply.slots());
     synchronized (this) {
-      slots.and(wanted);
-      Heard last = heard.get(node);
-      if (last == null || last.changed() != reply.changed()) {
-        noteGap();
-        settled = new BitSet(); // before this answer renews leases that have run out
-      }
-      if (missing.intersects(slots)) {
-        heldSince = local.nextHybridTime(); // before this answer may complete a majority
-      }
-      held.granted(node, round, slots, state::replicas);
-      long number = round.lease().number();
-      heard.put(
-          node,
-          new Heard(last == null ? number : Math.max(number, last.number()), reply.changed()));
+      states.answered(node, round, slots, reply.changed(), local.nextHybridTime());
     }
     if (reply.after() != 0) {
       local.observe(reply.after());
@@ -480,14 +383,13 @@ public final class Leases implements SlotLeases {
 
   /** The ring or its plan has changed: leases of slots with other replicas end at once. */
   public synchronized void ringChanged(IntPredicate hasOtherReplicas) {
-    BitSet ended = new BitSet(Slots.COUNT);
+    BitSet wanted = states.wanted();
     for (int slot = wanted.nextSetBit(0); slot >= 0; slot = wanted.nextSetBit(slot + 1)) {
       if (shouldHold.isMoving(slot) || hasOtherReplicas.test(slot)) {
-        ended.set(slot);
+        wanted.clear(slot);
       }
     }
-    wanted.andNot(ended); // an answer that is under way must not bring them back
-    stopUsing(ended);
+    states.want(wanted, local.nextHybridTime());
     hasChanged = true;
   }
 
@@ -505,6 +407,6 @@ public final class Leases implements SlotLeases {
 
   /** The number of slots that this node holds the lease of. */
   public synchronized int count() {
-    return wanted.cardinality() - missing.cardinality();
+    return states.count();
   }
 }

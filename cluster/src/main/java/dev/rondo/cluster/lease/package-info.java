@@ -7,6 +7,7 @@
  *   Leases --LeaseRequest--> GrantedLeases of each replica   (this node's own included)
  *     |   <--LeaseReply----
  *     +- WantedSlots     which slots this node should coordinate
+ *     +- LeaseStates     the state of each slot on this node
  *     +- HeldLeases      which slots a majority granted, and until when
  *     +- CopyComparison  whether this node's copy of such a slot has every acknowledged write
  * </pre>

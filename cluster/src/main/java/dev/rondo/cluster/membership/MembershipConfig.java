@@ -36,9 +36,12 @@ public record MembershipConfig(
   /** Every report fits into such a packet. */
   public static final int MIN_PACKET_BYTES = 6144;
 
-  /** Settings for a data centre. */
+  /**
+   * Settings for a data centre. A silent member is suspected after about 530 ms, when its leases
+   * have just run out.
+   */
   public static final MembershipConfig DEFAULTS =
-      new MembershipConfig(100, 3, 8192, 8.0, 100, 400, 50, 10, 1000, 600_000, 1000);
+      new MembershipConfig(100, 3, 8192, 8.0, 100, 150, 50, 10, 1000, 600_000, 1000);
 
   public MembershipConfig {
     check(intervalMillis >= 1, "intervalMillis");

@@ -22,14 +22,15 @@ import org.jspecify.annotations.Nullable;
  *   CATCHING_UP -> UP           most members of the ring are live, and each of them has delivered
  *                               its hints for this run of the node
  *   UP          -> CATCHING_UP  this node was suspected and refuted that, or a node was removed from
- *                               the ring without a plan: this node may have missed writes
+ *                               the ring without a plan: this node may have missed writes; or its
+ *                               store is stuck, for as long as that lasts
  *   UP, CATCHING_UP -> JOINING  another ring won, and this node is not in it
  *   any         -> LEFT         a plan removed this node, and it has answered open requests; or the
  *                               others declared it lost while it was unreachable
  * </pre>
  *
  * <p>A node in CATCHING_UP coordinates no writes while another replica can. The states of a slot's
- * lease are described in {@link dev.rondo.cluster.lease.Leases}. Thread-safe.
+ * lease are described in {@code lease.LeaseStates}. Thread-safe.
  */
 final class MemberLife {
   private final long minNanos;
@@ -50,13 +51,15 @@ final class MemberLife {
    * @param isDeclaredLost whether the others removed it as lost
    * @param isDismissed whether a plan removed it
    * @param hasFetchedAll whether it has fetched its slots of the plan under way
+   * @param isStoreStuck whether a commit has not ended for a long time
    */
   record Situation(
       MembershipView members,
       @Nullable Topology topology,
       boolean isDeclaredLost,
       boolean isDismissed,
-      boolean hasFetchedAll) {
+      boolean hasFetchedAll,
+      boolean isStoreStuck) {
     private MemberState state() {
       return members.self().state();
     }
@@ -129,7 +132,8 @@ final class MemberLife {
     if (isInService(state) && !topology.contains(now.self())) {
       return MemberState.JOINING;
     }
-    if (state == MemberState.JOINING && hasPlace(now, topology)) {
+    if ((state == MemberState.JOINING && hasPlace(now, topology))
+        || (isInService(state) && now.isStoreStuck())) {
       return catchUp(nowNanos, nowNanos);
     }
     if (state == MemberState.CATCHING_UP && hasAllHints(now.members(), topology.ring(), nowNanos)) {

@@ -355,7 +355,12 @@ public final class Node implements Inbox {
     enter(
         life.next(
             new MemberLife.Situation(
-                view, topology, rings.isDeclaredLost(), rings.isDismissed(), receiver.isComplete()),
+                view,
+                topology,
+                rings.isDeclaredLost(),
+                rings.isDismissed(),
+                receiver.isComplete(),
+                leases.isStoreStuck()),
             nowNanos));
   }
 

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class PhiAccrualTest {
-  private static final MembershipConfig CONFIG = MembershipConfig.DEFAULTS;
+  private static final MembershipConfig CONFIG =
+      new MembershipConfig(100, 3, 8192, 8.0, 100, 400, 50, 10, 1000, 600_000, 1000);
 
   private static long nanos(long millis) {
     return TimeUnit.MILLISECONDS.toNanos(millis);

@@ -57,7 +57,12 @@ class MemberLifeTest {
     membership.setState(
         life.next(
             new MemberLife.Situation(
-                membership.view(), topology, rings.isDeclaredLost(), rings.isDismissed(), false),
+                membership.view(),
+                topology,
+                rings.isDeclaredLost(),
+                rings.isDismissed(),
+                false,
+                false),
             nowNanos));
   }
 
