@@ -40,6 +40,8 @@
     <rondo.excluded.tags>slow</rondo.excluded.tags>
     <!-- set by other build steps (coverage and the like) when they need a word with the test JVM -->
     <argLine></argLine>
+    <!-- test processes: one for each core of a small machine -->
+    <forkCount>2</forkCount>
     <!-- tests are too short for the optimizing compiler and a concurrent collector to pay off -->
     <rondo.test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m</rondo.test.jvm>
 
@@ -405,8 +407,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
         <configuration>
-          <!-- one for each core of a small machine -->
-          <forkCount>2</forkCount>
           <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</argLine>
           <excludedGroups>${rondo.excluded.tags}</excludedGroups>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>

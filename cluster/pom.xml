@@ -17,6 +17,8 @@
   <properties>
     <!-- simulations run long enough for the optimizing compiler -->
     <rondo.test.jvm>-XX:+UseParallelGC -Xmn512m</rondo.test.jvm>
+    <!-- seeds use all cores, and a second process would compile the same code again -->
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

@@ -91,8 +91,6 @@
           </execution>
         </executions>
         <configuration>
-          <!-- tests mostly wait for servers: three processes run them at the same time -->
-          <forkCount>3</forkCount>
           <!-- no search for leaks in the client libraries' own Netty: it takes most of the time -->
           <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</argLine>
           <systemPropertyVariables>

@@ -18,15 +18,18 @@ final class FormedRings {
 
   /** Starts a cluster with a ring of all its nodes, and waits until it serves. */
   SimCluster formed(SimCluster cluster) {
-    return cluster.formed(
-        rings.computeIfAbsent(
-            cluster.members.stream().map(SimMember::dataCentre).toList(),
-            centres -> RingCodec.encode(ring(cluster))));
+    return cluster.formed(encoded(cluster));
   }
 
   /** As {@link #formed}, with one node that coordinates all slots. */
   SimCluster together(SimCluster cluster) {
-    return cluster.formed(RingCodec.encode(ring(cluster).withTogether(true)));
+    return cluster.formed(RingCodec.encode(RingCodec.decode(encoded(cluster)).withTogether(true)));
+  }
+
+  private byte[] encoded(SimCluster cluster) {
+    return rings.computeIfAbsent(
+        cluster.members.stream().map(SimMember::dataCentre).toList(),
+        centres -> RingCodec.encode(ring(cluster)));
   }
 
   private static Ring ring(SimCluster cluster) {

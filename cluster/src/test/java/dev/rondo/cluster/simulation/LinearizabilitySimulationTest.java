@@ -1,5 +1,6 @@
 package dev.rondo.cluster.simulation;
 
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.SimClient.Habit;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import java.time.Duration;
@@ -19,6 +20,10 @@ final class LinearizabilitySimulationTest {
 
   /** All commands on few keys, from clients that change between the nodes. */
   private static List<Habit> busy() {
+    return busy(Level.Named.QUORUM);
+  }
+
+  private static List<Habit> busy(Level level) {
     Habit any =
         new Habit(
             List.of(
@@ -35,7 +40,9 @@ final class LinearizabilitySimulationTest {
                 Kind.DEL,
                 Kind.PEXPIRE),
             SimClient.keys("k", 4),
-            Duration.ofMillis(40));
+            Duration.ofMillis(40),
+            level,
+            "");
     return Collections.nCopies(8, any);
   }
 
@@ -107,6 +114,25 @@ final class LinearizabilitySimulationTest {
           SimClient.start(cluster, busy(), STORM);
           Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
           changeRing(cluster);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+
+  /** Faults overlap, so slots lose their majority. */
+  @Test
+  void serialHistoriesAreLinearizableWithoutMajority() {
+    // expiry needs a majority of correct clocks
+    List<Faults.Harm> harms =
+        Faults.THAT_KEEP_DISKS.stream()
+            .filter(harm -> harm != Faults.Harm.CLOCK_JUMP && harm != Faults.Harm.CLOCK_RATE)
+            .toList();
+    Seeds.run(
+        Seeds.count(10),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimClient.start(cluster, busy(Level.Named.SERIAL), STORM);
+          Faults.start(cluster, harms, STORM);
           simulation.runFor(STORM);
           check(cluster);
         });

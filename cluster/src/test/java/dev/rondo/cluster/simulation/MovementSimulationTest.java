@@ -238,24 +238,12 @@ final class MovementSimulationTest {
           SimClient.start(cluster, mixed(), Duration.ofSeconds(12));
           simulation.runFor(Duration.ofSeconds(2));
           SimMember lost = cluster.member(random.nextInt(cluster.members.size()));
-          lost.vanish();
-          lost.disk.wipe();
-          cluster.left.add(lost);
+          cluster.lose(lost);
           SimMember fresh = cluster.add();
           fresh.start();
           simulation.runFor(Duration.ofSeconds(5));
           SimMember teller = cluster.present().get(random.nextInt(cluster.present().size()));
-          simulation.runUntil(
-              "the loss is seen, and the new node",
-              Duration.ofSeconds(20),
-              () -> {
-                try {
-                  teller.node().replace(lost.id(), fresh.id());
-                  return true;
-                } catch (PlanRefusedException notYet) {
-                  return false;
-                }
-              });
+          cluster.replace(teller, lost, fresh);
           if (random.nextBoolean()) {
             simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
             SimMember killed = cluster.present().get(random.nextInt(cluster.present().size()));

@@ -1,7 +1,10 @@
 package dev.rondo.cluster.simulation;
 
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,9 @@ public final class Seeds {
 
   /** How many seeds to run, instead of what suits an ordinary build. */
   public static final String COUNT_PROPERTY = "rondo.simulation.seeds";
+
+  /** After so many failed seeds no more are tried. */
+  private static final int MAX_FAILURES = 10;
 
   private Seeds() {}
 
@@ -33,7 +39,27 @@ public final class Seeds {
       run(Long.parseLong(only), scenario, test);
       return;
     }
-    LongStream.rangeClosed(1, count).parallel().forEach(seed -> run(seed, scenario, test));
+    SortedMap<Long, AssertionError> failures = new ConcurrentSkipListMap<>();
+    LongStream.rangeClosed(1, count)
+        .parallel()
+        .forEach(
+            seed -> {
+              try {
+                if (failures.size() < MAX_FAILURES) {
+                  run(seed, scenario, test);
+                }
+              } catch (AssertionError failure) {
+                failures.put(seed, failure);
+              }
+            });
+    if (!failures.isEmpty()) {
+      AssertionError first = failures.values().iterator().next();
+      AssertionError all =
+          new AssertionError(
+              "failed seeds " + failures.keySet() + "; " + first.getMessage(), first.getCause());
+      failures.values().stream().skip(1).forEach(all::addSuppressed);
+      throw all;
+    }
   }
 
   private static void run(
@@ -72,13 +98,11 @@ public final class Seeds {
     return className.substring(className.lastIndexOf('.') + 1);
   }
 
-  /** Who called {@link #run(int, Consumer)}. */
+  /** The test that called {@link #run(int, Consumer)}. */
   private static @Nullable StackTraceElement caller() {
-    for (StackTraceElement element : new Throwable().getStackTrace()) {
-      if (!element.getClassName().equals(Seeds.class.getName())) {
-        return element;
-      }
-    }
-    return null;
+    return Stream.of(new Throwable().getStackTrace())
+        .filter(element -> element.getClassName().endsWith("Test"))
+        .reduce((inner, outer) -> outer)
+        .orElse(null);
   }
 }

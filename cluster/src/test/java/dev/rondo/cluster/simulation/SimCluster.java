@@ -6,6 +6,7 @@ import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.membership.MembershipConfig;
 import dev.rondo.cluster.membership.MembershipView;
 import dev.rondo.cluster.node.NodeSettings;
+import dev.rondo.cluster.node.PlanRefusedException;
 import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
@@ -156,6 +157,28 @@ final class SimCluster {
     }
     awaitService(Duration.ofSeconds(40));
     return this;
+  }
+
+  /** A machine is gone for good, with its disk. */
+  void lose(SimMember lost) {
+    lost.vanish();
+    lost.disk.wipe();
+    left.add(lost);
+  }
+
+  /** Asks a node to replace a lost one, until it accepts that. */
+  void replace(SimMember asked, SimMember lost, SimMember fresh) {
+    simulation.runUntil(
+        "the loss is seen, and the new node",
+        Duration.ofSeconds(20),
+        () -> {
+          try {
+            asked.node().replace(lost.id(), fresh.id());
+            return true;
+          } catch (PlanRefusedException notYet) {
+            return false;
+          }
+        });
   }
 
   SimMember member(int index) {

@@ -6,6 +6,7 @@ import dev.rondo.cluster.simulation.SimCommand.Kind;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -63,6 +64,27 @@ final class TransactionSimulationTest {
                 () -> cluster.members.stream().noneMatch(TransactionSimulationTest::hasPlan));
             simulation.runFor(Duration.ofMillis(500));
           }
+          check(cluster);
+        });
+  }
+
+  @Test
+  void transactionsAreSerializableWhileANodeIsReplaced() {
+    Seeds.run(
+        Seeds.count(4),
+        simulation -> {
+          RandomGenerator random = simulation.newRandom();
+          SimCluster cluster =
+              rings.together(
+                  new SimCluster(simulation, SimCluster.REPLICAS, 2, true, random.nextInt(20)));
+          SimClient.start(cluster, transactions(), STORM);
+          simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
+          SimMember lost = cluster.member(random.nextInt(SimCluster.REPLICAS));
+          cluster.lose(lost);
+          SimMember fresh = cluster.add();
+          fresh.start();
+          cluster.replace(cluster.present().get(0), lost, fresh);
+          simulation.runFor(STORM);
           check(cluster);
         });
   }

@@ -66,10 +66,12 @@ class LinearizableClusterTest {
         letPass(random);
         cluster.node(node).restart();
       }
+      cluster.awaitAllUp(); // or the next fault would take the majority
     }
     letPass(random);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> clients.calls() > MIN_CALLS);
     Map<String, Queue<Call>> histories = clients.stop();
-    int calls = histories.values().stream().mapToInt(Queue::size).sum();
+    int calls = clients.calls();
     System.out.printf("round %d: %d commands; errors: %s%n", round, calls, clients.errors());
     assertThat(calls).isGreaterThan(MIN_CALLS);
     Linearizability check = new Linearizability(EXPIRY_TOLERANCE);

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,10 @@ final class RecordedClients {
 
   /** After this time without a reply a client turns to another node. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /** The longest pause before a command, for long runs on a machine that has other work. */
+  private static final Duration THINKING =
+      Duration.ofMillis(Integer.getInteger("rondo.faults.thinking", 0));
 
   /** A client changes the node after about so many commands. */
   private static final int COMMANDS_A_NODE = 50;
@@ -85,6 +90,11 @@ final class RecordedClients {
     return clients;
   }
 
+  /** How many commands are recorded. */
+  int calls() {
+    return histories.values().stream().mapToInt(Queue::size).sum();
+  }
+
   /** Ends the clients after their last commands, and returns the history of each key. */
   Map<String, Queue<Call>> stop() throws InterruptedException {
     stopped = true;
@@ -120,6 +130,7 @@ final class RecordedClients {
     @Override
     public void run() {
       while (!stopped) {
+        LockSupport.parkNanos(random.nextLong(THINKING.toNanos() + 1));
         if (random.nextInt(COMMANDS_A_NODE) == 0) {
           disconnect();
         }

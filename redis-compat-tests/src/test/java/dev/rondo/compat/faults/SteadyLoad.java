@@ -25,6 +25,7 @@ final class SteadyLoad {
 
   private final long beganNanos = System.nanoTime();
   private final Latencies latencies = new Latencies();
+  private final Map<String, Long> longestMillis = new ConcurrentHashMap<>();
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
   private final Set<String> failures = ConcurrentHashMap.newKeySet();
   private final List<Thread> threads = new ArrayList<>();
@@ -97,7 +98,9 @@ final class SteadyLoad {
       refusals.merge(reply.toString(), 1, Integer::sum);
       reply = client.call(command);
     }
-    latencies.add(System.nanoTime() - before);
+    long nanos = System.nanoTime() - before;
+    latencies.add(nanos);
+    longestMillis.merge(command[0], nanos / 1_000_000, Math::max);
     return reply;
   }
 
@@ -131,6 +134,33 @@ final class SteadyLoad {
   /** The last value of each key that was acknowledged. */
   Map<String, String> acknowledged() {
     return acknowledged;
+  }
+
+  /** Adds a client that only reads, and so does not wait for a write when a node fails. */
+  void addReader(InetSocketAddress node) {
+    Thread thread = new Thread(() -> read(node), "reader " + node);
+    threads.add(thread);
+    thread.start();
+  }
+
+  private void read(InetSocketAddress node) {
+    try (RawClient client = RawClient.connect(node)) {
+      for (int i = 0; !stopped; i++) {
+        Reply reply = timed(client, "GET", "load:0:" + i % KEYS_A_CLIENT);
+        if (reply.isError()) {
+          failures.add(when() + "GET: " + reply);
+        }
+      }
+    } catch (RuntimeException e) {
+      failures.add(when() + node + ": " + e);
+    }
+  }
+
+  /** The longest time of each command since the last call, in milliseconds. */
+  Map<String, Long> takeLongest() {
+    Map<String, Long> longest = new TreeMap<>(longestMillis);
+    longestMillis.clear();
+    return longest;
   }
 
   Latencies latencies() {

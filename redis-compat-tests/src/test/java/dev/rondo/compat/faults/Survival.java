@@ -13,6 +13,13 @@ import java.util.List;
 final class Survival {
   private static final Duration FAULT =
       Duration.ofSeconds(Integer.getInteger("rondo.faults.seconds", 4));
+
+  /**
+   * For measurements: the failure detector needs ten seconds to learn how regular heartbeats are.
+   */
+  private static final Duration WARM_UP =
+      FAULT.toSeconds() >= 10 ? Duration.ofSeconds(10) : Duration.ZERO;
+
   private static final int WARM_UP_REQUESTS = 4_000;
 
   private Survival() {}
@@ -27,9 +34,13 @@ final class Survival {
   static void of(String what, List<InetSocketAddress> nodes, Runnable fault, Runnable end)
       throws InterruptedException {
     SteadyLoad load = SteadyLoad.on(nodes.subList(0, nodes.size() - 1));
+    load.addReader(nodes.get(0));
     load.awaitMore(WARM_UP_REQUESTS);
+    load.keepFor(WARM_UP);
+    load.takeLongest();
     fault.run();
     load.keepFor(FAULT);
+    System.out.printf("%s: longest ms meanwhile %s%n", what, load.takeLongest());
     end.run();
     load.awaitMore(WARM_UP_REQUESTS);
     load.stop();
