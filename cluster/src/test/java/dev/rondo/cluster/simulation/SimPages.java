@@ -1,58 +1,85 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.tree.Page;
-import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.tree.PageTree;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives entries as a store on a disk does: collections that are not quite small are trees, whose
  * pages are there until the call that brought the entry returns. Whoever uses them later fails.
  */
-final class SimPages implements AutoCloseable {
+final class SimPages implements Draft {
   /** From here on collections are large. */
   private static final int MIN_ELEMENTS = 4;
 
+  private final Map<Long, Page> pages = new HashMap<>();
+  private long lastId;
+  private @Nullable TreeElements draft;
   private boolean closed;
 
+  static StoreTransaction.Held hold(@Nullable Entry entry) {
+    SimPages pages = new SimPages();
+    Entry lent = pages.lend(entry);
+    return new StoreTransaction.Held() {
+      @Override
+      public @Nullable Entry entry() {
+        return lent;
+      }
+
+      @Override
+      public void close() {
+        pages.close();
+      }
+    };
+  }
+
   @Nullable Entry lend(@Nullable Entry entry) {
-    if (entry == null
-        || !(entry.inMemory().fitting(MIN_ELEMENTS).elements() instanceof TreeElements tree)) {
-      return entry;
-    }
-    Map<Long, Page> pages = new HashMap<>();
-    PageSource source =
-        id -> {
-          if (closed) {
-            throw new IllegalStateException("a page is read that may be gone");
-          }
-          return Objects.requireNonNull(pages.get(id));
-        };
-    TreeElements stored = tree.keptAs(1);
-    stored.store(
-        null,
+    return entry != null
+            && entry.inMemory().fitting(MIN_ELEMENTS).elements() instanceof TreeElements tree
+        ? entry.with(replace(null, tree.keptAs(1)))
+        : entry;
+  }
+
+  @Override
+  public TreeElements store(TreeElements elements) {
+    draft = replace(draft, elements.keptAs(2));
+    return draft;
+  }
+
+  private TreeElements replace(@Nullable TreeElements before, TreeElements tree) {
+    tree.store(
+        before,
         new PageTree.PageStore() {
           @Override
           public long store(Page page) {
-            pages.put(1L + pages.size(), page);
-            return pages.size();
+            pages.put(++lastId, page.alone());
+            return lastId;
           }
 
           @Override
           public void free(long id) {
-            throw new IllegalStateException("nothing was stored before");
+            pages.remove(id);
           }
         });
-    byte[] row = EntryCodec.encodeStored(StoredRow.of(entry.with(stored)));
-    return EntryCodec.decodeStored(ByteBuffer.wrap(row), collection -> source).entry();
+    return tree.released().from(this::load);
+  }
+
+  private Page load(long id) {
+    if (closed || !pages.containsKey(id)) {
+      throw new AssertionError("a page is read that may be gone");
+    }
+    return pages.get(id);
+  }
+
+  @Override
+  public void seal() {
+    // the store copies the elements when a row takes them
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.hint.Hint;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +139,26 @@ final class SimStore implements Store, HintStore {
             done.success(given(key, needsElements, pages));
           }
         });
+  }
+
+  @Override
+  public <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done) {
+    later(
+        () -> {
+          T result;
+          try {
+            result = work.get();
+          } catch (StoreException e) {
+            done.failure(e);
+            return;
+          }
+          done.success(result);
+        });
+  }
+
+  @Override
+  public Draft draft(Key key) {
+    return new SimPages();
   }
 
   private boolean isUnreadable(Key key) {
@@ -251,7 +273,10 @@ final class SimStore implements Store, HintStore {
 
     @Override
     public StoreTransaction.Held hold(Key key) {
-      return StoreTransaction.Held.of(contents.rows.get(key));
+      if (isUnreadable(key)) {
+        throw StoreException.unreadable(key);
+      }
+      return SimPages.hold(contents.rows.get(key));
     }
 
     @Override

@@ -26,10 +26,13 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
@@ -47,6 +50,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -304,6 +308,16 @@ final class NetFixture implements AutoCloseable {
     @Override
     public boolean isWhole(int firstSlot, int lastSlot) {
       return true;
+    }
+
+    @Override
+    public <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Draft draft(Key key) {
+      throw new UnsupportedOperationException();
     }
 
     @Override

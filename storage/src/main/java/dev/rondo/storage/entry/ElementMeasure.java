@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.Summary;
 
@@ -18,6 +19,24 @@ record ElementMeasure(DataType type) implements Measure {
       bytes += element.value(i).length;
     }
     long end = type == DataType.HASH ? HashFields.expireAtMillis(element.value(0)) : Summary.NO_END;
-    return new Summary(1, element.siblings(), element.latestHybridTime(), end, end, bytes);
+    return new Summary(
+        1, element.siblings(), element.latestHybridTime(), end, end, bytes, hash(key, element));
+  }
+
+  /** The values are left out, because key and dot identify them. */
+  private static long hash(byte[] key, SingleElement element) {
+    long hash = SplitMix.mix(key.length);
+    for (int from = 0; from < key.length; from += Long.BYTES) {
+      long word = 0;
+      for (int i = from; i < Math.min(key.length, from + Long.BYTES); i++) {
+        word = word << Byte.SIZE | (key[i] & 0xFF);
+      }
+      hash = SplitMix.mix(hash ^ word);
+    }
+    for (int i = 0; i < element.siblings(); i++) {
+      hash = SplitMix.mix(hash ^ element.dot(i).actor());
+      hash = SplitMix.mix(hash ^ element.dot(i).counter());
+    }
+    return hash;
   }
 }

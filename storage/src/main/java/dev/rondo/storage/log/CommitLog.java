@@ -334,6 +334,8 @@ public final class CommitLog implements AutoCloseable {
           Files.deleteIfExists(file(directory, file));
         }
       }
+      // an old file that returned after a power loss could delete pages that are not in the log
+      DurableFiles.forceDirectory(directory);
     } catch (IOException e) {
       throw StoreException.io("cannot delete old files of the log: " + e.getMessage(), e);
     }

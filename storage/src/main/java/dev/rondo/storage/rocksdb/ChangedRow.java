@@ -5,6 +5,8 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.tree.PageSource;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,9 @@ final class ChangedRow {
 
   /** The tree of the table's row, if it was needed for the change. */
   private volatile @Nullable TreeElements tableTree;
+
+  /** The drafts that the row has taken, as the table has their pages. */
+  private List<TreeElements> drafts = List.of();
 
   private final boolean isInTable;
   private volatile StoredRow row;
@@ -77,6 +82,14 @@ final class ChangedRow {
         && tree.collection() == tableCollection) {
       row = new StoredRow(row.entry().with(tree.withoutStored(source)), row.indexedExpiryMillis());
     }
+  }
+
+  void attached(TreeElements draft) {
+    drafts = Stream.concat(drafts.stream(), Stream.of(draft)).toList();
+  }
+
+  List<TreeElements> drafts() {
+    return drafts;
   }
 
   /** The contents are used. */

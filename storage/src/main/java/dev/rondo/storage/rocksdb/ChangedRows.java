@@ -1,6 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
@@ -70,6 +71,14 @@ final class ChangedRows {
         rowsOfSlot = slots.get(slot);
       }
       return Objects.requireNonNull(rowsOfSlot);
+    }
+
+    private void remove(Key physical) {
+      ChangedRow row = slot(physical.slot()).remove(physical);
+      if (row != null) {
+        rows.decrementAndGet();
+        weightBytes.addAndGet(-row.weightBytes());
+      }
     }
 
     /** The rows of a slot, in no order. */
@@ -158,6 +167,9 @@ final class ChangedRows {
       row.become(change.after(), now);
       generation.weightBytes.addAndGet(row.weightBytes() - before);
     }
+    if (change.kind() == RowChange.Kind.ATTACH) {
+      row.attached((TreeElements) change.after().entry().elements());
+    }
     if (change.addsIndexRow()) {
       generation.expiries.add(change.after().indexedExpiryMillis(), change.key());
     }
@@ -186,15 +198,18 @@ final class ChangedRows {
       ChangedRow row = generation.get(change.key());
       if (row != null) {
         if (change.isFirst()) {
-          generation.slot(change.key().slot()).remove(change.key());
-          generation.rows.decrementAndGet();
-          generation.weightBytes.addAndGet(-row.weightBytes());
+          generation.remove(change.key());
         } else {
           row.become(change.before(), row.lastUseSecond());
         }
         return;
       }
     }
+  }
+
+  /** Drops what the log has made of a row so far, because the table's row is newer. */
+  void forget(Key physical) {
+    current.remove(physical);
   }
 
   /** Removes all rows; called with everything locked. Returns the earlier changes. */

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  */
 final class DataDirectory {
   /** The newest format that this program understands. */
-  static final int FORMAT = 3;
+  static final int FORMAT = 4;
 
   /** What the first release wrote. */
   static final int FIRST_FORMAT = 1;

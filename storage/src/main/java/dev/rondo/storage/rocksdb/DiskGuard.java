@@ -61,7 +61,14 @@ final class DiskGuard {
    * @throws StoreException DISK_FULL
    */
   void admit(RowChange change) {
-    if (full && !change.after().entry().isTombstone()) {
+    if (!change.after().entry().isTombstone()) {
+      requireRoom();
+    }
+  }
+
+  /** Fails with DISK_FULL unless data may be added. */
+  void requireRoom() {
+    if (full) {
       throw StoreException.diskFull("new data needs a disk with " + neededBytes() + " free bytes");
     }
   }

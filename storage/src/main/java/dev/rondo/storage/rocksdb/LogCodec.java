@@ -29,6 +29,7 @@ final class LogCodec {
   private static final byte ADD_HINT = 8;
   private static final byte REMOVE_HINTS = 9;
   private static final byte MARK_OVERFLOW = 10;
+  private static final byte ATTACH = 11;
 
   private LogCodec() {}
 
@@ -37,6 +38,9 @@ final class LogCodec {
     void put(Key key, Entry entry);
 
     void change(Key key, EntryDelta delta);
+
+    /** The row takes the tree of a draft; the bytes are those of a row of the table. */
+    void attach(Key key, ByteBuffer row);
 
     void remove(Key key);
 
@@ -71,6 +75,10 @@ final class LogCodec {
       case DELTA -> {
         int size = EntryDeltaCodec.sizeOf(change.delta());
         EntryDeltaCodec.encode(change.delta(), record(DELTA, key, size, into));
+      }
+      case ATTACH -> {
+        StoredRow row = StoredRow.of(change.after().entry());
+        EntryCodec.encodeStored(row, record(ATTACH, key, EntryCodec.sizeOfStored(row), into));
       }
       case REMOVE -> encodeKey(REMOVE, key, 0, into);
       case REINDEX -> throw new IllegalArgumentException("only this node's index changed");
@@ -153,6 +161,7 @@ final class LogCodec {
         Key key = key(from);
         receiver.change(key, EntryDeltaCodec.decode(bytes(from)));
       }
+      case ATTACH -> receiver.attach(key(from), part(from));
       case REMOVE -> receiver.remove(key(from));
       case COUNTS ->
           receiver.counts(

@@ -1,6 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -11,9 +12,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +51,9 @@ final class LogReplay implements LogCodec.Receiver {
   /** Rows without what a delta was made from, until a later record makes them anew. */
   private final Map<Key, EntryDelta> incomplete = new HashMap<>();
 
+  /** The drafts that the log gives to rows. */
+  private final Set<Long> attached = new HashSet<>();
+
   private long records;
 
   /**
@@ -72,6 +78,7 @@ final class LogReplay implements LogCodec.Receiver {
     replay.applyWaiting();
     parts.meta().write();
     replay.giveUpIncomplete();
+    DraftMarks.discardAll(parts.files(), replay.attached);
     if (replay.records > 0) {
       LOG.info("{} changes were read from the log", replay.records);
     }
@@ -99,6 +106,21 @@ final class LogReplay implements LogCodec.Receiver {
   @Override
   public void change(Key key, EntryDelta delta) {
     waiting.add(new Change(key, null, delta));
+  }
+
+  @Override
+  public void attach(Key key, ByteBuffer row) {
+    applyWaiting();
+    Entry entry = EntryCodec.decodeStored(row, id -> parts.pages().now(key, id)).entry();
+    long collection = entry.elements().collection();
+    if (parts.files().get(parts.files().meta(), DraftMarks.key(key, collection)) == null) {
+      // the table has this change or a later one, and may have deleted pages of the draft
+      parts.changed().forget(key);
+    } else {
+      attached.add(collection);
+      show(RowChange.attach(key, parts.lookup().find(key, false).row(), entry));
+    }
+    incomplete.remove(key);
   }
 
   private void applyWaiting() {

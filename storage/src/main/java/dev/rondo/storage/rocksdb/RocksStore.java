@@ -5,10 +5,13 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
@@ -19,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +139,18 @@ public final class RocksStore implements Store {
                 return rows.transactExclusively(work);
               }));
     }
+  }
+
+  @Override
+  public <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done) {
+    if (!failsClosed(done)) {
+      threads.execute(onThread(done, work::get));
+    }
+  }
+
+  @Override
+  public Draft draft(Key key) {
+    return TreeDraft.begin(parts, key);
   }
 
   @Override

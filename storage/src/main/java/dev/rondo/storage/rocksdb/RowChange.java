@@ -27,6 +27,8 @@ final class RowChange implements BatchOperation {
     PUT,
     /** What differs from the version before. */
     DELTA,
+    /** The entry with the roots of a {@link TreeDraft}, whose pages are on the disk. */
+    ATTACH,
     /** That the row went. */
     REMOVE,
     /** Nothing: only the row's place in the expiry index is another one. */
@@ -87,14 +89,22 @@ final class RowChange implements BatchOperation {
     }
     EntryDelta delta = EntryDelta.between(before.entry(), entry);
     Entry kept = kept(before.entry().elements(), entry, newCollection);
-    long indexed = StoredRow.NOT_INDEXED;
-    if (kept.endMillis() != Entry.NO_EXPIRY && !kept.isTombstone()) {
-      indexed = Math.min(before.indexedExpiryMillis(), Math.max(0, kept.endMillis()));
-    }
-    StoredRow after = new StoredRow(kept, indexed);
+    StoredRow after = indexed(before, kept);
     return delta == null
         ? new RowChange(physical, before, after, Kind.PUT, entry, null)
         : new RowChange(physical, before, after, Kind.DELTA, null, delta);
+  }
+
+  /** The row becomes an entry whose tree was built as a draft. */
+  static RowChange attach(Key physical, StoredRow before, Entry entry) {
+    return new RowChange(physical, before, indexed(before, entry), Kind.ATTACH, null, null);
+  }
+
+  private static StoredRow indexed(StoredRow before, Entry entry) {
+    return entry.endMillis() == Entry.NO_EXPIRY || entry.isTombstone()
+        ? StoredRow.of(entry)
+        : new StoredRow(
+            entry, Math.min(before.indexedExpiryMillis(), Math.max(0, entry.endMillis())));
   }
 
   private static Entry kept(Elements before, Entry entry, LongSupplier newCollection) {
@@ -206,7 +216,7 @@ final class RowChange implements BatchOperation {
     return switch (kind) {
       case PUT -> bytes + after.entry().elements().weightBytes();
       case DELTA -> bytes + EntryDeltaCodec.sizeOf(delta());
-      case REMOVE, REINDEX -> bytes;
+      case ATTACH, REMOVE, REINDEX -> bytes;
     };
   }
 }

@@ -10,6 +10,7 @@ import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageTree;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -83,6 +84,7 @@ final class TableBatch implements AutoCloseable {
           into.deleteRange(files.entries(), NOTHING, AFTER_ALL);
           into.deleteRange(files.expiry(), NOTHING, AFTER_ALL);
           into.deleteRange(files.pages(), NOTHING, AFTER_ALL);
+          into.deleteRange(files.meta(), DraftMarks.FIRST, DraftMarks.END);
         });
   }
 
@@ -131,9 +133,23 @@ final class TableBatch implements AutoCloseable {
     if (before != 0 && before != after) {
       dropTree(changed.key(), before);
     }
-    if (row.entry().elements() instanceof TreeElements tree) {
-      tree.store(before == after ? changed.tableTree() : null, new Pages(changed.key(), after));
+    TreeElements stored = before == after ? changed.tableTree() : null;
+    for (TreeElements draft : changed.drafts()) {
+      into.delete(files.meta(), DraftMarks.key(changed.key(), draft.collection()));
+      if (draft.collection() == after) {
+        stored = draft;
+      } else {
+        dropTree(changed.key(), draft.collection());
+      }
     }
+    if (row.entry().elements() instanceof TreeElements tree) {
+      putTree(changed.key(), stored, tree);
+    }
+  }
+
+  /** Replaces the pages of a stored tree, if there is one, by those of another. */
+  void putTree(Key key, @Nullable TreeElements stored, TreeElements tree) {
+    tree.store(stored, new Pages(key, tree.collection()));
   }
 
   private final class Pages implements PageTree.PageStore {

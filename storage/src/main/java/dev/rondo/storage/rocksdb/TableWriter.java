@@ -167,6 +167,18 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
+  /** Writes all removals of everything that were applied before this call; not for event loops. */
+  void writeRemovals() {
+    tableLock.lock();
+    try {
+      if (changed.generations().stream().anyMatch(Generation::replacesTable)) {
+        writeAll();
+      }
+    } finally {
+      tableLock.unlock();
+    }
+  }
+
   /** Work on the table while no generation is written. */
   interface TableWork<T> {
     T run(TableBatch batch);

@@ -14,6 +14,8 @@ import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageSource;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -36,6 +38,7 @@ final class TreePages {
   private final UnreadableRows unreadable;
   private final Cache<Long, Page> cache;
   private final AtomicLong lastId;
+  private final Map<Long, TreeDraft> drafts = new ConcurrentHashMap<>();
 
   /**
    * @param maxBytes what the cache may weigh
@@ -63,6 +66,11 @@ final class TreePages {
   /** A new id for a large collection. */
   long newCollection() {
     return lastId.incrementAndGet();
+  }
+
+  /** The trees that are being built, by their collection. */
+  Map<Long, TreeDraft> drafts() {
+    return drafts;
   }
 
   /** The present pages; all can be read while the row's lock is held. */

@@ -1,5 +1,6 @@
 package dev.rondo.storage.store;
 
+import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 
@@ -69,7 +70,7 @@ public final class SlotLeaves {
     }
     long root = 0;
     for (long sum : sums) {
-      root = VersionHash.mix(root ^ sum);
+      root = SplitMix.mix(root ^ sum);
     }
     return root;
   }

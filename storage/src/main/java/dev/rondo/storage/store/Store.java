@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,15 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   <T extends @Nullable Object> void transactExclusively(
       StoreTransaction<T> work, Completion<T> done);
+
+  /**
+   * Runs work that may wait for the disk, such as reading a held collection, on a thread of the
+   * store.
+   */
+  <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done);
+
+  /** Begins to build a large collection for a key. May wait for the disk: see {@link #execute}. */
+  Draft draft(Key key);
 
   /**
    * Some of the rows that are known to be unreadable: they cannot be decoded, a page of a

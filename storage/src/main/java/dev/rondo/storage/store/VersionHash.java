@@ -1,5 +1,7 @@
 package dev.rondo.storage.store;
 
+import static dev.rondo.storage.bytes.SplitMix.mix;
+
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -30,13 +32,5 @@ public final class VersionHash {
     hash = mix(hash ^ (entry.isTombstone() ? 0 : entry.type().code()));
     hash = mix(hash ^ entry.expireAtMillis());
     return hash == 0 ? 1 : hash;
-  }
-
-  /** The finalizer of SplitMix64: each bit of the answer depends on each bit given. */
-  static long mix(long value) {
-    long mixed = value + 0x9E3779B97F4A7C15L;
-    mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
-    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-    return mixed ^ (mixed >>> 31);
   }
 }

@@ -55,6 +55,38 @@ public final class PageTree {
     return root.summary();
   }
 
+  /**
+   * The summary of the elements from one place to another, which is not included. Reads the pages
+   * at both ends, and those between that have no digest.
+   */
+  public Summary summary(int from, int to) {
+    return summary(root, from, to);
+  }
+
+  private Summary summary(PageRef ref, int from, int to) {
+    int count = ref.summary().count();
+    if (Math.max(from, 0) >= Math.min(to, count)) {
+      return Summary.NONE;
+    }
+    if (from <= 0 && to >= count && ref.summary().hasDigest()) {
+      return ref.summary();
+    }
+    Summary sum = Summary.NONE;
+    Page page = ref.page(source);
+    if (page instanceof Inner inner) {
+      int before = 0;
+      for (PageRef child : inner.children()) {
+        sum = sum.plus(summary(child, from - before, to - before));
+        before += child.summary().count();
+      }
+    } else if (page instanceof Leaf leaf) {
+      for (int i = Math.max(from, 0); i < Math.min(to, count); i++) {
+        sum = sum.plus(measure.of(leaf.keys()[i], leaf.values()[i]));
+      }
+    }
+    return sum;
+  }
+
   /** How many elements there are. */
   public int size() {
     return root.summary().count();

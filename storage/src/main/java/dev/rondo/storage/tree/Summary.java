@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
  *     for never
  * @param lastEndMillis when the last of them expires; {@link #NO_END} for never
  * @param bytes the size of all keys and values
+ * @param digest the sum of their hashes, by which replicas compare them; {@link #NO_DIGEST} if it
+ *     is not known
  */
 public record Summary(
     int count,
@@ -20,12 +22,20 @@ public record Summary(
     long latestHybridTime,
     long firstEndMillis,
     long lastEndMillis,
-    long bytes) {
+    long bytes,
+    long digest) {
+
+  /** The digest of pages that format 3 or an earlier one wrote, and of trees that need none. */
+  public static final long NO_DIGEST = 0;
+
+  /** Precedes a digest. Without one the count comes first, which is never 0. */
+  private static final byte HAS_DIGEST = 0;
+
   /** The end of what stays. */
   public static final long NO_END = Long.MAX_VALUE;
 
   /** Of no elements. */
-  public static final Summary NONE = new Summary(0, 0, 0, NO_END, 0, 0);
+  public static final Summary NONE = new Summary(0, 0, 0, NO_END, 0, 0, 0);
 
   /** Of these elements and others. */
   public Summary plus(Summary other) {
@@ -35,11 +45,17 @@ public record Summary(
         Math.max(latestHybridTime, other.latestHybridTime),
         Math.min(firstEndMillis, other.firstEndMillis),
         Math.max(lastEndMillis, other.lastEndMillis),
-        bytes + other.bytes);
+        bytes + other.bytes,
+        hasDigest() && other.hasDigest() ? digest + other.digest : NO_DIGEST);
+  }
+
+  boolean hasDigest() {
+    return digest != NO_DIGEST || count == 0;
   }
 
   int sizeBytes() {
-    return Varint.sizeOf(count)
+    return (digest == NO_DIGEST ? 0 : 1 + Long.BYTES)
+        + Varint.sizeOf(count)
         + Varint.sizeOf(dottedValues)
         + Varint.sizeOf(latestHybridTime)
         + Varint.sizeOf(NO_END - firstEndMillis)
@@ -48,6 +64,9 @@ public record Summary(
   }
 
   void encode(ByteBuffer into) {
+    if (digest != NO_DIGEST) {
+      into.put(HAS_DIGEST).putLong(digest);
+    }
     Varint.write(count, into);
     Varint.write(dottedValues, into);
     Varint.write(latestHybridTime, into);
@@ -57,12 +76,15 @@ public record Summary(
   }
 
   static Summary decode(ByteBuffer from) {
+    long first = Varint.read(from);
+    long digest = first == HAS_DIGEST ? from.getLong() : NO_DIGEST;
     return new Summary(
-        (int) Varint.read(from),
+        (int) (first == HAS_DIGEST ? Varint.read(from) : first),
         (int) Varint.read(from),
         Varint.read(from),
         NO_END - Varint.read(from),
         NO_END - Varint.read(from),
-        Varint.read(from));
+        Varint.read(from),
+        digest);
   }
 }

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
@@ -56,6 +58,15 @@ class LogCodecTest {
           @Override
           public void change(Key key, EntryDelta delta) {
             read.add("change " + key + " " + delta.seen() + " " + delta.expireAtMillis());
+          }
+
+          @Override
+          public void attach(Key key, ByteBuffer row) {
+            read.add(
+                "attach "
+                    + key
+                    + " "
+                    + EntryCodec.decodeVersion(row).entry().elements().collection());
           }
 
           @Override
@@ -129,6 +140,21 @@ class LogCodecTest {
                 + "0000000000000007"
                 + "00"
                 + " [change 3/k D([1,1]) 1000]");
+  }
+
+  @Test
+  void anAttachedDraft() {
+    String version = "040200" + "0000000000000009" + "00" + "ca01" + "01000000000000000101";
+    String root = "0107" + "000000000000000a" + "00" + "1122334455667788" + "010105000002";
+    String row = version + "0000000000000005" + root;
+    Entry entry =
+        EntryCodec.decodeStored(
+                ByteBuffer.wrap(HexFormat.of().parseHex(row)), id -> PageSource.NONE)
+            .entry();
+    assertThat(written(RowChange.attach(KEY, StoredRow.ABSENT, entry)))
+        .isEqualTo("0b03016b" + "00000039" + row + " [attach 3/k 9]");
+    assertThat(HexFormat.of().formatHex(DraftMarks.key(key(3, ""), 9)))
+        .isEqualTo("6472616674" + "0000" + "00000000" + "03" + "0000000000000009");
   }
 
   @Test

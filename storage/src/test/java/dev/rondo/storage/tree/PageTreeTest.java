@@ -191,7 +191,8 @@ class PageTreeTest {
 
   @Test
   void bytesOfAnInnerPage() {
-    Summary summary = new Summary(3, 4, 5, Summary.NO_END, Summary.NO_END - 1, 200);
+    Summary summary =
+        new Summary(3, 4, 5, Summary.NO_END, Summary.NO_END - 1, 200, Summary.NO_DIGEST);
     PageRef child = new PageRef(new byte[] {7}, summary, 0x0102);
     Page inner = new Page.Inner(new PageRef[] {child}, true);
     byte[] expected = {1, 1, 1, 1, 7, 0, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 0, 1, (byte) 200, 1};

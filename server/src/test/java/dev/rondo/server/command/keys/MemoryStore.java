@@ -4,10 +4,13 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreStatistics;
 import dev.rondo.storage.store.StoreTransaction;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,6 +184,16 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   @Override
   public boolean isWhole(int firstSlot, int lastSlot) {
     return true;
+  }
+
+  @Override
+  public <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Draft draft(Key key) {
+    throw new UnsupportedOperationException();
   }
 
   @Override
