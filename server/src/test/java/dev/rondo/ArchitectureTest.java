@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Who may know whom, over the main classes of all modules (the server sees them all). A rule about
- * a package that does not exist yet holds.
+ * Which code may use which, over the main classes of all modules (the server sees them all). A rule
+ * about a package that does not exist yet holds.
  */
 @AnalyzeClasses(packages = "dev.rondo", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {

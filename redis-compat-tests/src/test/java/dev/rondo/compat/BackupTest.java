@@ -28,7 +28,7 @@ import redis.clients.jedis.StreamEntryID;
 import redis.clients.jedis.params.SetParams;
 
 /**
- * Three nodes under writes are backed up twice; what they had is there again on one node, and in a
+ * Three nodes under writes are backed up twice; what they had exists again on one node, and in a
  * cluster of two.
  */
 class BackupTest {
@@ -100,7 +100,7 @@ class BackupTest {
     onTwoNodes();
   }
 
-  /** A node that the others gave up has a key that they lack, and an older version of another. */
+  /** A node that the others gave up has a key that they miss, and an older version of another. */
   @Test
   void aNodeThatDoesNotRunGivesWhatItAloneHas() {
     RondoProcess.requirePackaged();
@@ -129,7 +129,7 @@ class BackupTest {
     }
   }
 
-  /** Has all nodes write a backup; answers what the command tells. */
+  /** Backs up all nodes, and returns the command's output. */
   private static String backup(RondoProcess node) {
     Program.Result result =
         RondoProcess.command(

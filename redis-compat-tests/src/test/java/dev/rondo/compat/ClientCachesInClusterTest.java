@@ -19,7 +19,7 @@ class ClientCachesInClusterTest {
   private static final List<String> KEYS =
       IntStream.range(0, 60).mapToObj(number -> "k" + number).toList();
 
-  /** With four nodes and three copies each node lacks some of the keys; with one copy most. */
+  /** With four nodes and three copies each node misses some of the keys; with one copy most. */
   @ParameterizedTest(name = "{0} nodes, {1} copies of each key")
   @CsvSource({"3, 1", "3, 3", "4, 3"})
   void noCacheStaysStale(int nodes, String copies) {

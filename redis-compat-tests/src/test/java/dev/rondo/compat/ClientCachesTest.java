@@ -86,7 +86,7 @@ class ClientCachesTest extends AgainstEachServer {
       awaitGone(caches, "deleted");
       awaitGone(caches, "expired");
       onceCopied(() -> assertThat(writer.call("FLUSHALL").isError()).isFalse());
-      // Lettuce fails on the message that everything is gone, whoever sends it
+      // Lettuce fails on the message that everything is gone, from Redis, too
       awaitGone(caches.subList(0, server().nodes().size()), "flushed");
     } finally {
       caches.forEach(CachingClient::close);

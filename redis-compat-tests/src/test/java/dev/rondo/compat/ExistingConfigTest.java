@@ -107,7 +107,8 @@ class ExistingConfigTest {
     Program.Result launched =
         launch("daemonize yes", "port 0", "unixsocket " + directory, "dir " + directory + "/data");
 
-    assertThat(launched.output()).contains("cannot listen on " + directory + ": it is no socket");
+    assertThat(launched.output())
+        .contains("cannot listen on " + directory + ": it is not a socket");
     assertThat(launched.exitCode()).isEqualTo(1);
   }
 

@@ -94,7 +94,7 @@ class FunctionsOfNodesTest {
     }
   }
 
-  /** A call without keys, which its node does not hand on. */
+  /** A call without keys, which its node does not forward. */
   private static String readHere(RedisUnderTest node, String function) {
     try (RawClient client = node.connect()) {
       return client.call("FCALL", function, "0").encode();

@@ -24,7 +24,7 @@ import redis.clients.jedis.resps.ScanResult;
 /**
  * What belongs to one connection, through Jedis: the selected database, transactions and what a
  * client says of itself. None of it is for Jedis's cluster client: it gives no connection out,
- * knows one database only and refuses to begin transactions; and what a server tells of itself it
+ * knows one database only and refuses to begin transactions; and what a server reports of itself it
  * asks all nodes, or any.
  */
 class JedisConnectionCompatTest extends JedisTestCase {

@@ -41,7 +41,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
     }
   }
 
-  /** Hundreds of commands, one after the other, and what Redis 7.0.15 told of each. */
+  /** Hundreds of commands, one after the other, and what Redis 7.0.15 published for each. */
   @Test
   void allCommandsPublishRedisEventsInOrder() throws IOException {
     skipOnACluster("many commands name keys of several slots");

@@ -127,7 +127,7 @@ class LargeCollectionsTest {
     assertThat(sum).isEqualTo((long) hash.size());
   }
 
-  /** Each copy by itself, once what was late is there. */
+  /** Each copy by itself, once late writes have arrived. */
   private void assertAllNodesHave(Map<String, String> hash, Map<String, Double> scores) {
     for (int node = 0; node < 3; node++) {
       try (Jedis jedis = connect(node)) {

@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /**
- * Rows that were altered behind a replica's back, while it was down, are found and mended by one
+ * Rows that were altered behind a replica's back, while it was down, are found and repaired by one
  * {@code rondo repair}. The system property {@value #KEYS_PROPERTY} says how many are altered.
  */
 class RepairTest {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Scripts that take too long, and what others are told then. */
+/** Scripts that take too long, and the replies that other clients get then. */
 class SlowScriptTest extends AgainstEachServer {
   private static final String BUSY =
       "-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.\r\n";

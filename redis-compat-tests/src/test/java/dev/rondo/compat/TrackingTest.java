@@ -80,7 +80,9 @@ class TrackingTest extends AgainstEachServer {
     assertThat(actual).as(line).containsExactlyElementsOf(expected);
   }
 
-  /** A server hears of a closed connection by an event of its own, after other commands perhaps. */
+  /**
+   * A server learns of a closed connection by an event of its own, after other commands perhaps.
+   */
   private void awaitGone(String id) {
     try (RawClient admin = server().connect()) {
       Awaitility.await().until(() -> admin.call("CLIENT", "LIST", "ID", id).string().isEmpty());
@@ -208,7 +210,7 @@ class TrackingTest extends AgainstEachServer {
       reader.call("CLIENT", "TRACKING", "ON");
       writer.call("SET", "k", "v", "PX", "4000");
       String first = reader.call("GET", "k").encode();
-      // a cluster's node may hear of the write it has just read
+      // a cluster's node may be notified of the write it has just read
       while (first.startsWith(">")) {
         first = reader.read().encode();
       }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * Transactions of other nodes with deltas that arrived before an earlier write of the same key, as
- * in {@link EarlyDeltas}. They are tried again with each tick until the earlier write is there.
+ * in {@link EarlyDeltas}. They are tried again with each tick until the earlier write has arrived.
  * Thread-safe.
  */
 final class EarlyTransactions {

@@ -92,7 +92,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   /**
    * Writes keys that lose contents last: if something fails in between, what was moved or renamed
-   * is there twice and not lost.
+   * exists twice and not lost.
    */
   private void write(
       Map<Key, Entry> written, List<@Nullable Entry> before, T result, Completion<T> then) {

@@ -282,7 +282,7 @@ final class ReadOperation {
     return merged;
   }
 
-  /** Whether all answers agree, and the contents are there if they are needed. */
+  /** Whether all answers agree, and the contents are loaded if they are needed. */
   private boolean allEqual() {
     VectorClock clock = null;
     boolean sufficient = !wantsElements;

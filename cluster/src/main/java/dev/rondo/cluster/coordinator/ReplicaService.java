@@ -84,7 +84,9 @@ public final class ReplicaService {
     this.earlyWrites = earlyWrites;
   }
 
-  /** Ends what waits in vain; called every few milliseconds. */
+  /**
+   * Fails the writes that have waited too long for an earlier one; called every few milliseconds.
+   */
   public void tick(long nowNanos) {
     early.tick(nowNanos);
     earlyTransactions.tick(nowNanos);

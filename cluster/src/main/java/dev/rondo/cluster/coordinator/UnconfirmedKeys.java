@@ -32,7 +32,7 @@ public final class UnconfirmedKeys {
     CONFIRMED,
     /** A write is under way; the waiting task runs when it has ended. */
     WAITS,
-    /** Only the other replicas can tell. */
+    /** Only the other replicas can confirm it. */
     DOUBTFUL
   }
 

@@ -86,7 +86,7 @@ final class WriteOperation {
   private boolean holderHasIt;
 
   /**
-   * @param writer writes to the replicas; that of a transaction waits until all its rows are there
+   * @param writer writes to the replicas; that of a transaction waits until it has all its rows
    * @param requirement made of the request's placement
    * @param done receives true when the requirement is met, else a failure of kind TIMEOUT
    * @param open is notified when a majority of the replicas has the version

@@ -279,7 +279,7 @@ final class Link implements Wire.Owner {
     rest();
     plain = !plain && shared.context().encryption().isOptional();
     if (plain) {
-      retryAtNanos = shared.context().nanoClock().getAsLong(); // the node is there, most likely
+      retryAtNanos = shared.context().nanoClock().getAsLong(); // the node is most likely running
     }
     dropWaiting();
   }

@@ -3,7 +3,7 @@ package dev.rondo.cluster.netty;
 /**
  * Why the handshake of two nodes failed.
  *
- * @param text for people; at most 255 bytes of printable ASCII
+ * @param text the reason, for the log; at most 255 bytes of printable ASCII
  * @param byPeer whether the other side refused; otherwise this one did
  */
 public record Refusal(Reason reason, String text, boolean byPeer) {

@@ -198,7 +198,7 @@ final class NodeState implements ClusterState {
     return member == null || member.hasLeft() ? null : member.busAddress();
   }
 
-  /** The ring has nodes that this node has not heard of since its start. */
+  /** The ring has nodes that gossip has not named since this node's start. */
   @Override
   public String dataCentreOf(NodeId node) {
     Ring ring = rings.ring();

@@ -136,7 +136,7 @@ final class PlanDriver {
 
   /**
    * The next topology, or null while a node is to be waited for. Writes to moving slots wait in
-   * SWITCH, so unreachable nodes are not waited for then, if most nodes are there.
+   * SWITCH, so unreachable nodes are not waited for then, if most nodes are reachable.
    */
   private @Nullable Topology next(Topology topology) {
     List<NodeId> participants = topology.participants();

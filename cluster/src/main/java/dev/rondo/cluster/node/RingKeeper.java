@@ -142,7 +142,7 @@ final class RingKeeper {
         missing == null || missingTicks != TICKS_UNTIL_NAMED ? null : transport.contact(missing);
     if (contact != null) {
       LOG.error(
-          "the seed {} answers, but is no member of this node's cluster: {}",
+          "the seed {} answers, but is not a member of this node's cluster: {}",
           missing,
           contact.node() == null
               ? contact.refusal()

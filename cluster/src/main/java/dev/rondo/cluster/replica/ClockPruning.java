@@ -10,9 +10,9 @@ import java.util.Arrays;
  *
  * <p>The floor says that every write up to it has been seen. That is true for all writes that the
  * clock had seen, so nothing deleted can return. It is true for the writes of others if each write
- * reaches the other replicas, or is lost, within {@code minAgeMillis}. A node that was away for
- * longer, and has writes that no other replica has, must not return with them. All nodes must use
- * the same time, see {@link dev.rondo.cluster.clock.ClusterClock}.
+ * reaches the other replicas, or is lost, within {@code minAgeMillis}. A node that was unreachable
+ * for longer, and has writes that no other replica has, must not return with them. All nodes must
+ * use the same time, see {@link dev.rondo.cluster.clock.ClusterClock}.
  *
  * <p>A node that left writes no more, so its last write is soon the oldest.
  *

@@ -135,7 +135,7 @@ public sealed interface Message {
    *     or nothing
    */
   record ForwardReply(long id, Status status, byte[] reply) implements Reply {
-    /** Longer reasons are cut; they are only for people. */
+    /** Longer reasons are cut; they are only for logs and error texts. */
     private static final int MAX_REASON_CHARACTERS = 1_000;
 
     /** The reply to a command that was not run, or failed. */

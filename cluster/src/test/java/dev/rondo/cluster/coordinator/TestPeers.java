@@ -40,7 +40,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** A request on its way to a node. */
   public record Sent(NodeId to, Message message) {}
 
-  /** Who holds every key. */
+  /** The replicas of every key. */
   public List<NodeId> replicas = REPLICAS;
 
   /** Which slots are changing hands. */

@@ -103,7 +103,7 @@ final class Cluster {
     this.config = config;
   }
 
-  /** A cluster whose first node is everybody's seed, its own included. */
+  /** A cluster whose first node is the seed of all nodes, itself included. */
   static Cluster of(Simulation simulation, int size) {
     Cluster cluster = new Cluster(simulation, CONFIG);
     for (int i = 1; i <= size; i++) {
@@ -118,7 +118,7 @@ final class Cluster {
     return peer;
   }
 
-  /** Starts all and waits until everybody knows everybody. */
+  /** Starts all and waits until all know each other. */
   Cluster formed() {
     peers.forEach(Peer::start);
     awaitAllLive(Duration.ofSeconds(10));
@@ -165,7 +165,7 @@ final class Cluster {
     simulation.runUntil("everybody holds everybody to be live", limit, this::allLive);
   }
 
-  /** Whether all running nodes say the same of everybody, heartbeats apart. */
+  /** Whether all running nodes have the same view of all members, heartbeats apart. */
   boolean agree() {
     List<Peer> running = running();
     return running.stream()

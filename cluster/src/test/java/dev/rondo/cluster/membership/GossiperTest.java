@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One node alone, told what to believe. */
+/** One node alone, with prepared packets. */
 final class GossiperTest {
   private static final NodeId SUSPECT = new NodeId(9);
 

@@ -15,7 +15,7 @@ final class MemberTest {
     "50, 2, 60, false",
     "50, 1, 0, true", // the clock stood still, or went back
     "50, 700, 3, true",
-    "5, 700, 9, true", // both lives were short: heartbeats alone do not tell
+    "5, 700, 9, true", // both lives were short: heartbeats alone do not show that
     "50, -3, 51, false"
   })
   void distinguishesRestartFromRefutation(long before, long steps, long now, boolean restarted) {

@@ -82,7 +82,7 @@ class SlotReceiverTest {
     assertThat(reply.join()).isEqualTo(new Message.WriteReply(7, Status.OK));
   }
 
-  /** The last ones to hear of a plan may hear that it was cancelled before they hear of it. */
+  /** A node may learn that a plan was cancelled before it learns of the plan. */
   @Test
   void rowsOfUnknownCancelledPlanAreDropped() {
     Ring wider = ALLOCATOR.join(WITHOUT.ring(), node(TestPeers.SELF));

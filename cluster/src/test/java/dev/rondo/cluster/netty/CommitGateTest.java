@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** The gate on an event loop that is a queue of tasks, with commits that end when they are told. */
+/**
+ * The gate on an event loop that is a queue of tasks, with commits that end when the test ends
+ * them.
+ */
 final class CommitGateTest {
   private final StoreException broken = StoreException.io("broken", new Exception());
 

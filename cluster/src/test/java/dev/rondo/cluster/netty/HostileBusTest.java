@@ -140,7 +140,7 @@ final class HostileBusTest {
     assertThat(refusal(one, claimed).reason()).isEqualTo(Reason.VERSION);
   }
 
-  /** Whoever listens at the address has to know the secret as well. */
+  /** The node that listens at the address has to know the secret as well. */
   @Test
   void acceptingImpostorIsRefused() throws IOException {
     TestNode one = start(node(1));

@@ -14,7 +14,7 @@ import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the system is told, with epoll and without. */
+/** The options of the socket, with epoll and without. */
 final class KeepAliveTest {
   @ParameterizedTest
   @CsvSource({"true, 300, 100", "true, 1, 1", "false, 300, 100"})

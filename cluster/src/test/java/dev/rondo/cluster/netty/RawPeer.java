@@ -35,7 +35,7 @@ final class RawPeer implements AutoCloseable {
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
   }
 
-  /** A port that accepts nobody until {@link #accept}. */
+  /** A port that accepts no connection until {@link #accept}. */
   static ServerSocket listen() throws IOException {
     return new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
   }

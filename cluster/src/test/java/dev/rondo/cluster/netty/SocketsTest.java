@@ -9,7 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import org.junit.jupiter.api.Test;
 
 class SocketsTest {
-  /** Two of those who may end a connection may find out about its node in the same moment. */
+  /** Two threads may close a connection at the same moment. */
   @Test
   void connectionMayBeAbortedTwice() throws InterruptedException {
     try (TestNode node = node(1).start()) {

@@ -27,7 +27,7 @@ final class TestNode implements AutoCloseable, Inbox {
   static final BusLimits LIMITS =
       new BusLimits(80 << 20, 128 << 10, 64L << 20, 1L << 20, 64, 2_000, 5_000, 15_000, 5, 50);
 
-  /** Who said what, and the thread that brought it. */
+  /** A message with its sender, and the thread that brought it. */
   record Received(NodeId from, Message message, Thread thread) {
     Received(NodeId from, Message message) {
       this(from, message, Thread.currentThread());

@@ -70,7 +70,7 @@ class MemberLifeTest {
     return membership.view().self().state();
   }
 
-  /** Another thread may look at the ring before those who listen for it have been told. */
+  /** Another thread may look at the ring before its listeners were notified. */
   @Test
   void departedNodeDoesNotJoinAgain() {
     Topology leaving =

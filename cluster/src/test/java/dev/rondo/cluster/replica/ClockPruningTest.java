@@ -66,7 +66,7 @@ class ClockPruningTest {
     }
   }
 
-  /** A history, told to replicas with one rule; the same seed makes the same history. */
+  /** A history, applied to replicas with one rule; the same seed makes the same history. */
   private static final class History {
     final List<Copy> copies = new ArrayList<>();
     final List<Entry> versions = new ArrayList<>();
@@ -172,7 +172,7 @@ class ClockPruningTest {
     assertThat(shortened).isGreaterThan(HISTORIES / 2);
   }
 
-  /** The laws hold for whatever versions there are, also long after anybody waits for them. */
+  /** The laws hold for whatever versions there are, also for very old ones. */
   @Test
   void mergeIsCommutativeAssociativeAndIdempotent() {
     for (long seed = 1; seed <= HISTORIES; seed++) {
@@ -201,7 +201,7 @@ class ClockPruningTest {
     return history.versions.get(random.nextInt(history.versions.size()));
   }
 
-  /** Not even a copy that was away for as long as can be brings back what was deleted. */
+  /** Not even the oldest possible copy restores what was deleted. */
   @Test
   void deletedElementsNeverReturn() {
     long[] now = {1_000_000 * HOUR};

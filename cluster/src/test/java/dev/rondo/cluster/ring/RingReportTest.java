@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Nodes join one by one until there are two hundred. Leaves a table in {@code
  * target/ring-report.txt} of how balanced the ring is and how much the last join moved against the
- * best there can be, and holds the bounds at every size. Times are only told: no test depends on
+ * best there can be, and holds the bounds at every size. Times are only printed: no test depends on
  * them.
  */
 class RingReportTest {

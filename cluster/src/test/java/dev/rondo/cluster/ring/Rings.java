@@ -96,7 +96,9 @@ final class Rings {
     }
   }
 
-  /** The lists follow from the owners by the rule, told here in another way than in the code. */
+  /**
+   * The lists follow from the owners by the rule, expressed here in another way than in the code.
+   */
   static void assertListsFollowTheRule(Ring ring, int everySoManySlots) {
     Map<String, Set<NodeId>> centres = new HashMap<>();
     Map<NodeId, RingNode> nodes = new HashMap<>();

@@ -13,7 +13,7 @@ final class AbsenceSimulationTest {
   private final FormedRings rings = new FormedRings();
   private long commands;
 
-  /** All replicas must have it, so none may be away. */
+  /** All replicas must have it, so none may be unreachable. */
   private Operation write(SimCluster cluster) {
     long id = ++commands;
     Key key = new Key(0, SimCommand.bytes("k" + id));
@@ -33,7 +33,7 @@ final class AbsenceSimulationTest {
                 .noneMatch(member -> member.node().members().isLive(lost.id())));
   }
 
-  /** A machine that was busy is back a moment later: nobody need hear of it. */
+  /** A machine that was busy is back a moment later: clients notice nothing. */
   @Test
   void requestWaitsForReplicaThatJustFailed() {
     Seeds.run(
@@ -53,7 +53,7 @@ final class AbsenceSimulationTest {
         });
   }
 
-  /** When it stays away, clients are told at once. */
+  /** When it stays unreachable, clients get an error at once. */
   @Test
   void requestFailsFastWhenReplicaIsDown() {
     Seeds.run(

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Demands of a node that is in service again that it has every write that was acknowledged before
- * it began to catch up. Holds as long as one node at a time is away, so that all who keep something
- * for it are there.
+ * it began to catch up. Holds as long as one node at a time is unreachable, so that all nodes with
+ * hints for it are running.
  */
 final class CatchUpCheck {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

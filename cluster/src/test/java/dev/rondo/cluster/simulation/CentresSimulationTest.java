@@ -46,7 +46,7 @@ final class CentresSimulationTest {
     return habits;
   }
 
-  /** What was connected before a cut is found to be broken when the two sides hear each other. */
+  /** What was connected before a cut is found to be broken when the two sides reach each other. */
   private static void breakConnectionsBetween(SimCluster cluster) {
     for (SimMember east : cluster.in(EAST)) {
       for (SimMember west : cluster.in(WEST)) {
@@ -115,7 +115,10 @@ final class CentresSimulationTest {
         });
   }
 
-  /** Wherever the first replica of their slots stands: one node of the centre orders the writes. */
+  /**
+   * Wherever the first replica of their slots stands: one node of the centre coordinates the
+   * writes.
+   */
   @Test
   void localIncrementsAreExact() {
     Seeds.run(

@@ -82,7 +82,10 @@ final class CollectionHistory {
     }
   }
 
-  /** Whether a process ended before anybody heard of a write: its next one did not know of it. */
+  /**
+   * Whether a process ended before a write had left it, so that its next run did not know the
+   * write.
+   */
   private boolean wasLost(Key key, Event event) {
     return of(key).stream()
         .filter(

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Rows that a node cannot read: the others have them, and nobody notices. */
+/** Rows that a node cannot read: the others have them, and clients notice nothing. */
 final class DamageSimulationTest {
   private static final Duration WORK = Duration.ofSeconds(10);
 

@@ -231,7 +231,7 @@ final class History {
 
   /**
    * Writes that began after another write of the key was acknowledged were made from a copy that
-   * had it. Holds while no two nodes order the writes of a key at once.
+   * had it. Holds while no two nodes coordinate a key at once.
    */
   void checkNoWriterWorksOnLess() {
     for (Operation later : inOrder) {

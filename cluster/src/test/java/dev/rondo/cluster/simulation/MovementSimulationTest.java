@@ -40,7 +40,7 @@ final class MovementSimulationTest {
   }
 
   /**
-   * While nothing fails, nobody notices that slots move: all is exact, and no answer is missing.
+   * While nothing fails, no client notices that slots move: all is exact, and no answer is missing.
    */
   @Test
   void countsAreExactWhileNodesJoinAndLeave() {
@@ -174,8 +174,8 @@ final class MovementSimulationTest {
   }
 
   /**
-   * Whoever is away in the very moment when slots change hands keeps nobody from writing for long,
-   * and does no harm when it comes back and does not know yet.
+   * A node that is unreachable during SWITCH delays writes only briefly, and does no harm when it
+   * returns with the old ring.
    */
   @Test
   void slotsSwitchWithoutUnreachableNode() {

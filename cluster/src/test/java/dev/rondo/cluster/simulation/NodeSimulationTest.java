@@ -199,8 +199,8 @@ final class NodeSimulationTest {
 
   /**
    * Messages between two nodes are lost for a while, so that one of them misses writes that the
-   * third acknowledged; then the other one of the two crashes. Whoever orders the writes then must
-   * not count on from its own copy.
+   * third acknowledged; then the other one of the two crashes. The new coordinator must not count
+   * on from its own copy.
    */
   @Test
   void newCoordinatorHasAcknowledgedWrites() {
@@ -397,7 +397,9 @@ final class NodeSimulationTest {
         });
   }
 
-  /** Two of three nodes burn; the third starts again and waits, until somebody says so. */
+  /**
+   * Two of three nodes are lost; the third starts again and waits, until an operator declares that.
+   */
   @Test
   void lastNodeServesOnceOthersAreForgotten() {
     Seeds.run(

@@ -112,7 +112,7 @@ final class RepairSimulationTest {
         .sum();
   }
 
-  /** A version that nobody else has. */
+  /** A version that no other replica has. */
   private static Entry strange(RandomGenerator random) {
     long number = 1L + random.nextInt(1000);
     VectorClock clock = VectorClock.EMPTY.advance(99, number);
@@ -221,7 +221,7 @@ final class RepairSimulationTest {
     return member.rows().values().stream().noneMatch(Entry::isTombstone);
   }
 
-  /** A node that does not answer keeps everybody from purging; once it is back they go on. */
+  /** A node that does not answer keeps all nodes from purging; once it is back they go on. */
   @Test
   void tombstonesStayWhileReplicaIsUnreachable() {
     Seeds.run(
@@ -277,7 +277,7 @@ final class RepairSimulationTest {
               () -> cluster.running().stream().allMatch(member -> member.rows().isEmpty()));
           Habit reading = new Habit(List.of(Kind.GET), keys, Duration.ofMillis(5));
           SimClient.start(cluster, Collections.nCopies(4, reading), Duration.ofSeconds(25));
-          // who takes slots does not know what the others had settled
+          // a node that takes slots does not know what the others had settled
           cluster.add().start();
           cluster.awaitService(Duration.ofSeconds(60));
           for (int starts = 0; starts < 2; starts++) {

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Several whole nodes in one simulation. The first ones are everybody's seeds. */
+/** Several whole nodes in one simulation. The first ones are the seeds. */
 final class SimCluster {
   static final int REPLICAS = 3;
 
@@ -58,7 +58,7 @@ final class SimCluster {
 
   /**
    * @param seeds how many of the nodes are seeds
-   * @param sloppy whether others stand in for replicas that are down
+   * @param sloppy whether fallback nodes take writes for replicas that are down
    * @param slowPercent how many of a hundred operations of a store complete later
    */
   SimCluster(Simulation simulation, int size, int seeds, boolean sloppy, int slowPercent) {
@@ -76,7 +76,10 @@ final class SimCluster {
     this(simulation, size, seeds, sloppy, slowPercent, repair, List.of(""));
   }
 
-  /** Nodes in data centres in turn; each has a seed, stores are fast, and nobody stands in. */
+  /**
+   * Nodes in data centres in turn; each has a seed, stores are fast, and there are no fallback
+   * nodes.
+   */
   static SimCluster inCentres(Simulation simulation, int size, List<String> centres) {
     return new SimCluster(
         simulation, size, centres.size(), false, 0, RepairSettings.DEFAULT, centres);
@@ -285,7 +288,7 @@ final class SimCluster {
     simulation.runFor(Duration.ofSeconds(1));
   }
 
-  /** As {@link #heal}, when nobody knows which plans were carried out. */
+  /** As {@link #heal}, when it is unknown which plans were carried out. */
   void healAndFinishPlans() {
     endFaults();
     simulation.runUntil("no plan is under way", Duration.ofMinutes(2), this::isSettled);

@@ -73,7 +73,7 @@ record SimCommand(long id, Kind kind, Key key, String value, Level level) {
   /**
    * The write as a pure function of the entry.
    *
-   * @param applying is told what this operation does, each time that it is applied
+   * @param applying receives what this operation does, each time that it is applied
    */
   Update<String> update(Consumer<Change.Effect> applying) {
     return (current, nowMillis) -> {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole {@link Node} on a machine of its own, with a disk, and the little that a front end does:
- * it runs a command here, or hands it to the node that orders the writes of its key.
+ * it runs a command here, or hands it to the node that coordinates its key.
  *
  * <p>What leaves the process leaves after a commit: answers to clients and other nodes, some of
  * them a moment later as at the end of a burst, and likewise what it asks of other nodes.
@@ -127,7 +127,7 @@ final class SimMember implements Inbox {
     return store().row(key);
   }
 
-  /** Changes what this node has of a key, or removes it, behind everybody's back. */
+  /** Changes what this node has of a key, or removes it, without the node noticing. */
   void alter(Key key, @Nullable Entry entry) {
     store().alter(key, entry);
   }
@@ -166,7 +166,7 @@ final class SimMember implements Inbox {
 
   // Its life.
 
-  /** Has the node tell others, from its next start on, that it is reached somewhere else. */
+  /** From its next start on, the node announces another address. */
   void announce(NodeAddress address) {
     announced = address;
   }
@@ -260,7 +260,7 @@ final class SimMember implements Inbox {
     machine.crash();
   }
 
-  /** The machine is gone and nobody is told; what was committed stays on its disk. */
+  /** The machine is gone without closing its connections; what was committed stays on its disk. */
   void vanish() {
     forgetProcess();
     machine.vanish();

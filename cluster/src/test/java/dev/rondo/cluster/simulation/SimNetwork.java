@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The network between nodes. On one lane between two nodes messages keep their order; between lanes
  * they do not. What is under way when a link is cut is lost, as is what is sent over it then; a cut
- * is not noticed by anybody, {@link #breakConnections} is.
+ * is not noticed by the nodes, {@link #breakConnections} is.
  */
 public final class SimNetwork {
   /** A direction from one node to another. */
@@ -259,7 +259,7 @@ public final class SimNetwork {
     return wires.computeIfAbsent(link, Wire::new);
   }
 
-  /** A number that tells messages apart in the trace, where their bytes are at hand. */
+  /** A number that reports messages apart in the trace, where their bytes are at hand. */
   private static long contents(Message message) {
     return message instanceof Message.Gossip gossip ? Arrays.hashCode(gossip.packet()) : 0;
   }

@@ -58,7 +58,7 @@ public final class SimNode {
     if (inbox != null) {
       throw new IllegalStateException("node " + id + " runs");
     }
-    network.breakConnectionsOf(this); // those of a life that vanished: nobody knows them here
+    network.breakConnectionsOf(this); // those of a life that vanished: this run does not know them
     life++;
     simulation.trace("start " + id, life);
     inbox = process.apply(this);
@@ -70,7 +70,7 @@ public final class SimNode {
     network.breakConnectionsOf(this);
   }
 
-  /** Ends the process with nobody noticing: the machine lost its power, or its cable. */
+  /** Ends the process without closing its connections: the machine lost its power, or its cable. */
   public void vanish() {
     simulation.trace("end " + id, life);
     wake();
@@ -119,7 +119,7 @@ public final class SimNode {
     return paused;
   }
 
-  /** Has the node's clocks run faster (above 1) or slower from now on. */
+  /** Lets the node's clocks run faster (above 1) or slower from now on. */
   public void setClockRate(double rate) {
     clockBaseNanos = nanoTime();
     clockBaseAtNanos = simulation.nowNanos();
@@ -177,7 +177,7 @@ public final class SimNode {
     }
   }
 
-  /** Has the process receive something, if there is one. */
+  /** Lets the process receive something, if there is one. */
   void withInbox(Consumer<Inbox> action) {
     run(
         life,

@@ -37,7 +37,7 @@ public final class Simulation {
       this.action = action;
     }
 
-    /** Has it not happen, unless it already did. */
+    /** Cancels it, unless it has happened. */
     public void cancel() {
       cancelled = true;
     }

@@ -25,7 +25,7 @@ class ConnectRedisTest extends AppTestCase {
     home = ExpressApplication.install();
   }
 
-  /** Somebody with a browser: what keeps the cookie. */
+  /** A browser, which keeps the cookie. */
   private static final class Visitor {
     private final HttpClient browser =
         HttpClient.newBuilder().cookieHandler(new CookieManager()).build();

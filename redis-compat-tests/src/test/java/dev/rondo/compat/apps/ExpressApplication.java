@@ -32,8 +32,8 @@ final class ExpressApplication implements AutoCloseable {
   }
 
   /**
-   * Skips a test without Node.js or npm, unless {@code -Drondo.required=true} demands that they are
-   * there: then it fails.
+   * Skips a test without Node.js or npm, unless {@code -Drondo.required=true} demands that they
+   * exist: then it fails.
    */
   static void requireNode() {
     for (String program : List.of("node", "npm")) {

@@ -38,7 +38,7 @@ class SpringSessionTest extends AppTestCase {
   @EnableRedisHttpSession
   static class Plain {}
 
-  /** Sessions that are found by their principal, too, and whose ends are told. */
+  /** Sessions that are found by their principal, too, and whose ends are published. */
   @Configuration
   @EnableRedisIndexedHttpSession(cleanupCron = "* * * * * *")
   static class Indexed {}
@@ -209,7 +209,7 @@ class SpringSessionTest extends AppTestCase {
     assertThat(sessions.findByPrincipalName("eve")).isEmpty();
   }
 
-  /** Sessions of before are there with what was saved, and new ones come, whoever is missing. */
+  /** Old sessions keep their contents, and new ones can be made, whichever node is missing. */
   private static <S extends Session> void outlive(
       RondoCluster cluster, SessionRepository<S> sessions) {
     S rolling = sessions.createSession();

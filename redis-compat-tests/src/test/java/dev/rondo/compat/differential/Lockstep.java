@@ -73,7 +73,7 @@ final class Lockstep implements AutoCloseable {
     }
 
     /**
-     * Has the server forget a sequence.
+     * Removes what a sequence left on the server.
      *
      * @param names of the sequence's commands
      */

@@ -225,8 +225,8 @@ final class Normalization {
 
   /**
    * Whether the subject may refuse a transaction with this reply, provided that it reaches beyond
-   * one slot: no node orders the writes of several slots, and what one refuses and the other does
-   * cannot be compared any further.
+   * one slot: no node coordinates several slots, and what one refuses and the other does cannot be
+   * compared any further.
    */
   boolean mayBeRefusal(Reply subject) {
     return ofCluster && subject.isError() && subject.string().startsWith("CROSSSLOT ");

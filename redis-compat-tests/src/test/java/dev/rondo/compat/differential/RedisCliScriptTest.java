@@ -94,7 +94,7 @@ class RedisCliScriptTest {
     }
   }
 
-  /** The ports of the nodes that order the writes of the script's keys. */
+  /** The ports of the nodes that coordinate the script's keys. */
   private Set<Long> masters(RawClient client) {
     Set<Long> slots = new TreeSet<>();
     script.keys().forEach(key -> slots.add(client.call("CLUSTER", "KEYSLOT", key).integer()));

@@ -12,7 +12,7 @@ final class ReferenceVersion {
 
   private ReferenceVersion() {}
 
-  /** The major and minor version that INFO tells, for instance 7.0. */
+  /** The major and minor version that INFO reports, for instance 7.0. */
   static double of(RedisUnderTest server) {
     try (RawClient client = server.connect()) {
       Matcher matcher = VERSION.matcher(client.call("INFO", "server").string());

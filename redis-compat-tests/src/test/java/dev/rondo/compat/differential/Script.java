@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Commands to be typed into a program such as {@code redis-cli}, drawn from each row of the grammar
- * in turn, so that all types and families are there.
+ * in turn, so that all types and families exist.
  *
  * <p>Left out are commands whose reply may differ, but for those that only list things in another
  * order; those that are about the connection or the whole server; and those with keys of several
@@ -98,7 +98,7 @@ record Script(List<Part> parts, Set<String> keys) {
     }
   }
 
-  /** Draws {@code rounds} times from each row; {@code reference} tells the keys of a command. */
+  /** Draws {@code rounds} times from each row; {@code reference} reports the keys of a command. */
   static Script draw(Terms terms, long seed, int rounds, RawClient reference) {
     Predicate<Command> comparable =
         command -> terms.normalization().isExact(command) || UNORDERED.contains(command.name());

@@ -20,8 +20,8 @@ final class SlotsOfTransaction {
   /**
    * Whether the commands reach beyond one slot.
    *
-   * @param reference tells where the keys stand in a command
-   * @param subject tells the slots of keys
+   * @param reference reports where the keys stand in a command
+   * @param subject reports the slots of keys
    */
   static boolean areSeveral(RawClient reference, RawClient subject, List<Command> commands) {
     Set<Long> slots = new HashSet<>();

@@ -23,8 +23,8 @@ final class Streams {
   private Streams() {}
 
   /**
-   * A reply without what tells the time, and without consumers that have nothing pending, of which
-   * versions of Redis make more or fewer.
+   * A reply without what reports the time, and without consumers that have nothing pending, of
+   * which versions of Redis make more or fewer.
    */
   static Reply withoutTimes(Reply reply) {
     if (!reply.isAggregate() || reply.isNull()) {

@@ -102,7 +102,7 @@ final class ChangingRing {
     assertThat(load.failures()).isEmpty();
   }
 
-  /** Has a node leave, and ends it when nothing is left on it. */
+  /** Lets a node leave, and ends it when nothing is left on it. */
   void leave(int node, SteadyLoad load) {
     RondoProcess leaving = cluster.node(node);
     int before = cluster.nodes().size();

@@ -70,7 +70,7 @@ final class DelayLine implements AutoCloseable {
         .until(() -> Program.run(LIMIT, "", List.of("ip", "link", "show", name)).exitCode() == 0);
   }
 
-  /** Nothing passes any more; nobody is told. */
+  /** Nothing passes any more, and no connection is closed. */
   void cut() {
     Namespaces.run("ip", "link", "set", NEAR_END, "master", "apart", "up");
   }

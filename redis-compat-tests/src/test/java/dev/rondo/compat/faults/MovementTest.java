@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Nodes join, leave and are replaced under load, and are killed meanwhile: each acknowledged value
- * is there, and each node holds its share and nothing else. How many requests were refused is
+ * exists, and each node holds its share and nothing else. How many requests were refused is
  * printed; that it is none is demanded with {@code -Drondo.movement.strict=true} alone, for half a
  * dozen nodes on a machine with two processors suspect each other when it has other work.
  */

@@ -35,7 +35,7 @@ final class Namespaces implements AutoCloseable {
   private void addNode(int i) {
     Process holder;
     try {
-      // It tells when it is in its namespace, and then waits for the end of its input.
+      // It reports when it is in its namespace, and then waits for the end of its input.
       holder = new ProcessBuilder("unshare", "-n", "sh", "-c", "echo; exec cat").start();
       holders.add(holder);
       if (holder.getInputStream().read() < 0) {
@@ -73,7 +73,7 @@ final class Namespaces implements AutoCloseable {
     return List.of("nsenter", "-t", Long.toString(holders.get(i).pid()), "-n");
   }
 
-  /** Takes a node away from the others. */
+  /** Cuts a node off from the others. */
   void cutOff(int i) {
     moveTo("apart", i);
   }
@@ -83,7 +83,7 @@ final class Namespaces implements AutoCloseable {
     moveTo("bus", i);
   }
 
-  /** Has a node reach others over a bridge, and those that are on it alone. */
+  /** Lets a node reach others over a bridge, and those that are on it alone. */
   void moveTo(String bridge, int i) {
     run("ip", "link", "set", "bus" + i, "master", bridge);
   }

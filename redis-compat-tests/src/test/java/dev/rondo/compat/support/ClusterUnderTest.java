@@ -41,7 +41,7 @@ final class ClusterUnderTest implements RedisUnderTest {
     return cluster.node(next).port();
   }
 
-  /** Not the first, for that one may have founded the ring. */
+  /** Not the first, because that one may have founded the ring. */
   @Override
   public RedisUnderTest oneNode() {
     return cluster.node(1);

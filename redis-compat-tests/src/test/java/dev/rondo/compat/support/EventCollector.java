@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A client that subscribed to events of keys, and all it was told. */
+/** A client that subscribed to events of keys, and all it received. */
 public final class EventCollector implements AutoCloseable {
   private final RedisClient client;
   private final StatefulRedisPubSubConnection<String, String> connection;

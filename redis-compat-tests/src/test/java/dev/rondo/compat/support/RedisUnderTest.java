@@ -23,7 +23,7 @@ public interface RedisUnderTest extends AutoCloseable {
   int port();
 
   /**
-   * The server itself, or always the same node of several: for what a node tells of itself and of
+   * The server itself, or always the same node of several: for what a node reports of itself and of
    * its own clients.
    */
   default RedisUnderTest oneNode() {

@@ -52,8 +52,8 @@ public final class RondoProcess extends ServerProcess {
   }
 
   /**
-   * Options for a node that does not run for long: with a heap of this size, and ready soon, for a
-   * test waits for that more often than for anything else.
+   * Options for a node that does not run for long: with a heap of this size, and ready soon,
+   * because a test waits for that more often than for anything else.
    */
   public static List<String> jvmOptions(String heap) {
     return List.of(
@@ -145,7 +145,7 @@ public final class RondoProcess extends ServerProcess {
 
   /**
    * Skips a test when there is nothing to run, unless {@code -Drondo.required=true} demands that it
-   * is there: then it fails.
+   * exists: then it fails.
    */
   public static void requirePackaged() {
     ServerKind.demand(
@@ -199,7 +199,7 @@ public final class RondoProcess extends ServerProcess {
         .map(match -> Integer.parseInt(match.group(1)));
   }
 
-  /** Netty tells of buffers that were dropped without being released. */
+  /** Netty reports buffers that were dropped without being released. */
   @Override
   Optional<String> complaint(String output) {
     int leak = output.indexOf("LEAK: ");

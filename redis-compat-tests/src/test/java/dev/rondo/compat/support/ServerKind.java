@@ -38,7 +38,7 @@ public enum ServerKind {
    * Starts a server of this kind on a free port.
    *
    * <p>When there is none on this machine the test is skipped with the reason, unless {@code
-   * -Drondo.required=true} or {@code -Dredis.required=true} demands that it is there.
+   * -Drondo.required=true} or {@code -Dredis.required=true} demands that it exists.
    *
    * @param options options that both servers understand, for instance {@code --requirepass}
    */

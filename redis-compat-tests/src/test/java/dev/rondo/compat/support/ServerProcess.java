@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each process has a directory of its own below {@code target/servers}: {@code data} for the
  * server and {@code output.txt} with everything it printed, through all restarts. The data is
- * deleted on {@link #close()}, the output stays for whoever reads a failed build.
+ * deleted on {@link #close()}, the output stays for the analysis of a failed build.
  *
  * <p>Subclasses know how to write the command line and how to recognise the line that says ready.
  */

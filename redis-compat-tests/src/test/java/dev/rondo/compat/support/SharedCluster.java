@@ -9,15 +9,15 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * The one cluster that all test classes use which need no options of their own: three nodes are
- * started when the first asks for it, and stopped at the end of all tests of this process. Whoever
- * uses it leaves settings as they were; the data is everybody's.
+ * started when the first asks for it, and stopped at the end of all tests of this process. Tests
+ * must leave its settings as they were, and share its data.
  */
 public final class SharedCluster implements AutoCloseable {
   private @Nullable RedisUnderTest cluster;
 
   private SharedCluster() {}
 
-  /** The cluster. Its owner is this object: nobody else closes it. */
+  /** The cluster. Only this object closes it. */
   public synchronized RedisUnderTest get() {
     if (cluster == null) {
       cluster = ServerKind.CLUSTER.start();

@@ -55,7 +55,7 @@ public final class AccessLog {
    * A refusal.
    *
    * @param object the command, key or channel that was refused
-   * @param userName who was refused, or wanted to log in
+   * @param userName the user that was refused, or wanted to log in
    * @param client as CLIENT INFO shows it
    */
   public record Refusal(

@@ -16,7 +16,7 @@ public final class ForeignAccounts {
 
   private final Map<String, Account> read = new ConcurrentHashMap<>();
 
-  /** A user as another node is told of it: the name and the permissions, without passwords. */
+  /** A user as it is sent to another node: the name and the permissions, without passwords. */
   public static String textOf(Account account) {
     return account.name() + " " + account.user().permissions();
   }

@@ -34,8 +34,8 @@ final class Passwords {
   }
 
   /**
-   * Whether a password has one of these hashes. Hashes whole, compares whole, and compares at least
-   * once, so that the time does not tell whether a user exists or has a password.
+   * Whether a password has one of these hashes. Always hashes and compares completely, at least
+   * once, so that the time does not reveal whether a user exists or has a password.
    */
   static boolean match(byte[] password, List<String> hashes) {
     byte[] given = Text.bytes(hash(password));

@@ -3,7 +3,7 @@ package dev.rondo.server.acl;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The text of rules, before anybody knows what they mean. */
+/** The syntax of ACL rules, without their meaning. */
 final class Rules {
   private static final String PASSWORDS = "><#!";
 

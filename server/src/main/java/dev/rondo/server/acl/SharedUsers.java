@@ -51,7 +51,7 @@ public final class SharedUsers implements Users.Journal, SharedCatalog {
     this.catalog = saved == null ? UserCatalog.EMPTY : UserCatalogCodec.decode(saved);
   }
 
-  /** Has what was saved hold, and notes changes from now on. */
+  /** Applies the saved changes, and records new ones from now on. */
   public void start() {
     synchronized (users) {
       users.journal(this);
@@ -89,7 +89,7 @@ public final class SharedUsers implements Users.Journal, SharedCatalog {
   }
 
   /**
-   * Has changes on disk and on the other nodes before they are answered.
+   * Writes changes to the disk and sends them to the other nodes before they are acknowledged.
    *
    * @param exchange shows the catalog to the other nodes
    */

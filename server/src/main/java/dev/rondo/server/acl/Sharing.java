@@ -3,7 +3,7 @@ package dev.rondo.server.acl;
 import dev.rondo.storage.Completion;
 import org.slf4j.LoggerFactory;
 
-/** Has changes of users survive restarts, and reach other nodes. */
+/** Makes changes of users durable, and sends them to other nodes. */
 @FunctionalInterface
 public interface Sharing {
   /** On a node alone, users are kept by ACL SAVE and CONFIG REWRITE. */
@@ -25,7 +25,8 @@ public interface Sharing {
   /**
    * To be called after a change.
    *
-   * @param done is told, on any thread, when the change is on disk and the other live nodes have it
+   * @param done is called, on any thread, when the change is on disk and the other live nodes have
+   *     it
    */
   void publish(Completion<Boolean> done);
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A user: who may log in as it, and what it may do. Immutable.
+ * A user with its passwords and permissions. Immutable.
  *
  * @param name each character a byte
  * @param enabled whether clients may log in as it
@@ -56,7 +56,7 @@ public record User(
     return selectors.get(0).allowsEverything();
   }
 
-  /** Whether clients are this user without telling a password. */
+  /** Whether clients may log in as this user without a password. */
   boolean needsNoPassword() {
     return enabled && noPassword;
   }

@@ -40,7 +40,7 @@ public final class UserFile {
   }
 
   /**
-   * Has the node's users be those of the file: all of them, or nothing changes.
+   * Replaces the node's users with those of the file; after an error nothing has changed.
    *
    * @throws UnusableException when the file cannot be read or has a mistake
    */

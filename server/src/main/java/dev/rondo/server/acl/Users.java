@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The users of this node. Any thread may use them; changes happen one at a time. */
 public final class Users {
-  /** Hears of changes, on the thread that makes them; must not block. */
+  /** Is notified of changes, on the thread that makes them; must not block. */
   public interface Listener {
     /** A user may do something else than before. */
     void changed(Account account);
@@ -78,7 +78,7 @@ public final class Users {
     return User.unrestricted().withOnlyPassword(requiredPassword.get());
   }
 
-  /** Has a listener hear of changes. */
+  /** Sets the listener for changes. */
   public void listener(Listener hearer) {
     listener = hearer;
   }
@@ -87,7 +87,7 @@ public final class Users {
     journal = keeper;
   }
 
-  // Who they are.
+  // The users themselves.
 
   /** The user of clients that have not logged in. */
   public Account defaultAccount() {
@@ -117,7 +117,7 @@ public final class Users {
   }
 
   /**
-   * Has the users be those that lines of a config file make.
+   * Replaces the users with those that lines of a config file define.
    *
    * @param lines each a name and its rules
    * @throws RuleException for the first rule that cannot be applied
@@ -150,7 +150,7 @@ public final class Users {
   }
 
   /**
-   * Applies rules to a user, who is created if there is none of that name: all rules or none.
+   * Applies rules to a user, which is created if there is none of that name: all rules or none.
    *
    * @throws RuleException for the first rule that cannot be applied
    */

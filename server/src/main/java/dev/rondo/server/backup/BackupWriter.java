@@ -68,7 +68,7 @@ public final class BackupWriter {
   }
 
   /**
-   * Writes a part, to {@code <base>/<name>/<node>}; it is there as a whole or not at all.
+   * Writes a part, to {@code <base>/<name>/<node>}; it exists as a whole or not at all.
    *
    * @param full whether to copy all files although the last backup has them
    * @param keep how many backups of this node to keep below the base, this one included: older ones

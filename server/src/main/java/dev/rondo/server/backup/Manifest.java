@@ -159,7 +159,7 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
 
     private String value(int line, String field) {
       if (line >= lines.size() || !lines.get(line).startsWith(field + " ")) {
-        throw new BackupException(where + " lacks the line '" + field + "'");
+        throw new BackupException(where + " misses the line '" + field + "'");
       }
       return lines.get(line).substring(field.length() + 1);
     }

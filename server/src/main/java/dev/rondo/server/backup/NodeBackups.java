@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has this node's part of backups written, one at a time, below the one directory that is allowed.
- * Any thread may call.
+ * Writes this node's parts of backups, one at a time, and only below the configured directory. Any
+ * thread may call.
  */
 public final class NodeBackups {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackups.class);

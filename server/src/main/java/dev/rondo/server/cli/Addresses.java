@@ -1,6 +1,6 @@
 package dev.rondo.server.cli;
 
-/** Addresses as people read them. */
+/** Formats addresses for output. */
 final class Addresses {
   private Addresses() {}
 

@@ -182,7 +182,7 @@ final class ClusterQuestions {
     return plain(node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR"))).get(0));
   }
 
-  /** Has a node compare everything. */
+  /** Starts a comparison of all slots on a node. */
   void beginRepair(String host, int port) throws IOException, InterruptedException {
     RedisValue answer = node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR", "START"))).get(0);
     if (!(answer instanceof RedisValue.Text)) {
@@ -225,7 +225,7 @@ final class ClusterQuestions {
   static RedisValue field(Map<String, RedisValue> fields, String name) throws IOException {
     RedisValue value = fields.get(name);
     if (value == null) {
-      throw new IOException("an answer lacks the field " + name);
+      throw new IOException("an answer misses the field " + name);
     }
     return value;
   }

@@ -73,7 +73,7 @@ final class MigrationProgress {
     }
   }
 
-  /** For people, on one line. */
+  /** One readable line. */
   static String line(Progress progress, long nanos) {
     StringBuilder line = new StringBuilder();
     if (progress.phase() == Phase.FOLLOWING) {

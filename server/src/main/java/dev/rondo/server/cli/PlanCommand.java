@@ -103,7 +103,8 @@ final class PlanCommand implements Callable<Integer> {
       try {
         return MemorySize.parse(text);
       } catch (InvalidSettingException e) {
-        throw new TypeConversionException("'" + text + "' is no amount, such as 500, 50m or 2kb");
+        throw new TypeConversionException(
+            "'" + text + "' is not an amount, such as 500, 50m or 2kb");
       }
     }
   }

@@ -74,7 +74,7 @@ record PlanProgress(
     return slotsTaken == 0 ? -1 : bytesTaken * (slotsInAll - slotsTaken) / slotsTaken;
   }
 
-  /** For people, on one line. */
+  /** One readable line. */
   String line() {
     int done = slotsInAll == 0 ? 0 : (int) (slotsTaken * BAR / slotsInAll);
     StringBuilder line = new StringBuilder();

@@ -38,7 +38,7 @@ final class RingChangeOptions {
     return new ClusterQuestions(node);
   }
 
-  /** Has a node begin; answers the exit code. */
+  /** Starts the change on a node, and returns the exit code. */
   Integer run(List<String> request, PrintWriter out) throws IOException, InterruptedException {
     RedisValue answer = node.ask(List.of(request)).get(0);
     if (!(answer instanceof RedisValue.Text text)) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The declared settings as texts for people: in help, and as a documented config file. Pure. */
+/** The declared settings as text: in help, and as a documented config file. Pure. */
 final class SettingsText {
   private static final int WIDTH = 96;
 

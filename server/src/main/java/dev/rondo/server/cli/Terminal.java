@@ -7,8 +7,8 @@ final class Terminal {
   private Terminal() {}
 
   /**
-   * Whether standard error is a terminal. Java does not tell: {@code System.console()} is about
-   * standard input and output, and in newer versions always there.
+   * Whether standard error is a terminal. Java has no test for this: {@code System.console()} is
+   * about standard input and output, and in newer versions never null.
    */
   static boolean isOnStandardError() throws InterruptedException {
     try {

@@ -137,7 +137,7 @@ public final class AccessControl {
   }
 
   /**
-   * Logs a client in as the user whom its certificate names. If there is none it stays the default
+   * Logs a client in as the user that its certificate names. If there is none it stays the default
    * user.
    *
    * @param account of that user; null for none

@@ -69,7 +69,7 @@ public final class BlockingCall {
     return waiting.type();
   }
 
-  /** Behind whom the client waits, see {@link Waiting#line}. */
+  /** The queue in which the client waits, see {@link Waiting#line}. */
   public @Nullable String line() {
     return waiting.line(arguments);
   }
@@ -79,16 +79,14 @@ public final class BlockingCall {
     return waiting.triesAfterTypeChange();
   }
 
-  /**
-   * How long the client waits, in milliseconds; 0 for ever. Only after an attempt found nothing.
-   */
+  /** How long the client waits, in milliseconds; 0 forever. Only after an attempt found nothing. */
   public long timeoutMillis() {
     return waiting.timeoutMillis(arguments);
   }
 
   /**
-   * Tries once, on the client's event loop. Where no node orders the writes of all keys, those of
-   * one slot after the other, each by the node that orders them: so no two clients take the same.
+   * Tries once, on the client's event loop. If the keys have no common coordinator, their slots are
+   * tried one after the other, each on its coordinator: so no two clients take the same element.
    * Its user may have lost a permission while the client waited.
    */
   public void attempt(ReplyTarget outcome) {
@@ -157,7 +155,7 @@ public final class BlockingCall {
     invocation().reply(ReplyWriter::nilArray);
   }
 
-  /** Answers that somebody ended the wait. */
+  /** Answers that CLIENT UNBLOCK ended the wait. */
   public void answerUnblocked() {
     fail(new CommandException(UNBLOCKED));
   }

@@ -182,9 +182,8 @@ public final class CommandSpec {
   }
 
   /**
-   * For a command that changes data and may nevertheless be run again when nobody knows whether it
-   * already ran: twice leaves behind what once does. Its answer may tell of the second time: DEL
-   * then counts nothing.
+   * For a write that may be repeated when it is unknown whether it ran: running it twice leaves the
+   * same data as once. The reply may be that of the second run: DEL then counts nothing.
    */
   public CommandSpec repeatable() {
     return repeatableWhen(arguments -> true);
@@ -219,7 +218,10 @@ public final class CommandSpec {
     return this;
   }
 
-  /** For a command that must not run on an event loop: who runs transactions it is part of. */
+  /**
+   * For a command that must not run on an event loop: sets the runner of transactions that contain
+   * it.
+   */
   public CommandSpec transactionsRunBy(TransactionRunner runner) {
     transactionRunner = runner;
     return this;
@@ -240,7 +242,7 @@ public final class CommandSpec {
     return this;
   }
 
-  /** For a command that is told secrets: the positions of those among its arguments. */
+  /** For a command that receives secrets: the positions of those among its arguments. */
   public CommandSpec secrets(Function<byte[][], List<Integer>> positions) {
     secrets = positions;
     return this;
@@ -313,7 +315,7 @@ public final class CommandSpec {
     return tips;
   }
 
-  /** Who runs transactions this command is part of; null when anybody may. */
+  /** The runner of transactions that contain this command; null for the usual one. */
   public @Nullable TransactionRunner transactionRunner() {
     return transactionRunner;
   }
@@ -428,7 +430,7 @@ public final class CommandSpec {
     return (is(CommandFlag.WRITE) || is(CommandFlag.MAY_REPLICATE)) && mayWrite.test(args);
   }
 
-  /** Whether a call may be run again when nobody knows whether it already ran. */
+  /** Whether a call may be run again when it is unknown whether it already ran. */
   public boolean isRepeatable(byte[][] args) {
     return !changesData() || repeatable.test(args);
   }
@@ -478,7 +480,9 @@ public final class CommandSpec {
     return all;
   }
 
-  /** The categories that decide who may run the command: its own and those of its container. */
+  /**
+   * The categories that decide which users may run the command: its own and those of its container.
+   */
   public Set<String> accessCategories() {
     Set<String> all = categories();
     if (container != null) {

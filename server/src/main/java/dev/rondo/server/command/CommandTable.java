@@ -33,7 +33,7 @@ public final class CommandTable {
   /**
    * One where some commands have other names for clients: {@code rename-command}.
    *
-   * @param renamed new names by old ones, applied in order; empty ones take a command away
+   * @param renamed new names by old ones, applied in order; empty ones remove a command
    * @throws ConfigException when there is no such command, or the new name is taken
    */
   public CommandTable(List<CommandSpec> rows, Map<String, String> renamed) {

@@ -163,7 +163,7 @@ public final class Dispatcher {
     return routing != null;
   }
 
-  /** Who is told of every command. */
+  /** The observer of every command. */
   CommandObserver observer() {
     return observer;
   }
@@ -254,7 +254,7 @@ public final class Dispatcher {
     }
   }
 
-  /** Has a command that is past the gates run where it belongs. */
+  /** Runs a command that has passed all checks, on the node that it belongs to. */
   void route(
       CommandSpec spec,
       byte[][] arguments,
@@ -328,7 +328,7 @@ public final class Dispatcher {
     return keys;
   }
 
-  /** Who decides on the consistency of requests that do not say it themselves. */
+  /** The policy that chooses the consistency of requests that name none. */
   public ConsistencyPolicy consistencyPolicy() {
     return policy.get();
   }
@@ -367,12 +367,12 @@ public final class Dispatcher {
     }
   }
 
-  /** Tells the statistics of a command that a script may not run. */
+  /** Counts a command that a script may not run. */
   public void rejected(@Nullable CommandSpec spec, String error) {
     observer.rejected(spec, error);
   }
 
-  /** Tells the statistics of a command that has run, and shows it to the monitors. */
+  /** Counts a command that has run, and shows it to the monitors. */
   void completed(Invocation call, long elapsedNanos, @Nullable String error) {
     observer.completed(call, elapsedNanos, error);
     CommandSpec spec = call.spec();

@@ -15,7 +15,7 @@ public final class WaitTimeout {
   /**
    * Reads an argument.
    *
-   * @return milliseconds; 0 for ever
+   * @return milliseconds; 0 forever
    * @throws CommandException when it is no number, negative or too large
    */
   public static long millis(byte[] argument) {

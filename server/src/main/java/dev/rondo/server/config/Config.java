@@ -64,8 +64,8 @@ public final class Config {
   }
 
   /**
-   * Asks to be told each new value of a setting, on the thread that changes it and before that
-   * change is acknowledged.
+   * Adds a listener that receives each new value of a setting, on the thread that changes it and
+   * before that change is acknowledged.
    *
    * @param consumer must not block; it may refuse the value with {@link ConfigException#rejected}
    */
@@ -74,9 +74,9 @@ public final class Config {
   }
 
   /**
-   * Has a setting rewritten with a value that other commands change.
+   * Lets CONFIG REWRITE write a value that other commands change.
    *
-   * @param now gives the value as it is to stand in the file
+   * @param now gives the value for the file
    */
   public <T> void onRewrite(Setting<T> setting, Supplier<T> now) {
     changedElsewhere.add(all -> all.with(setting, now.get()));
@@ -88,8 +88,8 @@ public final class Config {
   }
 
   /**
-   * CONFIG SET: all changes or none. When a listener refuses, those that were told already are told
-   * the old values.
+   * CONFIG SET: all changes or none. When a listener refuses, the earlier listeners receive the old
+   * values.
    *
    * @throws ConfigException with the text for the client when a setting is unknown, named twice or
    *     not changeable, or a value is bad or refused
@@ -181,7 +181,7 @@ public final class Config {
   }
 
   /**
-   * CONFIG REWRITE: writes the values of now into the file the node was started with, see {@link
+   * CONFIG REWRITE: writes the current values into the file the node was started with, see {@link
    * ConfigRewriter}. Blocks on the disk.
    *
    * @throws ConfigException when there is no file or it cannot be written

@@ -3,9 +3,8 @@ package dev.rondo.server.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A setting that was refused. The message is for the person who starts a node and names the
- * setting, the value, where it came from and what is allowed; {@link #redisError} is what a client
- * gets.
+ * A setting that was refused. The message is for the operator, and names the setting, the value,
+ * where it came from and what is allowed; {@link #redisError} is what a client gets.
  */
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * CONFIG REWRITE: a file's new lines for the values of now. Comments, blank lines, {@code include}
+ * CONFIG REWRITE: a file's new lines for the current values. Comments, blank lines, {@code include}
  * and the order stay. A setting whose lines already mean its value keeps them as they were written;
  * otherwise its lines are replaced where they stand. What has no line in the file and another value
  * than the file gives it is added at the end, under {@value #SIGNATURE}.

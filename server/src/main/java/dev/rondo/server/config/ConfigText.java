@@ -35,7 +35,7 @@ final class ConfigText {
     return (text.startsWith(mark) ? text.substring(mark.length()) : text).lines().toList();
   }
 
-  /** A text as it stands in a line. */
+  /** Quotes a text for a line of the file. */
   static String ofText(String text) {
     return bytesAsText(text.getBytes(UTF_8));
   }

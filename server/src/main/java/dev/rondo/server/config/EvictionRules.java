@@ -36,7 +36,7 @@ final class EvictionRules extends SubjectRules<EvictionRule> {
   @Override
   EvictionRule rule(String about, List<String> choices) throws InvalidSettingException {
     if (ofDatabases && !about.matches("[0-9]{1,2}")) {
-      throw new InvalidSettingException("'%s' is no number of a database".formatted(about));
+      throw new InvalidSettingException("'%s' is not a database number".formatted(about));
     }
     long maxBytes = 0;
     EvictionPolicy policy = null;

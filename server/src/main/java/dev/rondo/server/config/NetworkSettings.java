@@ -13,9 +13,9 @@ import static dev.rondo.server.config.ValueTypes.yesNo;
 import java.util.List;
 import java.util.Map;
 
-/** Where a node listens, whom it lets in, and how much one client may take. */
+/** Where a node listens, which clients it admits, and how much one client may take. */
 public final class NetworkSettings {
-  /** Who may use a command that Redis guards. */
+  /** Which clients may use a command that Redis guards. */
   public enum Guard {
     NO,
     YES,

@@ -91,7 +91,7 @@ public final class TlsSettings {
           "tls-auth-clients-user",
           choice(List.of(CertificateUser.values())),
           CertificateUser.OFF,
-          "CN: a client is the user whom its certificate's common name names, without a password.");
+          "CN: a client is the user that its certificate's common name names, without a password.");
 
   public static final Setting<String> PROTOCOLS =
       changeable(

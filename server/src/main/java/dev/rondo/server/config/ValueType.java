@@ -37,8 +37,8 @@ public interface ValueType<T> {
   }
 
   /**
-   * The value as help and the documented config file show it: like {@link #format}, but short where
-   * people write it short.
+   * The value as help and the documented config file show it: like {@link #format}, but with units
+   * where they are usual.
    */
   default String document(T value) {
     return format(value);

@@ -5,7 +5,7 @@ import dev.rondo.server.shared.Stamp;
 import java.util.function.Supplier;
 
 /**
- * The libraries with changes that only who made them sees, until {@link Libraries#take}. Not safe
+ * The libraries with changes that only one transaction sees, until {@link Libraries#take}. Not safe
  * for threads.
  */
 public final class Draft {

@@ -16,7 +16,7 @@ public final class Edit {
 
   static final int MAX_LIBRARIES = 1000;
 
-  /** What RESTORE does with the libraries that are there (Redis command page FUNCTION RESTORE). */
+  /** What RESTORE does with the libraries that exist (Redis command page FUNCTION RESTORE). */
   public enum Policy {
     /** They go. */
     FLUSH,

@@ -75,7 +75,7 @@ public final class Libraries implements SharedCatalog {
     return saved.bytes();
   }
 
-  /** Begins changes that nobody else sees until they are {@linkplain #take taken}. */
+  /** Begins changes that are invisible to other clients until they are {@linkplain #take taken}. */
   public Draft draft() {
     return new Draft(saved.known(), this::nextStamp);
   }

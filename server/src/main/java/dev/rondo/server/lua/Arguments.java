@@ -26,7 +26,7 @@ public record Arguments(String function, List<LuaData> values) {
     return i < values.size() ? values.get(i) : LuaData.NIL;
   }
 
-  /** Whether an argument is there and not nil. */
+  /** Whether an argument exists and not nil. */
   public boolean has(int i) {
     return at(i) != LuaData.NIL;
   }

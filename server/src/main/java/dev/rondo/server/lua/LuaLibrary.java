@@ -12,8 +12,8 @@ import party.iroiro.luajava.lua51.Lua51;
 
 /**
  * Lua's native library. luajava unpacks it to one file in the temporary directory, which all
- * processes of a user share, and it writes that file in place. So one process at a time may look
- * whether it is there: another could load half of it.
+ * processes of a user share, and it writes that file in place. So one process at a time may check
+ * whether it exists: another could load half of it.
  */
 final class LuaLibrary {
   private static final Logger LOG = LoggerFactory.getLogger(LuaLibrary.class);

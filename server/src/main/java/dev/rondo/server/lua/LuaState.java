@@ -353,7 +353,7 @@ public final class LuaState implements AutoCloseable {
     }
   }
 
-  /** Has the binding raise what is pushed here, once no frame of Java is left. */
+  /** Lets the binding raise what is pushed here, once no frame of Java is left. */
   private static int fail(LuaStack stack, LuaFailure failure) {
     LuaData error =
         failure.isReply()

@@ -26,12 +26,14 @@ final class InfoSection {
     return addText(field, String.format(Locale.ROOT, format, values));
   }
 
-  /** An amount of memory, followed by the same for people. */
+  /** An amount of memory, followed by the same in readable units. */
   InfoSection addMemory(String field, long bytes) {
     return add(field, bytes).addText(field + "_human", human(bytes));
   }
 
-  /** Bytes as Redis writes them for people: {@code 200B}, {@code 991.35K}, {@code 23.54G}. */
+  /**
+   * Bytes as Redis writes them in readable units: {@code 200B}, {@code 991.35K}, {@code 23.54G}.
+   */
   static String human(long bytes) {
     if (bytes < UNIT) {
       return bytes + "B";

@@ -5,7 +5,7 @@ import dev.rondo.server.metrics.LatencyMonitor.Sample;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns latency samples into texts for people: LATENCY GRAPH and LATENCY DOCTOR. Pure. */
+/** Turns latency samples into text: LATENCY GRAPH and LATENCY DOCTOR. Pure. */
 public final class LatencyReport {
   private static final int COLUMNS = 80;
   private static final int ROWS = 4;

@@ -10,11 +10,11 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything INFO tells about a node, taken at one moment.
+ * Everything INFO reports about a node, taken at one moment.
  *
  * @param node which node this is
  * @param nowMicros the time, microseconds since 1970
- * @param clients who is connected
+ * @param clients the numbers of clients
  * @param limits settings that INFO repeats
  * @param data what is stored, and its limit
  * @param process what the process takes from the machine
@@ -80,7 +80,7 @@ public record NodeFigures(
       boolean clusterEnabled) {}
 
   /**
-   * Who is connected.
+   * The numbers of clients.
    *
    * @param connected clients
    * @param blocked clients waiting in a blocking command
@@ -91,7 +91,7 @@ public record NodeFigures(
    * @param pubsubShardChannels shard channels with subscribers
    * @param trackedKeys keys that those clients have read
    * @param trackedItems how often a client is remembered for a key
-   * @param trackedPrefixes prefixes of keys that clients want to hear of
+   * @param trackedPrefixes prefixes of keys that clients track
    */
   public record Clients(
       long connected,

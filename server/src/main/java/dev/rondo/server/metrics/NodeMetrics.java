@@ -30,7 +30,7 @@ public final class NodeMetrics implements AutoCloseable {
    * @param commands figures by command
    * @param errors figures by error
    * @param store asks the store; called once a scrape
-   * @param clients counts who is connected
+   * @param clients counts the clients
    */
   public record Sources(
       ServerStatistics server,
@@ -85,7 +85,7 @@ public final class NodeMetrics implements AutoCloseable {
         ServerFigures::connectionsReceived);
     counter(
         "connections.rejected",
-        "Clients turned away.",
+        "Clients rejected.",
         statistics,
         ServerFigures::connectionsRejected);
     counter(

@@ -60,7 +60,7 @@ public final class ProcessProbe {
         : Long.MAX_VALUE;
   }
 
-  /** The figures of now. */
+  /** The current figures. */
   public ProcessFigures figures() {
     double[] cpu = cpuSeconds();
     return new ProcessFigures(

@@ -24,7 +24,8 @@ public final class RepairMeters {
         "differences", "Keys of which a replica had another version.", RepairStatus::differences);
     meters.counter("mended", "Those of them that are equal now.", RepairStatus::repaired);
     meters.counter("failures", "Comparisons that were not answered.", RepairStatus::failures);
-    meters.counter("bytes", "What comparing and mending moved.", RepairStatus::bytes);
+    meters.counter(
+        "bytes", "Bytes that comparing and repairing replicas moved.", RepairStatus::bytes);
     meters.counter("purged", "Tombstones that all replicas had.", RepairStatus::purged);
     meters.counter("passes", "How often everything was compared.", RepairStatus::passes);
     meters.gauge("slots.done", "Slots compared in this pass.", RepairStatus::slotsDone);

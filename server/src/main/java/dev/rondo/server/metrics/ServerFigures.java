@@ -1,10 +1,10 @@
 package dev.rondo.server.metrics;
 
 /**
- * A node's totals since start or since CONFIG RESETSTAT, and its rates of now.
+ * A node's totals since start or since CONFIG RESETSTAT, and its current rates.
  *
  * @param connectionsReceived clients accepted
- * @param connectionsRejected clients turned away because of maxclients
+ * @param connectionsRejected clients rejected because of maxclients
  * @param commandsProcessed commands that ran
  * @param errorReplies errors answered, refused commands included
  * @param inputBytes bytes read from clients

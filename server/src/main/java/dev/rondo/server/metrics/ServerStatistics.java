@@ -69,7 +69,7 @@ public final class ServerStatistics {
     connected.increment();
   }
 
-  /** A client was turned away. */
+  /** A client was rejected. */
   public void rejected() {
     rejected.increment();
   }
@@ -119,7 +119,7 @@ public final class ServerStatistics {
     outputRate.sample(outputBytes.total(), now);
   }
 
-  /** Everything as of now. */
+  /** The current figures. */
   public ServerFigures figures() {
     return new ServerFigures(
         connected.sinceReset(),

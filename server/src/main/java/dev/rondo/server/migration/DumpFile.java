@@ -98,7 +98,7 @@ final class DumpFile {
       header = HEADER.matcher(new String(in.readNBytes(HEADER_BYTES), ISO_8859_1));
     }
     if (!header.matches() || size == HEADER_BYTES) {
-      throw new IOException(path + " is no dump file of Redis or Valkey");
+      throw new IOException(path + " is not a dump file of Redis or Valkey");
     }
     int version = Integer.parseInt(header.group(2));
     if (version > NEWEST_REDIS_VERSION && version != VALKEY_9_VERSION) {
@@ -155,7 +155,7 @@ final class DumpFile {
   /**
    * Reads the whole file.
    *
-   * @param progress is told each time how many more bytes were read
+   * @param progress receives each time how many more bytes were read
    * @throws IOException when the receiver throws it, or the file cannot be understood
    */
   void read(Receiver receiver, LongConsumer progress) throws IOException {
@@ -233,7 +233,7 @@ final class DumpFile {
       return DumpFile.this.version;
     }
 
-    /** Has hashes with fields that expire read by the method for those of Redis. */
+    /** Reads hashes with expiring fields by the method for Redis's. */
     @Override
     public int applyType(RedisInputStream in) throws IOException {
       int type = super.applyType(in);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds keys whose type, value or expiry differs between source and target. For one thread. */
 final class KeyComparison {
-  /** How far apart expiries may be where a server only tells the time left. */
+  /** How far apart expiries may be where a server only reports the time left. */
   private static final long INEXACT_MILLIS = 1_000;
 
   private final ValueReader target;
@@ -34,7 +34,7 @@ final class KeyComparison {
 
   /**
    * @param rdbVersion the lower one of both servers; what it does not have is not compared
-   * @param isExact whether both sides tell expiries exactly
+   * @param isExact whether both sides report expiries exactly
    */
   KeyComparison(Server target, int rdbVersion, boolean isExact) {
     this.target = new ValueReader(target);

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes values into the target, replacing what is there. Many requests are on their way at once.
+ * Writes values into the target, replacing existing keys. Many requests are on their way at once.
  * Keys that the target refuses are noted; any other failure is an exception. For one thread.
  */
 final class KeyWriter {
@@ -50,7 +50,7 @@ final class KeyWriter {
   }
 
   /**
-   * Writes a key, or deletes it. {@link #settle} tells whether that succeeded.
+   * Writes a key, or deletes it. {@link #settle} reports whether that succeeded.
    *
    * @param payload as DUMP gives it, of any version; null for no value
    * @param expireAtMillis {@link Entry#NO_EXPIRY} for none

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the keys of one running server, and goes on with those that change, until it is told to
+ * Copies the keys of one running server, and goes on with those that change, until it is asked to
  * finish.
  *
  * <p>"Everything has changed" is what it begins with, and what follows a FLUSHALL or a lost
@@ -132,7 +132,7 @@ final class LiveCopy implements Copy {
         : feed.refusal().isEmpty()
             ? "%s accepts no replicas: changes are followed by its events"
                 .formatted(master.address())
-            : "%s does not tell which keys change (%s): changes are copied at the end"
+            : "%s does not report which keys change (%s): changes are copied at the end"
                 .formatted(master.address(), feed.refusal());
   }
 

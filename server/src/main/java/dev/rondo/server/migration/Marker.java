@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A key that the target has while a copy is not complete: it tells the next attempt that the other
+ * A key that the target has while a copy is not complete: it shows the next attempt that the other
  * keys there come from the same source, and may be deleted if that has lost them.
  */
 final class Marker {

@@ -165,7 +165,7 @@ public final class Migration {
     return keys <= 0;
   }
 
-  /** What is copied to where, for people. */
+  /** What is copied to where, for the output. */
   public String description() {
     return description;
   }

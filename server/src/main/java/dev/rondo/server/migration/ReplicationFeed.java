@@ -95,7 +95,7 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
     return configuration;
   }
 
-  /** All commands are read alike, see the constructor. */
+  /** All commands are read in the same way, see the constructor. */
   @Override
   public void builtInCommandParserRegister() {}
 

@@ -195,7 +195,7 @@ final class RespConnection implements Closeable {
   }
 
   private IOException noRedis() {
-    return new IOException(address + ": this is no answer in Redis's protocol");
+    return new IOException(address + ": this is not an answer in Redis's protocol");
   }
 
   /** Waits for answers without a limit from now on. */

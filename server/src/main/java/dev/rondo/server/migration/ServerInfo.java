@@ -50,7 +50,7 @@ record ServerInfo(Map<String, String> fields) {
     return offset.isEmpty() ? 0 : Long.parseLong(offset);
   }
 
-  /** Name and version, for people. */
+  /** Name and version, for the output. */
   String product() {
     if (isRondo()) {
       return "Rondo " + text("rondo_version");

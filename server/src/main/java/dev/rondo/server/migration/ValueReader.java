@@ -58,7 +58,7 @@ final class ValueReader {
     this.tellsExpiry = tellsExpiry(server);
   }
 
-  /** Whether a server tells expiries exactly; otherwise they are computed from the time left. */
+  /** Whether a server reports expiries exactly; otherwise they are computed from the time left. */
   static boolean tellsExpiry(Server server) {
     return server.info().isAtLeast(7, 0);
   }

@@ -4,7 +4,7 @@
  *
  * <p>There is one way to copy a key, whatever has happened to it: DUMP reads its present value, and
  * RESTORE writes it ({@link dev.rondo.server.migration.KeyCopier}). A replication stream, or
- * keyspace events, only tell which keys have changed ({@link
+ * keyspace events, only report which keys have changed ({@link
  * dev.rondo.server.migration.ChangedKeys}). So nothing is applied twice, and every interruption is
  * repaired by copying again.
  *

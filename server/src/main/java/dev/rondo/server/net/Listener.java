@@ -62,7 +62,7 @@ public final class Listener implements AutoCloseable {
    * @param eventLoops serve the clients; stay open when this closes
    * @param maxClients the most connected clients, read for each new one
    * @param isProtected whether only clients on this machine are accepted
-   * @param keepAliveSeconds how long a new client may be silent before TCP probes it; 0 for ever
+   * @param keepAliveSeconds how long a new client may be silent before TCP probes it; 0 forever
    */
   public Listener(
       NetworkContext context,
@@ -91,7 +91,7 @@ public final class Listener implements AutoCloseable {
    * @param addresses at least one of them is listened on; port 0 takes a free one, the same for all
    * @param tls encrypts the connections; null for none
    * @return the first address, with the port
-   * @throws BindException when an address that is not optional, or none at all, can be had
+   * @throws BindException when a required address is not available, or none is
    */
   public InetSocketAddress listen(
       List<BindAddress> addresses, int port, int backlog, @Nullable Tls tls) throws BindException {
@@ -123,7 +123,7 @@ public final class Listener implements AutoCloseable {
    */
   public void listenUnix(Path path, int permissions, int backlog) throws IOException {
     if (Files.exists(path) && !Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
-      throw new BindException("cannot listen on " + path + ": it is no socket");
+      throw new BindException("cannot listen on " + path + ": it is not a socket");
     }
     Files.deleteIfExists(path);
     Path directory = path.getParent();
@@ -158,7 +158,7 @@ public final class Listener implements AutoCloseable {
     return permissions;
   }
 
-  /** The address with its port; null when it is optional and cannot be had. */
+  /** The address with its port; null when it is optional and not available. */
   private @Nullable InetSocketAddress tryListen(
       BindAddress address, int port, int backlog, @Nullable Tls tls) throws BindException {
     ChannelFuture bound =

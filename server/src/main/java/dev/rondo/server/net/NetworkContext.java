@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 /**
  * What all connections share.
  *
- * @param whenClosed is told of each client that has disconnected
+ * @param whenClosed is notified of each client that has disconnected
  * @param defaultAccount the user of clients that have not logged in
- * @param certified logs a client in as the user whom its certificate names
+ * @param certified logs a client in as the user that its certificate names
  */
 public record NetworkContext(
     Dispatcher dispatcher,

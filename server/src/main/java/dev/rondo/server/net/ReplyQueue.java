@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replies of one connection, in the order of its requests. A reply is written to the outgoing
- * buffer if all earlier ones are there; otherwise it is kept until then. Used only on the
- * connection's event loop.
+ * buffer if all earlier ones were; otherwise it is kept until then. Used only on the connection's
+ * event loop.
  */
 final class ReplyQueue {
   /** Encoded replies that leave together. */
@@ -166,7 +166,7 @@ final class ReplyQueue {
     return writer.buffer();
   }
 
-  /** Takes away what may leave now; later replies go to another buffer. */
+  /** Removes what may be sent now; later replies go to another buffer. */
   Chunk take() {
     Chunk chunk = new Chunk(writer.buffer());
     writer = new ReplyWriter(newBuffer(), session.respVersion());

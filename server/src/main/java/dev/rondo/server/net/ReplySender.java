@@ -69,7 +69,7 @@ final class ReplySender {
     }
   }
 
-  /** Has the socket take what it can. */
+  /** Writes as much as the socket accepts. */
   void flush() {
     drain(unsent);
     channel.flush();

@@ -8,6 +8,6 @@ public interface Traffic {
 
   void connected();
 
-  /** A client was turned away. */
+  /** A client was rejected. */
   void rejected();
 }

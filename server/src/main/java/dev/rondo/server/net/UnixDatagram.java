@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Sends single messages to Unix sockets of other programs. */
 public final class UnixDatagram {
-  /** What a name in Linux's abstract namespace begins with where people write it. */
+  /** The written prefix of a name in Linux's abstract namespace. */
   private static final char ABSTRACT = '@';
 
   private UnixDatagram() {}

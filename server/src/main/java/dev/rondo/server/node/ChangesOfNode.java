@@ -8,7 +8,7 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.server.command.cluster.RingChanges;
 import org.jspecify.annotations.Nullable;
 
-/** Has a node of the cluster do what an operator says. */
+/** Passes an operator's changes of the ring to the cluster's {@link Node}. */
 record ChangesOfNode(Node node) implements RingChanges {
   @Override
   public ForgetResult forget(NodeId gone) {

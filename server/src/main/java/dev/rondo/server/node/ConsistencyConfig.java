@@ -7,7 +7,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import java.util.List;
 
-/** The consistency policy that the settings of now make. Safe on any thread. */
+/** The consistency policy that follows from the current settings. Safe on any thread. */
 final class ConsistencyConfig {
   private static final List<Setting<?>> PARTS =
       List.of(

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>The first version accepted {@code maxmemory} without effect, so a store of its may hold far
  * more. Such a store must not lose keys by an upgrade: its limits are in force only after CONFIG
  * SET has named one. That is remembered by the file {@code MAXMEMORY} of the data directory, which
- * every other store gets at its first start; what it says is for people.
+ * every other store gets at its first start; its text only explains that to operators.
  */
 final class MaxMemoryConfig {
   private static final Logger LOG = LoggerFactory.getLogger(MaxMemoryConfig.class);

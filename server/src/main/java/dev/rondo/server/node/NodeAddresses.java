@@ -92,7 +92,7 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
     try {
       return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
-      LOG.debug("cannot tell whether {} is this machine, so it is not", address, e);
+      LOG.debug("cannot determine whether {} is this machine, so it is not", address, e);
       return false;
     }
   }
@@ -138,7 +138,7 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
       socket.connect(other, ANY_PORT);
       return socket.getLocalAddress();
     } catch (SocketException | UncheckedIOException e) {
-      LOG.debug("there is no way to {}", other, e);
+      LOG.debug("no route to {}", other, e);
       return null;
     }
   }
@@ -167,7 +167,7 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
           .flatMap(NodeAddresses::addresses)
           .sorted(Comparator.comparing(InetAddress::getHostAddress));
     } catch (SocketException e) {
-      LOG.warn("cannot tell this machine's addresses; set cluster-announce-ip", e);
+      LOG.warn("cannot determine this machine's addresses; set cluster-announce-ip", e);
       return Stream.empty();
     }
   }

@@ -72,7 +72,7 @@ final class UsersConfig {
   }
 
   /**
-   * Reads the users from the config file or from the ACL file, and has CONFIG REWRITE write them.
+   * Reads the users from the config file or from the ACL file, and lets CONFIG REWRITE write them.
    *
    * @throws ConfigException when they cannot be read
    */

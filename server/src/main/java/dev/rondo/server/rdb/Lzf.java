@@ -244,10 +244,7 @@ final class Lzf {
       }
     }
 
-    /**
-     * Notes that the three bytes at {@code position} are there; returns where the same hash was
-     * seen before.
-     */
+    /** Records the three bytes at {@code position}; returns where the same hash was seen before. */
     private int remember(int position) {
       int three =
           (input[position] & 0xff) << 16

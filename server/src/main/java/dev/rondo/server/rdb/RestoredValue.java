@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * A value in a DUMP payload. The arrays in it are those made by the reader, or given to the writer,
- * and not copies; nobody changes them.
+ * and not copies; they must not be changed.
  */
 public sealed interface RestoredValue {
   /** A string. */

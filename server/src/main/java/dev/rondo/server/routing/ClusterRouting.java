@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The sending side: has commands of this node's clients run by the nodes they belong to. Safe for
+ * The sending side: forwards commands of this node's clients to the nodes they belong to. Safe for
  * use by many threads, each session by its event loop.
  */
 public final class ClusterRouting implements CommandRouting {

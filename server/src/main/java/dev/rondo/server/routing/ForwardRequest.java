@@ -13,11 +13,11 @@ import java.util.List;
 
 /** What one front end asks of another. */
 sealed interface ForwardRequest {
-  /** Longer names are cut: they are shown to people alone. */
+  /** Longer names are cut: they are only displayed. */
   int MAX_TEXT_CHARACTERS = 255;
 
   /**
-   * For whom a command runs.
+   * The client for which a command runs.
    *
    * @param respVersion in which its reply is encoded
    * @param clientName what CLIENT SETNAME set, for the slow log
@@ -139,9 +139,9 @@ sealed interface ForwardRequest {
   record EventSetting(String setting, long time) implements ForwardRequest {}
 
   /**
-   * A node has clients with client-side caching and wants to hear of changes of keys that it has no
-   * copy of, for some seconds; answered with a number: 1 when it has been told of all since it
-   * asked the last time, else 0.
+   * A node has clients with client-side caching and wants to be notified of changes of keys that it
+   * has no copy of, for some seconds; answered with a number: 1 when it has been notified of all
+   * since it asked the last time, else 0.
    */
   record Watch(NodeId watcher) implements ForwardRequest {}
 

@@ -38,11 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs what front ends of other nodes hand to this one. Safe on any thread; whoever carries the
- * answer commits before it leaves.
+ * Runs what front ends of other nodes hand to this one. Safe on any thread; the transport commits
+ * before it sends the answer.
  *
- * <p>What is run here is never handed on: neither dispatcher has a routing. Only what a router
- * hands on is accepted, so that a node can neither reconfigure nor stop another this way.
+ * <p>What is run here is never forwarded: neither dispatcher has a routing. Only what a router
+ * forwards is accepted, so that a node can neither reconfigure nor stop another this way.
  */
 public final class ForwardService implements ForwardHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardService.class);
@@ -75,7 +75,7 @@ public final class ForwardService implements ForwardHandler {
    * @param pause the one that both dispatchers know
    * @param subscriptions of this node's clients
    * @param awaited answers for this node's copies
-   * @param eventSetting hears what other nodes were told about notifications
+   * @param eventSetting receives {@code notify-keyspace-events} from other nodes
    * @param remoteTracking for clients that cache what they read
    * @param libraries of functions
    * @param users what commands changed of them
@@ -197,7 +197,7 @@ public final class ForwardService implements ForwardHandler {
     byte[][] arguments = command.arguments();
     CommandSpec spec = coordinating.table().resolve(arguments);
     if (spec == null || !isHandedOn(spec)) {
-      throw new MalformedForwardException("no command that is handed on");
+      throw new MalformedForwardException("this command cannot be forwarded");
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(command.caller());
@@ -231,7 +231,7 @@ public final class ForwardService implements ForwardHandler {
     }
   }
 
-  /** Goes on when CLIENT PAUSE is over, unless nobody waits for the answer any more. */
+  /** Goes on when CLIENT PAUSE is over, unless the sender's deadline has passed. */
   private void afterPause(long deadlineMillis, Runnable goOn, Completion<byte[]> done) {
     pause.whenOver(
         () -> {
@@ -243,7 +243,9 @@ public final class ForwardService implements ForwardHandler {
         });
   }
 
-  /** Encodes the reply; a failure without effect is told as one, so that it can be tried again. */
+  /**
+   * Encodes the reply; a failure without effect is reported as one, so that it can be tried again.
+   */
   private ReplyTarget target(Session session, Completion<byte[]> done) {
     return new ReplyTarget() {
       @Override
@@ -303,7 +305,8 @@ public final class ForwardService implements ForwardHandler {
     for (byte[][] arguments : request.queue()) {
       CommandSpec spec = coordinating.table().resolve(arguments);
       if (spec == null || !mayBeQueued(spec, arguments)) {
-        throw new MalformedForwardException("no command for a transaction that is handed on");
+        throw new MalformedForwardException(
+            "this command cannot be part of a forwarded transaction");
       }
       writes |= spec.mayWrite(arguments);
       commands.add(new Queued(spec, arguments));

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An EXEC on its way to the node that orders its keys' writes. What names keys runs there; what
- * speaks of the connection or of this node (PING, CLIENT, TIME) runs here, once the other part has
- * run, and the replies are put together in the order of the queue.
+ * An EXEC on its way to the node that orders its keys' writes. Commands with keys run there. Those
+ * about the connection or this node (PING, CLIENT, TIME) run here, once the other part has run, and
+ * the replies are put together in the order of the queue.
  */
 final class ForwardedTransaction implements Attempts.Task {
   private final RoutedCall call;

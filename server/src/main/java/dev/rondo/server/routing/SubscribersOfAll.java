@@ -103,7 +103,7 @@ final class SubscribersOfAll {
           state.isLive(node)
               ? new ClusterException(
                   ClusterException.Kind.UNAVAILABLE,
-                  "node %s did not tell its subscribers: %s".formatted(node, cause.getMessage()))
+                  "node %s did not report its subscribers: %s".formatted(node, cause.getMessage()))
               : null);
     }
   }

@@ -16,7 +16,7 @@ public final class OwnSubscriptions {
   private volatile int patterns;
   private volatile int shardChannels;
 
-  /** Adds a name; false when it is there already. */
+  /** Adds a name; false when it exists already. */
   boolean add(SubscriptionKind kind, String name) {
     boolean added = names.computeIfAbsent(kind, key -> new LinkedHashSet<>()).add(name);
     count(kind);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client's state. Changed on its event loop only; volatile fields may be read on any thread.
- * The plain counters may be, too: they are figures for people, and one that is a little old does no
+ * The plain counters may be, too: they are only displayed, and one that is a little old does no
  * harm.
  *
  * <p>The names follow {@code CLIENT LIST} (Redis command page CLIENT LIST).
@@ -160,7 +160,7 @@ public final class Session {
   }
 
   /**
-   * Whether it told a password, or connected while none was needed. What it may do is another
+   * Whether it sent a password, or connected while none was needed. What it may do is another
    * question, see {@link #mustAuthenticate}.
    */
   public boolean authenticated() {
@@ -178,7 +178,7 @@ public final class Session {
     authenticated = true;
   }
 
-  /** Who the client is, with what it may do. */
+  /** The client's user, with its permissions. */
   public Account account() {
     return account;
   }
@@ -328,7 +328,7 @@ public final class Session {
   /**
    * Switches client-side caching on, or changes how.
    *
-   * @param newTracker is told what the client reads
+   * @param newTracker receives what the client reads
    */
   public void tracking(TrackingOptions options, ReadTracker newTracker) {
     tracking = options;
@@ -370,7 +370,9 @@ public final class Session {
     }
   }
 
-  /** Who changes what this client changes, where that matters: 0, or its id with NOLOOP. */
+  /**
+   * The origin of this client's changes, for client-side caching: its id with NOLOOP, otherwise 0.
+   */
   public long origin() {
     TrackingOptions options = tracking;
     return options != null && options.noLoop() ? id : 0;

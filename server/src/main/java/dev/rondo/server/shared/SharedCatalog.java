@@ -2,7 +2,7 @@ package dev.rondo.server.shared;
 
 /** A catalog that all nodes of a cluster keep the same. Any thread may use it. */
 public interface SharedCatalog {
-  /** Tells one state of the catalog from another. */
+  /** Distinguishes one state of the catalog from another. */
   String digest();
 
   /** The catalog as it is to be shown to other nodes. */

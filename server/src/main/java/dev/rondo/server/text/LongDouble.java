@@ -121,8 +121,8 @@ public final class LongDouble {
   }
 
   /**
-   * The text Redis writes for people: all digits before the point, at most 17 after it, no trailing
-   * zeros, never an exponent, and never {@code -0}.
+   * Redis's readable form: all digits before the point, at most 17 after it, no trailing zeros,
+   * never an exponent, and never {@code -0}.
    *
    * @throws IllegalStateException if this is not finite
    */

@@ -71,7 +71,7 @@ public final class Tls implements AutoCloseable {
 
   /**
    * Signs and verifies, which takes a millisecond a handshake: on the event loops, thousands of
-   * clients that reconnect at once would hold up those that are connected. Looks after the files,
+   * clients that reconnect at once would delay those that are connected. Looks after the files,
    * too.
    */
   private final ScheduledExecutorService thread =

@@ -22,12 +22,13 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Which clients of this node have to be told when which keys change. Keys are known by their names
- * alone: databases do not matter (Redis documentation, "Client-side caching").
+ * Which clients of this node have to be notified when which keys change. Keys are known by their
+ * names alone: databases do not matter (Redis documentation, "Client-side caching").
  *
- * <p>A key is remembered before it is read, so that a change is either seen by the read or told. A
- * change forgets the key: a client that reads it again is remembered again. Clients are remembered
- * by their ids, and forgotten with the key, later than they disconnect. Safe on any thread.
+ * <p>A key is remembered before it is read, so that a change is either seen by the read or causes
+ * an invalidation. A change forgets the key: a client that reads it again is remembered again.
+ * Clients are remembered by their ids, and forgotten with the key, later than they disconnect. Safe
+ * on any thread.
  */
 public final class TrackedKeys implements PutListener, ReadTracker {
   private static final int MAX_KEYS_A_MESSAGE = 1000;
@@ -56,8 +57,8 @@ public final class TrackedKeys implements PutListener, ReadTracker {
 
   /**
    * @param maxKeys how many keys are remembered at most, 0 for no limit
-   * @param lateNanos how long after a read a change may be told that the read has seen already; a
-   *     client stays remembered then. 0 where changes are told at once
+   * @param lateNanos how long after a read a change may be reported that the read has seen already;
+   *     a client stays remembered then. 0 where changes are reported at once
    */
   public TrackedKeys(
       Sessions sessions, IntSupplier maxKeys, LongSupplier nanoClock, long lateNanos) {
@@ -68,7 +69,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     this.maxKeys = maxKeys;
   }
 
-  // Who is tracked.
+  // The tracked clients.
 
   /**
    * CLIENT TRACKING ON; on the client's event loop.
@@ -85,7 +86,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     others.accept(done);
   }
 
-  /** Has other nodes told that clients of this one cache, each time one begins to. */
+  /** Sets what notifies other nodes each time a client of this one begins to cache. */
   public void others(Consumer<Runnable> tellOthers) {
     others = tellOthers;
   }
@@ -145,8 +146,8 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   }
 
   /**
-   * Forgets keys beyond the limit, to be called when that has changed: as Redis does, by telling
-   * that keys changed which did not.
+   * Forgets keys beyond the limit, to be called when that has changed: as Redis does, by
+   * invalidating keys that did not change.
    */
   public void makeRoom() {
     int most = maxKeys.getAsInt();
@@ -187,8 +188,8 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   }
 
   /**
-   * Nobody knows what has changed: clients forget all they read. They are told key by key, for not
-   * every client understands the message that everything is gone.
+   * It is unknown what has changed: clients forget all they read. They are notified key by key,
+   * because not every client understands the message that everything is gone.
    */
   public void forgetAll() {
     Map<Long, List<byte[]>> read = new HashMap<>();
@@ -240,7 +241,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     }
   }
 
-  /** Who read a key; forgets those who did so longer ago than a time. */
+  /** The clients that read a key; forgets those that did so before a given time. */
   private List<Long> take(Key name, long keptNanos) {
     List<Long> ids = new ArrayList<>();
     readers.computeIfPresent(

@@ -74,7 +74,7 @@ final class ManifestTest {
     "db/000012.sst, db/../../x, that is no file",
     "db/000012.sst, /etc/passwd, that is no file",
     "file 10, file ten, damaged",
-    "epoch, epoche, lacks the line 'epoch'"
+    "epoch, epoche, misses the line 'epoch'"
   })
   void nonsenseUnderARightChecksumIsRefused(String from, String to, String message) {
     assertThatThrownBy(() -> Manifest.decode(signed(LINES.replace(from, to)), "M"))

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/**
- * {@code rondo status}, {@code nodes} and {@code ring}, asking a node that says what it is told.
- */
+/** {@code rondo status}, {@code nodes} and {@code ring}, asking a node with prepared replies. */
 class ClusterViewsTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A row's facts in one line, to be compared with those a real Redis tells in COMMAND INFO and
+ * A row's facts in one line, to be compared with those a real Redis reports in COMMAND INFO and
  * COMMAND DOCS: {@code name arity since group | flags | categories | tips | begin:last:step flags,
  * ...}. What has no order of its own is sorted.
  */
@@ -38,7 +38,7 @@ public final class CommandFacts {
         : "%s %s %s".formatted(shown(key.begin()), key.find(), flags);
   }
 
-  /** Which of several keywords counts is not told by Redis. */
+  /** Which of several keywords counts is not reported by Redis. */
   private static String shown(KeySpec.Begin begin) {
     return begin instanceof KeySpec.Keyword keyword
         ? "Keyword[word=%s, startFrom=%d]".formatted(keyword.word(), keyword.startFrom())

@@ -189,7 +189,7 @@ public final class CommandHarness implements AutoCloseable {
     return await(read);
   }
 
-  /** What a key of the session's database holds that is there. */
+  /** The value of an existing key in the session's database. */
   public Entry existing(String key) {
     Entry entry = entry(key);
     if (entry == null) {
@@ -198,7 +198,7 @@ public final class CommandHarness implements AutoCloseable {
     return entry;
   }
 
-  /** The expiry of a key that is there, {@link Entry#NO_EXPIRY} for none. */
+  /** The expiry of a key that exists, {@link Entry#NO_EXPIRY} for none. */
   public long expireAtMillis(String key) {
     return existing(key).expireAtMillis();
   }
@@ -305,7 +305,7 @@ public final class CommandHarness implements AutoCloseable {
     }
   }
 
-  /** A connection nobody listens to. */
+  /** A connection that discards its output. */
   private static final class SilentConnection implements ClientConnection {
     @Override
     public void execute(Runnable task) {

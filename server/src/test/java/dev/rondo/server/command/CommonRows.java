@@ -27,7 +27,7 @@ public final class CommonRows {
 
   private CommonRows() {}
 
-  /** As {@link #with(List, InstantSource)}, for a family that no command tells the time. */
+  /** As {@link #with(List, InstantSource)}, for a family whose commands need no clock. */
   public static List<CommandSpec> with(List<CommandSpec> family) {
     return with(family, InstantSource.fixed(Instant.ofEpochMilli(CommandHarness.START_MILLIS)));
   }

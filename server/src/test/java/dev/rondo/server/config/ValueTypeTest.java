@@ -111,7 +111,7 @@ class ValueTypeTest {
         "consistency-pattern | a read=one read=two | 'read=two' says it again",
         "consistency-user | write=one | a rule begins with a user without blanks",
         "consistency-read | 0 | argument must be a consistency level",
-        "maxmemory-database | cache limit=1mb | 'cache' is no number of a database",
+        "maxmemory-database | cache limit=1mb | 'cache' is not a database number",
         "maxmemory-database | 1 | '1' needs limit=<bytes>, policy=<policy> or both",
         "maxmemory-database | 1 limit=much | argument must be a memory value",
         "maxmemory-pattern | policy=allkeys-lru | a rule begins with a pattern without blanks",

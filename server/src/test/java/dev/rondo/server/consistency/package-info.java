@@ -1,3 +1,3 @@
-/** Tests of who decides on consistency. */
+/** Tests of how a request's consistency is chosen. */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.consistency;

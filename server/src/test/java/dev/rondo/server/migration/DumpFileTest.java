@@ -90,7 +90,7 @@ class DumpFileTest {
     Path flipped = Files.write(directory.resolve("flipped"), whole);
     assertThatThrownBy(() -> DumpFile.open(flipped)).hasMessageContaining("checksum is wrong");
     Path text = Files.writeString(directory.resolve("text"), "some other file");
-    assertThatThrownBy(() -> DumpFile.open(text)).hasMessageContaining("is no dump file");
+    assertThatThrownBy(() -> DumpFile.open(text)).hasMessageContaining("is not a dump file");
     Path newer = write("REDIS0099");
     assertThatThrownBy(() -> DumpFile.open(newer)).hasMessageContaining("version 99");
     assertThatThrownBy(() -> DumpFile.open(directory.resolve("none")))

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who decides how many replicas a request needs, told apart by one of three nodes being dead. */
+/**
+ * Which setting decides how many replicas a request needs; a dead node among three shows the level.
+ */
 final class ConsistencyOfRequestsTest {
   private static final String REFUSED = "-CLUSTERDOWN";
 

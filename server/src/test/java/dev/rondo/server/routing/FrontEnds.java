@@ -97,7 +97,7 @@ final class FrontEnds implements AutoCloseable {
     UNAVAILABLE,
     /** Too much waits for the other node already. */
     OVERLOADED,
-    /** It never arrives, but nobody knows. */
+    /** It never arrives, but the sender does not know that. */
     LOST,
     /** It runs when the test says so, a second late. */
     DELAYED,
@@ -119,7 +119,7 @@ final class FrontEnds implements AutoCloseable {
   final Deque<Mishap> mishaps = new ArrayDeque<>();
   final List<Long> waits = new ArrayList<>();
 
-  /** Runs when somebody waits before another attempt. */
+  /** Runs when a request waits before another attempt. */
   Runnable whileWaiting = () -> {};
 
   /** Runs the command of {@link Mishap#DELAYED}. */

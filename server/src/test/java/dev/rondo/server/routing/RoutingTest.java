@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Where single commands run in a cluster of three, and what a client is told when it goes wrong.
+ * Where single commands run in a cluster of three, and which reply a client gets when it goes
+ * wrong.
  */
 final class RoutingTest {
   private FrontEnds cluster;

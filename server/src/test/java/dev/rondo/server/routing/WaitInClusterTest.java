@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** WAIT in a cluster of three: who has what this client wrote. */
+/** WAIT in a cluster of three: how many replicas have what this client wrote. */
 final class WaitInClusterTest {
   private FrontEnds cluster;
   private Node here;

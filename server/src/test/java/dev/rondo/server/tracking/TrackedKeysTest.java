@@ -179,7 +179,7 @@ final class TrackedKeysTest {
     assertThat(client.told()).isEmpty();
   }
 
-  /** Whoever reads first is remembered first: each change after a read is told. */
+  /** A read is remembered before it runs, so each later change causes an invalidation. */
   @Test
   void noChangeIsMissedWhileOthersRead() throws InterruptedException {
     int rounds = 2_000;

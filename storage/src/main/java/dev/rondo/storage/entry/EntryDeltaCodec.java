@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Turns deltas into bytes and back: see {@code storage/FORMAT.md}, "Deltas". The first byte tells
- * them from rows. Pure.
+ * Turns deltas into bytes and back: see {@code storage/FORMAT.md}, "Deltas". The first byte
+ * distinguishes them from rows. Pure.
  */
 public final class EntryDeltaCodec {
   /** No version of a row. */

@@ -49,7 +49,7 @@ public final class HashFields {
             .array();
   }
 
-  /** The last millisecond at which the field is there, {@link Entry#NO_EXPIRY} for no end. */
+  /** The last millisecond at which the field exists, {@link Entry#NO_EXPIRY} for no end. */
   public static long expireAtMillis(byte[] stored) {
     return offset(stored) == 1 ? Entry.NO_EXPIRY : ByteBuffer.wrap(stored).getLong(1);
   }

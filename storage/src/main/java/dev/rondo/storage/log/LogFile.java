@@ -20,7 +20,7 @@ public interface LogFile extends AutoCloseable {
 
   /** Makes the files of a log. */
   interface Factory {
-    /** A new, empty file; one of this name that is there already is emptied. */
+    /** A new, empty file; one of this name that exists already is emptied. */
     LogFile create(Path path) throws IOException;
   }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A tick ends when nothing is due any more or after a number of rows that grows with the
  * backlog. The walk goes on where the last tick ended, for in front of it stand the traces of
- * purged rows; from time to time it begins again, so that nothing is overlooked for ever.
+ * purged rows; from time to time it begins again, so that nothing is overlooked forever.
  */
 final class ExpirySweeper {
   /** Rows a batch: as many as are committed together. */
@@ -156,7 +156,7 @@ final class ExpirySweeper {
       LOG.error("a file is damaged: what expired from {} to {} stays on the disk", from, to);
     } else {
       quietUntilMillis = rows.isValid() ? ExpiryIndex.millis(rows.key()) : end;
-      // nothing earlier is there but traces, which are not to be passed over again
+      // nothing earlier exists but traces, which are not to be passed over again
       position = ExpiryIndex.before(now);
     }
   }

@@ -29,7 +29,7 @@ import org.rocksdb.WriteOptions;
 
 /**
  * The open RocksDB with its column families: {@code default} holds the entries, {@code expiry} the
- * expiry index, {@code meta} what is said once, {@code hints} what other nodes lack, {@code pages}
+ * expiry index, {@code meta} what is said once, {@code hints} what other nodes miss, {@code pages}
  * the trees of large collections. Turns RocksDB's exceptions into ours, and keeps calls on a closed
  * database from reaching native code.
  *
@@ -203,7 +203,9 @@ final class RocksFiles implements AutoCloseable {
     return call("read", () -> database.multiGetAsList(notToBeReadAgain, families, keys));
   }
 
-  /** An entry's value if it can be had from memory; the found value is given to the receiver. */
+  /**
+   * An entry's value if it can be obtained from memory; the found value is given to the receiver.
+   */
   InMemory getEntryFromMemory(byte[] key, Consumer<byte[]> receiver) {
     return call(
         "read",

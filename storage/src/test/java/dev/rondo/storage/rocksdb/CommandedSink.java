@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A sink that notes what it is asked, and fails or waits when a test says so. */
 final class CommandedSink implements BatchSink {
-  /** What it was asked to write, and by whom. */
+  /** What it was asked to write, and by which thread. */
   record Written(int operations, String thread) {}
 
   final List<Written> written = Collections.synchronizedList(new ArrayList<>());

@@ -68,7 +68,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
     open.append(RowChange.put(TestStore.key("k"), StoredRow.ABSENT, entry, () -> 1));
   }
 
-  /** A listener that keeps what it was told. */
+  /** A listener that keeps what it received. */
   private static final class Told extends CompletableFuture<String> {
     void committed(@Nullable StoreException failure) {
       complete(failure == null ? "done" : "failed");

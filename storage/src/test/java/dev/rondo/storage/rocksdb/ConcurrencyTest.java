@@ -139,7 +139,7 @@ class ConcurrencyTest {
         .sum();
   }
 
-  /** Who has read one part of a transaction must not miss the other after that. */
+  /** A client that has read one part of a transaction must not miss the other after that. */
   @Test
   void plainReadsNeverSeeHalfOfATransaction() throws InterruptedException {
     List<Key> both = List.of(key("first"), key("second"));

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What is there after a crash, at any moment of anything that the store does by itself. The files
- * are copied as they are then: RocksDB's with any part of a generation in them, and the log.
+ * What exists after a crash, at any moment of anything that the store does by itself. The files are
+ * copied as they are then: RocksDB's with any part of a generation in them, and the log.
  */
 class CrashTest {
   private static final int DATABASES = 3;

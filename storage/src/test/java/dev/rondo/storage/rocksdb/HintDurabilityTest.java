@@ -20,7 +20,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** What is there after a crash: the files as they were at that moment are copied and opened. */
+/** What exists after a crash: the files as they were at that moment are copied and opened. */
 class HintDurabilityTest {
   private static final int COMMITS = 4;
   private static final int CUTS = 24;

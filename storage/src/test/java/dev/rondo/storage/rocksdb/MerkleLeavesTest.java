@@ -130,7 +130,7 @@ class MerkleLeavesTest {
     store = TestStore.open(directory);
     assertThat(store.store.parts().leaves().known(slot("a"))).isEqualTo(before);
     assertThat(store.store.parts().leaves().known(slot("b"))).isNull();
-    // as after a crash: the rows are there, and nobody has written down the leaves
+    // as after a crash: the rows exist, and the leaves were not saved
     StoreSettings crashed = TestStore.settings(directory.resolve("copy"));
     store.store.checkpoint(crashed.directory());
     try (TestStore copy = TestStore.open(crashed, RocksExtras.NONE)) {

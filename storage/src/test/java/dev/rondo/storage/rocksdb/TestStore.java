@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A store with a clock that stands, and its operations as plain calls that wait for the answer. It
- * sweeps only when told to, for a sweep commits.
+ * sweeps only on request, because a sweep commits.
  */
 final class TestStore implements AutoCloseable {
   static final long START_MILLIS = 1_700_000_000_000L;

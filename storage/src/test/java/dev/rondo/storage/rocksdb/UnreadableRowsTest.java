@@ -209,7 +209,7 @@ class UnreadableRowsTest {
     byte[] row = Objects.requireNonNull(files().get(files().entries(), RowKey.encode(BAD)));
     damage(BAD, Arrays.copyOf(row, row.length - 1));
     assertUnreadable(BAD, () -> store.read(BAD));
-    store.set(BAD, "new"); // looks at the version alone, and that is there
+    store.set(BAD, "new"); // looks at the version alone, and that exists
     assertThat(store.get(BAD)).isEqualTo("new");
   }
 

@@ -6,7 +6,7 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/** The page to log in on; Spring Security answers its form. Tells all pages who is logged in. */
+/** The page to log in on; Spring Security answers its form. Gives all pages the name of the logged-in user. */
 @Controller
 @ControllerAdvice
 class LoginController {

@@ -2,5 +2,5 @@ package dev.rondo.examples.social;
 
 import java.time.Instant;
 
-/** What a user wrote for everybody. */
+/** A user's public message. */
 record Post(String author, String text, Instant time) implements Timeline.Item {}

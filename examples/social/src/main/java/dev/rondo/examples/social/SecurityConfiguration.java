@@ -11,7 +11,7 @@ import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.authentication.UsernamePasswordAuthenticationFilter;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
-/** Who may see what. Visitors who have not logged in need no session. */
+/** Which pages need a login. Visitors who have not logged in need no session. */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfiguration {
   @Bean

@@ -118,7 +118,7 @@ public final class AclCommands {
             .with(changing())
             .since("6.0.0")
             .complexity("Depends on the subcommand")
-            .summary("Shows and changes who may do what."));
+            .summary("Shows and changes users and their permissions."));
   }
 
   private CommandSpec[] forEverybody() {
@@ -195,7 +195,7 @@ public final class AclCommands {
     return IntStream.range(SUBJECT, arguments.length).boxed().toList();
   }
 
-  // For everybody.
+  // For all users.
 
   private static void categories(Invocation call) {
     if (call.argumentCount() == SUBJECT) {

@@ -47,7 +47,7 @@ public final class BackupCommands {
     this.backups = backups;
   }
 
-  /** The row of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container(
@@ -56,7 +56,7 @@ public final class BackupCommands {
                 CommandSpec.named("backup|write", -3, RONDO, this::write)
                     .flags(ADMIN, NOSCRIPT, NO_MULTI)
                     .withoutGroupCategory()
-                    .complexity("O(N) with N bytes of data that the last backup lacks")
+                    .complexity("O(N) with N bytes of data that the last backup misses")
                     .summary(
                         "Writes this node's part of a backup to its disk, and answers when it is"
                             + " there."),
@@ -66,7 +66,7 @@ public final class BackupCommands {
                     .repeatable()
                     .keys(KeySpec.at(2, "OW", "update"))
                     .complexity("O(N) with N bytes in the value")
-                    .summary("Lets a key hold what a backup has, unless it was written since."),
+                    .summary("Restores a key from a backup, unless it was written since."),
                 CommandSpec.named("backup|help", 2, RONDO, help())
                     .flags(LOADING, STALE)
                     .withoutGroupCategory()
@@ -82,7 +82,7 @@ public final class BackupCommands {
         "    Write this node's part of a backup, below the directory that backup-dir names.",
         "    KEEP deletes older ones of this node; FULL copies what the last one has already.",
         "PUT <key> <row> [REPLACE]",
-        "    Let a key hold what a backup has. Without REPLACE what was written later stays.");
+        "    Restore a key from a backup. Without REPLACE what was written later stays.");
   }
 
   private void write(Invocation call) {

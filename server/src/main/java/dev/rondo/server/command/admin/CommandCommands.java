@@ -41,7 +41,7 @@ public final class CommandCommands {
           "GETKEYS <full-command>",
           "    Find the keys in a command.",
           "GETKEYSANDFLAGS <full-command>",
-          "    Find the keys in a command and tell what it does to them.",
+          "    Find the keys in a command and return what it does to them.",
           "INFO [<command-name> ...]",
           "    Describe these commands, or all.",
           "LIST [FILTERBY (MODULE <name> | ACLCAT <category> | PATTERN <pattern>)]",
@@ -71,7 +71,7 @@ public final class CommandCommands {
                 of("command|getkeysandflags", -3, CommandKeys::keysAndFlags)
                     .since("7.0.0")
                     .complexity(EACH_ARGUMENT)
-                    .summary("Finds the keys in a command and tells what it does to them."),
+                    .summary("Finds the keys in a command and returns what it does to them."),
                 of("command|help", 2, HELP).since("5.0.0").summary("Explains the subcommands."),
                 of("command|info", -2, CommandCommands::info)
                     .tips(ANY_ORDER)

@@ -34,7 +34,7 @@ public final class ConfigCommands {
           "RESETSTAT",
           "    Let the statistics that INFO shows begin at zero.",
           "REWRITE",
-          "    Write the settings of now into the config file.");
+          "    Write the current settings into the config file.");
 
   private final Config config;
   private final Runnable resetStatistics;
@@ -54,7 +54,7 @@ public final class ConfigCommands {
     this.background = background;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container(
@@ -71,7 +71,7 @@ public final class ConfigCommands {
                     .summary("Lets the statistics begin at zero."),
                 of("rewrite", 2, this::rewrite)
                     .since("2.8.0")
-                    .summary("Writes the settings of now into the config file."),
+                    .summary("Writes the current settings into the config file."),
                 of("set", -4, this::set)
                     .secrets(ConfigCommands::secrets)
                     .tips("request_policy:all_nodes", "response_policy:all_succeeded")

@@ -61,13 +61,13 @@ public final class DebugCommand {
     this.pauseExpiry = pauseExpiry;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("debug", -2, SERVER, this::debug)
             .flags(ADMIN, NOSCRIPT, LOADING, STALE)
             .complexity("Depends on the subcommand")
-            .summary("Helps those who test clients."));
+            .summary("Commands for testing clients."));
   }
 
   private void debug(Invocation call) {

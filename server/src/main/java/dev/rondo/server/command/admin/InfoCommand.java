@@ -21,14 +21,14 @@ public final class InfoCommand {
     this.report = report;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("info", -1, SERVER, this::info)
             .flags(LOADING, STALE)
             .categories("dangerous")
             .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-            .summary("Tells about the node and what it did, section by section."));
+            .summary("Returns figures of the node, section by section."));
   }
 
   private void info(Invocation call) {

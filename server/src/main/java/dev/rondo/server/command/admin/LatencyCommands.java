@@ -67,7 +67,7 @@ public final class LatencyCommands {
     this.clock = clock;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container(
@@ -91,7 +91,7 @@ public final class LatencyCommands {
                     .summary("Forgets what is known of events."))
             .since("2.8.13")
             .complexity("Depends on the subcommand")
-            .summary("Tells what took long."));
+            .summary("Reports latency spikes."));
   }
 
   private static CommandSpec showing(String name, int arity, Handler handler) {

@@ -29,7 +29,7 @@ public final class LoadCommands {
     this.bigKeys = bigKeys;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("hotspots", -1, RONDO, this::hotspots)
@@ -38,7 +38,7 @@ public final class LoadCommands {
             .complexity("O(N) with N slots")
             .tips("nondeterministic_output")
             .summary(
-                "Tells the load of this node, its busiest slots, its hottest and its biggest keys:"
+                "Returns the load of this node, its busiest slots, its hottest and its biggest keys:"
                     + " HOTSPOTS [COUNT <count>]."));
   }
 

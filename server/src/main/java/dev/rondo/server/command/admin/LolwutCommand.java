@@ -33,13 +33,13 @@ public final class LolwutCommand {
     this.random = random;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("lolwut", -1, SERVER, this::lolwut)
             .flags(READONLY, FAST)
             .since("5.0.0")
-            .summary("Draws something, and tells the version."));
+            .summary("Draws something, and returns the version."));
   }
 
   private void lolwut(Invocation call) {

@@ -25,7 +25,7 @@ public final class MemoryCommands {
       HelpReply.of(
           "MEMORY",
           "DOCTOR",
-          "    Tell what is wrong with the memory, if anything is.",
+          "    Return what is wrong with the memory, if anything is.",
           "MALLOC-STATS",
           "    Show which part of the program holds how much memory.",
           "PURGE",
@@ -41,7 +41,7 @@ public final class MemoryCommands {
   private final Background background;
 
   /**
-   * @param figures the node's figures of now; called on event loops
+   * @param figures the node's current figures; called on event loops
    * @param releaseMemory what MEMORY PURGE does
    * @param background runs that
    */
@@ -52,14 +52,14 @@ public final class MemoryCommands {
     this.background = background;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container(
                 "memory",
                 SERVER,
                 showing("doctor", this::doctor)
-                    .summary("Tells what is wrong with the memory, if anything is."),
+                    .summary("Returns what is wrong with the memory, if anything is."),
                 CommandSpec.named("memory|help", 2, SERVER, HELP)
                     .flags(LOADING, STALE)
                     .since("4.0.0")
@@ -76,10 +76,10 @@ public final class MemoryCommands {
                     .flags(READONLY)
                     .keys(KeySpec.at(2, "RO"))
                     .since("4.0.0")
-                    .summary("Tells about how many bytes a key takes in memory."))
+                    .summary("Estimates how many bytes a key takes in memory."))
             .since("4.0.0")
             .complexity("Depends on the subcommand")
-            .summary("Tells about the node's memory."));
+            .summary("Describes the node's memory."));
   }
 
   private static CommandSpec showing(String name, Handler handler) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The memory in words for people: MEMORY DOCTOR and MEMORY MALLOC-STATS. Pure. */
+/** The texts of MEMORY DOCTOR and MEMORY MALLOC-STATS. Pure. */
 final class MemoryReport {
   /** Above this share of its bound a part of the memory is called nearly full. */
   private static final double NEARLY_FULL = 0.9;

@@ -20,7 +20,7 @@ public final class MonitorCommand {
     this.monitors = monitors;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("monitor", 1, SERVER, this::monitor)

@@ -26,7 +26,7 @@ public final class PersistenceCommands {
     this.checkpoints = checkpoints;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("save", 1, SERVER, this::save)
@@ -43,7 +43,7 @@ public final class PersistenceCommands {
             .flags(LOADING, STALE, FAST)
             .categories("admin", "dangerous")
             .tips("nondeterministic_output")
-            .summary("Tells when the last checkpoint was completed, in seconds since 1970."));
+            .summary("Returns when the last checkpoint was completed, in seconds since 1970."));
   }
 
   private void save(Invocation call) {

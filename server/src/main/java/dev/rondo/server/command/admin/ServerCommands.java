@@ -37,19 +37,19 @@ public final class ServerCommands {
     this.inCluster = inCluster;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("time", 1, SERVER, this::time)
             .flags(LOADING, STALE, FAST)
             .tips("nondeterministic_output")
             .since("2.6.0")
-            .summary("Tells the time: seconds since 1970, and microseconds."),
+            .summary("Returns the time: seconds since 1970, and microseconds."),
         CommandSpec.named("role", 1, SERVER, ServerCommands::role)
             .flags(NOSCRIPT, LOADING, STALE, FAST)
             .categories("admin", "dangerous")
             .since("2.8.12")
-            .summary("Tells whether the node is a master, and who replicates it."),
+            .summary("Returns whether the node is a master, and its replicas."),
         CommandSpec.named("failover", -1, SERVER, this::failover)
             .flags(ADMIN, NOSCRIPT, STALE)
             .since("6.2.0")
@@ -70,7 +70,7 @@ public final class ServerCommands {
                     .summary("Shows the modules that are loaded."))
             .since("4.0.0")
             .complexity("Depends on the subcommand")
-            .summary("Tells about modules."));
+            .summary("Describes modules."));
   }
 
   private static CommandSpec replicaOf(String name, String since) {

@@ -3,7 +3,7 @@ package dev.rondo.server.command.admin;
 import dev.rondo.server.config.Config;
 import java.util.List;
 
-/** Has the other nodes follow those settings that are to be the same on all of them. */
+/** Sends the settings that belong to the whole cluster to the other nodes. */
 @FunctionalInterface
 public interface SharedSettings {
   /** Where there are no other nodes. */

@@ -27,7 +27,7 @@ public final class ShutdownCommand {
     this.shutdown = shutdown;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("shutdown", -1, SERVER, this::shutdown)

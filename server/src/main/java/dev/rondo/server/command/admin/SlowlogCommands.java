@@ -38,7 +38,7 @@ public final class SlowlogCommands {
     this.log = log;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container(

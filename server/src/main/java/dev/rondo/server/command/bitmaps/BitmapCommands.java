@@ -74,7 +74,7 @@ public final class BitmapCommands {
             .flags(READONLY, FAST)
             .keys(READ)
             .since("2.2.0")
-            .summary("Answers a bit of a string."),
+            .summary("Returns a bit of a string."),
         row("setbit", 4, bits::setbit)
             .flags(WRITE, DENYOOM)
             .keys(KeySpec.one("RW", "access", "update"))

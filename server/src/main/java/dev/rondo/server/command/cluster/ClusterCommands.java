@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of CLUSTER, ASKING, READONLY and READWRITE. A node that is no member of a cluster knows
- * them and refuses them, in the words by which clients recognize such a node.
+ * The rows of CLUSTER, ASKING, READONLY and READWRITE. A node that is not a member of a cluster
+ * knows them and refuses them, in the words by which clients recognize such a node.
  */
 public final class ClusterCommands {
   private static final String OF_NODES = "O(N) with N ranges of slots";
@@ -44,9 +44,9 @@ public final class ClusterCommands {
           "GETKEYSINSLOT <slot> <count>",
           "    Show keys of a slot, in the selected database.",
           "INFO",
-          "    Tell how the cluster is.",
+          "    Return the state of the cluster.",
           "KEYSLOT <key>",
-          "    Tell the slot of a key.",
+          "    Return the slot of a key.",
           "LEAVE <node-id>",
           "    Begin to take a node out of the ring, once others have its data. Rondo's own.",
           "LINKS",
@@ -54,9 +54,9 @@ public final class ClusterCommands {
           "MEMBERS",
           "    Show what each node says of itself and whether it answers. Rondo's own.",
           "MYID",
-          "    Tell the id of this node.",
+          "    Return the id of this node.",
           "MYSHARDID",
-          "    Tell the id of this node's shard, which is the node's.",
+          "    Return the id of this node's shard, which is the node's.",
           "NODES",
           "    Show a line for each node:",
           "    <id> <ip:port@bus-port> <flags> <master> <ping> <pong> <epoch> <link> <slot> ...",
@@ -67,7 +67,7 @@ public final class ClusterCommands {
           "REPLACE <lost-node-id> <new-node-id>",
           "    Begin to put a node that waits to join in a lost one's place. Rondo's own.",
           "REPLICAS <node-id>",
-          "    Show the nodes that hold slots whose writes a node orders.",
+          "    Show the nodes that hold slots that a node coordinates.",
           "SHARDS",
           "    Show the sets of slots that the same nodes serve, with those nodes.",
           "SLOTS",
@@ -87,7 +87,7 @@ public final class ClusterCommands {
     this.background = background;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         ofConnection(
@@ -111,7 +111,7 @@ public final class ClusterCommands {
             .with(repairing())
             .since("3.0.0")
             .complexity("Depends on the subcommand")
-            .summary("Tells about the cluster and changes it."));
+            .summary("Shows and changes the cluster."));
   }
 
   private CommandSpec ofConnection(String name, Handler handler, String summary) {
@@ -131,8 +131,8 @@ public final class ClusterCommands {
           .complexity("O(N) with N keys shown")
           .tips("nondeterministic_output"),
       of("help", 2, HELP, "Explains the subcommands.").flags(LOADING, STALE).since("5.0.0"),
-      varying("info", 2, verbatim(InfoText::of), "Tells how the cluster is."),
-      of("keyslot", 3, SlotKeys::slotOf, "Tells the slot of a key.")
+      varying("info", 2, verbatim(InfoText::of), "Returns the state of the cluster."),
+      of("keyslot", 3, SlotKeys::slotOf, "Returns the slot of a key.")
           .flags(STALE)
           .complexity("O(N) with N bytes in the key"),
       varying("links", 2, topology(TopologyReplies::links), "Shows the connections between nodes.")
@@ -143,8 +143,8 @@ public final class ClusterCommands {
           .complexity(OF_NODES)
           .tips("nondeterministic_output")
           .summary("Shows what each node says of itself and whether it answers."),
-      of("myid", 2, this::myId, "Tells this node's ID.").flags(STALE),
-      varying("myshardid", 2, this::myId, "Tells the ID of this node's shard.").since("7.2.0"),
+      of("myid", 2, this::myId, "Returns this node's ID.").flags(STALE),
+      varying("myshardid", 2, this::myId, "Returns the ID of this node's shard.").since("7.2.0"),
       varying("nodes", 2, verbatim(it -> new NodesText(it).nodes()), "Shows a line for each node.")
           .complexity(OF_NODES),
       varying("shards", 2, topology(TopologyReplies::shards), "Shows slots with their nodes.")
@@ -206,7 +206,7 @@ public final class ClusterCommands {
           .withoutGroupCategory()
           .complexity("O(N) with N ranges of slots")
           .tips("nondeterministic_output")
-          .summary("Shows how comparing replicas goes on, or has it begin.")
+          .summary("Shows the progress of anti-entropy, or starts it.")
     };
   }
 
@@ -291,7 +291,7 @@ public final class ClusterCommands {
     throw new CommandException("ERR Unknown node " + id);
   }
 
-  /** For a node that another told of: the first 16 digits of an id are enough. */
+  /** The first 16 digits of the node's id are enough. */
   private void forget(Invocation call) {
     String text = call.text(2);
     NodeId node =

@@ -5,9 +5,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Nodes' ids as Redis Cluster's clients expect them: 40 hexadecimal digits. A node's own id has 16;
- * they are written again and again until 40 are there, so that every node makes the same of it and
- * people recognize it.
+ * Nodes' ids as Redis Cluster's clients expect them: 40 hexadecimal digits. A node's own id has 16,
+ * which are repeated up to 40: every node derives the same id, and operators recognize it.
  */
 final class ClusterIds {
   private static final int DIGITS = 40;

@@ -41,7 +41,7 @@ public record ClusterReport(
    * @param member what it says of itself
    * @param status whether it can be asked
    * @param clockOffsetMillis by how much its machine's clock is ahead of the time of the cluster;
-   *     null when it has not told
+   *     null when that is unknown
    */
   public record KnownNode(Member member, Status status, @Nullable Long clockOffsetMillis) {
     NodeId id() {

@@ -37,7 +37,7 @@ final class PlanCommands {
   /**
    * @param background makes the rings, which takes a large part of a second when there are many
    *     nodes
-   * @param inCluster makes a handler refuse on a node that is no member of a cluster
+   * @param inCluster makes a handler refuse on a node that is not a member of a cluster
    */
   PlanCommands(
       Supplier<RingChanges> changes, Background background, UnaryOperator<Handler> inCluster) {

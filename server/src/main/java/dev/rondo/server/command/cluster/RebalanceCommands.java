@@ -46,7 +46,7 @@ public final class RebalanceCommands {
     this.background = background;
   }
 
-  /** The row of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container(
@@ -56,7 +56,7 @@ public final class RebalanceCommands {
                     .flags(ADMIN, NOSCRIPT)
                     .withoutGroupCategory()
                     .complexity("O(N) with N slots")
-                    .summary("Tells what other weights of nodes would move, and moves nothing."),
+                    .summary("Returns what other weights of nodes would move, and moves nothing."),
                 CommandSpec.named(
                         "rebalance|help",
                         2,
@@ -64,12 +64,12 @@ public final class RebalanceCommands {
                         HelpReply.of(
                             "REBALANCE",
                             "DRYRUN [WEIGHT <node-id> <weight>] ...",
-                            "    Tell what these weights would move. Nothing is changed."))
+                            "    Return what these weights would move. Nothing is changed."))
                     .flags(LOADING, STALE)
                     .withoutGroupCategory()
                     .summary("Explains the subcommands."))
             .complexity("Depends on the subcommand")
-            .summary("Speaks of how slots are shared among nodes."));
+            .summary("Previews how slots would be shared among nodes."));
   }
 
   private void dryRun(Invocation call) {

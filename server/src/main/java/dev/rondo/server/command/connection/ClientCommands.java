@@ -55,7 +55,7 @@ final class ClientCommands {
           "REPLY (ON|OFF|SKIP)",
           "    Choose which commands of this connection are answered.",
           "SETINFO (LIB-NAME|LIB-VER) <value>",
-          "    Tell which library this client uses.",
+          "    Set which library this client uses.",
           "SETNAME <name>",
           "    Name this connection.",
           "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]",

@@ -39,7 +39,7 @@ public final class ConnectionCommands {
 
   /**
    * @param serverVersion the version of Redis that HELLO names
-   * @param clusterEnabled whether the node is one of a cluster, as HELLO tells
+   * @param clusterEnabled whether the node is one of a cluster, as HELLO reports
    * @param databases how many databases there are
    * @param clock the clock that sessions note their times by
    * @param unblocking ends a client's wait
@@ -72,15 +72,15 @@ public final class ConnectionCommands {
             .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
             .secrets(Login::secrets)
             .complexity("O(1)")
-            .summary("Tells the server who the client is."),
+            .summary("Authenticates the connection."),
         CommandSpec.named("echo", 2, CONNECTION, ConnectionCommands::echo)
             .flags(LOADING, STALE, FAST)
-            .summary("Answers with its argument."),
+            .summary("Returns with its argument."),
         CommandSpec.named("hello", -1, CONNECTION, hello::hello)
             .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
             .secrets(HelloCommand::secrets)
             .since("6.0.0")
-            .summary("Chooses the protocol's version and tells about the server."),
+            .summary("Chooses the protocol's version and describes the server."),
         CommandSpec.named("ping", -1, CONNECTION, ConnectionCommands::ping)
             .flags(FAST, FOR_SUBSCRIBERS)
             .tips("request_policy:all_shards", "response_policy:all_succeeded")

@@ -41,7 +41,9 @@ final class Login {
     call.replyOk();
   }
 
-  /** Lets a client in, or throws what it is told. A failure takes nothing away from it. */
+  /**
+   * Logs a client in, or throws the error for its reply. After a failure the client keeps its user.
+   */
   void authenticate(Invocation call, byte[] user, byte[] password) {
     Account account = users.authenticate(user, password);
     if (account == null) {

@@ -42,7 +42,7 @@ public final class ConsistencyCommands {
             .flags(NOSCRIPT, LOADING, STALE, FAST)
             .complexity("O(N) with N keys")
             .summary(
-                "Shows what this connection's requests ask for and who decided that: CONSISTENCY"
+                "Shows what this connection's requests ask for and what set that: CONSISTENCY"
                     + " [FOR <key> ...]; or sets it: CONSISTENCY <level> | [READ <level>] [WRITE"
                     + " <level>]. The level DEFAULT leaves it to user, key patterns and server."));
   }
@@ -151,7 +151,7 @@ public final class ConsistencyCommands {
         return decision;
       }
     }
-    throw new IllegalArgumentException("nobody decides");
+    throw new IllegalArgumentException("no source sets the level");
   }
 
   private static @Nullable Level levelOrDefault(int argument, Invocation call) {

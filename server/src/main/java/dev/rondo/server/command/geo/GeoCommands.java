@@ -42,17 +42,17 @@ public final class GeoCommands {
             .flags(READONLY)
             .keys(READ)
             .complexity(PER_PLACE)
-            .summary("Tells how far two places are from each other."),
+            .summary("Returns how far two places are from each other."),
         row("geohash", -2, PlaceCommands::geohash)
             .flags(READONLY)
             .keys(READ)
             .complexity(PER_PLACE)
-            .summary("Answers the geohashes of places as text."),
+            .summary("Returns the geohashes of places as text."),
         row("geopos", -2, PlaceCommands::geopos)
             .flags(READONLY)
             .keys(READ)
             .complexity(PER_PLACE)
-            .summary("Answers longitudes and latitudes of places."));
+            .summary("Returns longitudes and latitudes of places."));
   }
 
   private static List<CommandSpec> searches() {

@@ -12,7 +12,7 @@ import java.util.Locale;
  * The arguments of HEXPIRE and its like behind the key: a time, a condition, and {@code FIELDS
  * count field...} (Redis command page HEXPIRE).
  *
- * @param expireAtMillis the last millisecond since 1970 at which the fields shall be there
+ * @param expireAtMillis the last millisecond since 1970 at which the fields exist
  * @param condition what must be true of a field's present expiry
  * @param fields the fields, as often as they are named
  */

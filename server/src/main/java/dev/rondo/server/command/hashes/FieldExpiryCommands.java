@@ -54,15 +54,15 @@ final class FieldExpiryCommands {
             .keys(KeySpec.one("RW", "update"))
             .summary("Removes the expiry of fields."),
         telling("hexpiretime", at -> (at + 999) / 1000)
-            .summary("Answers when fields expire, as Unix times in seconds."),
+            .summary("Returns when fields expire, as Unix times in seconds."),
         telling("hpexpiretime", at -> at)
-            .summary("Answers when fields expire, as Unix times in milliseconds."),
+            .summary("Returns when fields expire, as Unix times in milliseconds."),
         telling("httl", at -> (at - clock.millis() + 999) / 1000)
             .tips("nondeterministic_output")
-            .summary("Answers in how many seconds fields expire."),
+            .summary("Returns in how many seconds fields expire."),
         telling("hpttl", at -> Math.max(0, at - clock.millis()))
             .tips("nondeterministic_output")
-            .summary("Answers in how many milliseconds fields expire."));
+            .summary("Returns in how many milliseconds fields expire."));
   }
 
   private static CommandSpec expiring(

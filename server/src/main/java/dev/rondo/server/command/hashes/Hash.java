@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hash as it is at a moment: its fields without those that have expired. An absent key is a hash
- * without fields. What it gives away is not to be changed.
+ * without fields. The arrays that it returns must not be changed.
  */
 final class Hash {
   private final @Nullable MapElements elements;

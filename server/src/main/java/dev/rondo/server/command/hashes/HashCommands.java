@@ -49,11 +49,11 @@ public final class HashCommands {
         row("hexists", 3, reads::hexists)
             .flags(READONLY, FAST)
             .keys(LOOK)
-            .summary("Tells whether a hash has a field."),
+            .summary("Returns whether a hash has a field."),
         row("hget", 3, reads::hget)
             .flags(READONLY, FAST)
             .keys(READ)
-            .summary("Answers the value of a field."),
+            .summary("Returns the value of a field."),
         row("hsetnx", 4, HashWrites::hsetnx)
             .flags(WRITE, DENYOOM, FAST)
             .keys(KeySpec.one("RW", "insert"))
@@ -62,7 +62,7 @@ public final class HashCommands {
             .flags(READONLY, FAST)
             .keys(LOOK)
             .since("3.2.0")
-            .summary("Answers how many bytes the value of a field has."));
+            .summary("Returns how many bytes the value of a field has."));
   }
 
   private List<CommandSpec> ofSeveralFields() {
@@ -77,11 +77,11 @@ public final class HashCommands {
             .flags(READONLY, FAST)
             .keys(READ)
             .complexity(PER_FIELD)
-            .summary("Answers the values of several fields."),
+            .summary("Returns the values of several fields."),
         setter("hmset")
             .deprecated("4.0.0", "`HSET` with multiple field-value pairs")
             .summary("Gives fields values: the old name of HSET."),
-        setter("hset").summary("Gives fields values, and tells how many fields are new."));
+        setter("hset").summary("Gives fields values, and returns how many fields are new."));
   }
 
   private static CommandSpec setter(String name) {
@@ -109,20 +109,20 @@ public final class HashCommands {
 
   private List<CommandSpec> ofAllFields() {
     return List.of(
-        listing("hgetall", reads::hgetall).summary("Answers all fields with their values."),
-        listing("hkeys", reads::hkeys).summary("Answers the names of all fields."),
-        listing("hvals", reads::hvals).summary("Answers the values of all fields."),
+        listing("hgetall", reads::hgetall).summary("Returns all fields with their values."),
+        listing("hkeys", reads::hkeys).summary("Returns the names of all fields."),
+        listing("hvals", reads::hvals).summary("Returns the values of all fields."),
         row("hlen", 2, reads::hlen)
             .flags(READONLY, FAST)
             .keys(LOOK)
-            .summary("Answers how many fields a hash has."),
+            .summary("Returns how many fields a hash has."),
         row("hrandfield", -2, reads::hrandfield)
             .flags(READONLY)
             .keys(READ)
             .tips("nondeterministic_output")
             .since("6.2.0")
             .complexity(PER_SIZE)
-            .summary("Answers fields drawn at random."),
+            .summary("Returns fields drawn at random."),
         row("hscan", -3, reads::hscan)
             .flags(READONLY)
             .keys(READ)

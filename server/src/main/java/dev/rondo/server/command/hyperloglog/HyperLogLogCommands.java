@@ -50,7 +50,7 @@ public final class HyperLogLogCommands {
                         "RW because it may change the internal representation of the key, and"
                             + " propagate to replicas"))
             .complexity("O(N) for N keys")
-            .summary("Tells about how many different elements HyperLogLogs have seen."),
+            .summary("Estimates how many different elements HyperLogLogs have seen."),
         row("pfmerge", this::pfmerge)
             .flags(WRITE, DENYOOM)
             .repeatable()

@@ -8,7 +8,7 @@ import java.util.Locale;
  * The options of COPY.
  *
  * @param database where the copy goes
- * @param replace whether it may replace what is there
+ * @param replace whether it may replace an existing key
  */
 record CopyOptions(int database, boolean replace) {
   /**

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
  *
  * <p>A small collection is answered whole, whatever the cursor and COUNT, as Redis does. A larger
  * one is walked through in the order of a hash of its elements, and a cursor is the hash to go on
- * from. So cursors survive restarts and changes: an element that is there from the first page to
- * the last is answered, and only once unless the collection becomes small meanwhile.
+ * from. So cursors survive restarts and changes: an element that exists from the first page to the
+ * last is returned, and only once unless the collection becomes small meanwhile.
  */
 public final class ElementScan {
   /** Collections up to this size are answered whole. */

@@ -33,7 +33,7 @@ public final class EntryCommand {
     this.clock = clock;
   }
 
-  /** The rows of this concept. */
+  /** The rows for the command table. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("entry", 2, RONDO, this::entry)
@@ -41,7 +41,7 @@ public final class EntryCommand {
             .keys(KeySpec.one("RO"))
             .complexity("O(1)")
             .summary(
-                "Tells what this node's replica has under a key: state, type, version, bytes, and"
+                "Returns what this node's replica has under a key: state, type, version, bytes, and"
                     + " when it was created and changed and expires, in milliseconds since 1970."));
   }
 

@@ -4,7 +4,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.entry.Entry;
 
 /**
- * How a command says when a key ends.
+ * How a command says when a key expires.
  *
  * @param unitMillis what its numbers count, in milliseconds
  * @param absolute whether they count from 1970 on, rather than from now on

@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
-/** The rows of the commands that set, remove or show when a key ends. */
+/** The rows of the commands that set, remove or show when a key expires. */
 final class ExpiryCommands {
   private static final int NO_KEY = -2;
   private static final int NO_EXPIRY = -1;
@@ -50,17 +50,17 @@ final class ExpiryCommands {
         show("ttl", at -> toSeconds(millisUntil(at)))
             .tips("nondeterministic_output")
             .since("1.0.0")
-            .summary("Tells after how many seconds a key ends."),
+            .summary("Returns after how many seconds a key expires."),
         show("pttl", this::millisUntil)
             .tips("nondeterministic_output")
             .since("2.6.0")
-            .summary("Tells after how many milliseconds a key ends."),
+            .summary("Returns after how many milliseconds a key expires."),
         show("expiretime", ExpiryCommands::toSeconds)
             .since("7.0.0")
-            .summary("Tells at which moment a key ends, in seconds since 1970."),
+            .summary("Returns at which moment a key expires, in seconds since 1970."),
         show("pexpiretime", LongUnaryOperator.identity())
             .since("7.0.0")
-            .summary("Tells at which moment a key ends, in milliseconds since 1970."));
+            .summary("Returns at which moment a key expires, in milliseconds since 1970."));
   }
 
   private static CommandSpec expire(String name, ExpireTime time) {

@@ -71,10 +71,10 @@ final class ObjectCommands {
                     .summary("Explains the subcommands."),
                 inspecting("object|idletime", this::idleTime)
                     .since("2.2.3")
-                    .summary("Tells for how many seconds a key was not used."),
+                    .summary("Returns for how many seconds a key was not used."),
                 inspecting("object|freq", this::frequency)
                     .since("4.0.0")
-                    .summary("Tells how often a key is used, where an LFU policy counts that."),
+                    .summary("Returns how often a key is used, where an LFU policy counts that."),
                 inspecting("object|refcount", ObjectCommands::references)
                     .since("2.2.3")
                     .summary("Counts the references to a value."))

@@ -39,7 +39,7 @@ final class ReplicaWait {
 
   /**
    * @param wanted how many replicas besides the first
-   * @param timeoutMillis how long; 0 for as long as the client is there
+   * @param timeoutMillis how long; 0 for as long as the client is connected
    */
   ReplicaWait(Invocation call, Timer timer, InstantSource clock, long wanted, long timeoutMillis) {
     this.call = call;

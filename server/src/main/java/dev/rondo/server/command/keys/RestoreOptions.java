@@ -8,7 +8,7 @@ import java.util.Locale;
 /**
  * The options of RESTORE.
  *
- * @param replace REPLACE: whether the key may replace what is there
+ * @param replace REPLACE: whether the key may replace an existing one
  * @param absoluteTime ABSTTL: whether the time to live is a moment rather than a duration
  * @param idleMillis IDLETIME in milliseconds; -1 without it
  * @param frequency FREQ; -1 without it

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record ScanOptions(KeyFilter filter, long count, @Nullable String typeName) {
   private static final long DEFAULT_COUNT = 10;
 
-  /** Reads options from position {@code from} to the end; of several alike the last one counts. */
+  /** Reads options from position {@code from} to the end; if one is repeated, the last counts. */
   static ScanOptions parse(byte[][] arguments, int from) {
     return parse(arguments, from, true);
   }

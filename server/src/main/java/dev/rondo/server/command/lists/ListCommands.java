@@ -142,7 +142,7 @@ public final class ListCommands {
         row("lindex", 3, ItemCommands::lindex)
             .flags(READONLY)
             .keys(READ)
-            .summary("Answers the item at an index."),
+            .summary("Returns the item at an index."),
         row("llen", 2, ItemCommands::llen)
             .flags(READONLY, FAST)
             .keys(KeySpec.one("RO"))
@@ -152,12 +152,12 @@ public final class ListCommands {
             .keys(READ)
             .since("6.0.6")
             .complexity(PER_SEARCH)
-            .summary("Tells at which indexes a value stands."),
+            .summary("Returns at which indexes a value stands."),
         row("lrange", 4, ItemCommands::lrange)
             .flags(READONLY)
             .keys(READ)
             .complexity("O(N) for N items in the answer")
-            .summary("Answers the items of a range of indexes."));
+            .summary("Returns the items of a range of indexes."));
   }
 
   private static List<CommandSpec> changes() {

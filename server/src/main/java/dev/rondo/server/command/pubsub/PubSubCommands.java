@@ -56,7 +56,7 @@ public final class PubSubCommands {
   /**
    * @param subscriptions this node's
    * @param broadcast reaches the other nodes' clients
-   * @param countsAllNodes whether PUBSUB speaks of the clients of all nodes
+   * @param countsAllNodes whether PUBSUB counts the clients of all nodes
    */
   public PubSubCommands(
       Subscriptions subscriptions, Broadcast broadcast, BooleanSupplier countsAllNodes) {
@@ -160,7 +160,7 @@ public final class PubSubCommands {
                 .summary("Counts the subscribers of shard channels."))
         .complexity("Depends on the subcommand")
         .since("2.8.0")
-        .summary("Looks at who listens to what.");
+        .summary("Shows channels and their subscribers.");
   }
 
   private static CommandSpec inspecting(String name, int arity, Handler handler) {

@@ -86,7 +86,7 @@ final class FunctionRows {
                 .flags(NOSCRIPT)
                 .tips("nondeterministic_output_order")
                 .complexity("O(N) with N functions")
-                .summary("Tells which libraries there are, and their functions."),
+                .summary("Returns which libraries there are, and their functions."),
             row("dump", 2, functions::dump)
                 .flags(NOSCRIPT)
                 .complexity("O(N) with N libraries")
@@ -105,7 +105,7 @@ final class FunctionRows {
                     "nondeterministic_output",
                     "request_policy:all_shards",
                     "response_policy:special")
-                .summary("Tells which function runs, and how many there are."),
+                .summary("Returns which function runs, and how many there are."),
             row("help", 2, HELP).flags(LOADING, STALE).summary("Explains the subcommands."))
         .since("7.0.0")
         .complexity("Depends on the subcommand")

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has an interpreter load libraries, and finds out what functions they register. */
+/** Loads libraries into an interpreter, and finds the functions that they register. */
 final class LibraryLoader {
   private static final Logger LOG = LoggerFactory.getLogger("dev.rondo.script");
 
@@ -57,7 +57,7 @@ final class LibraryLoader {
     return new Library(bare.name(), bare.sha(), bare.body(), functions);
   }
 
-  /** Has an interpreter know a library that was loaded before, elsewhere or by another thread. */
+  /** Gives an interpreter a library that was loaded before, elsewhere or by another thread. */
   void prepare(LuaState lua, Library library, Execution execution) {
     if (!lua.hasLibrary(library.id())) {
       var unused = load(lua, library.id(), LibrarySource.of(library.body()).code(), execution);

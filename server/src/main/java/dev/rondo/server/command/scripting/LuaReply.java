@@ -23,7 +23,7 @@ final class LuaReply {
   private final boolean booleans;
 
   /**
-   * @param call is told of errors
+   * @param call is notified of errors
    * @param booleans whether the script chose RESP3, where truth values are a type
    */
   LuaReply(Invocation call, ReplyWriter out, boolean booleans) {

@@ -20,7 +20,7 @@ interface Program {
   Set<Script.Flag> flags();
 
   /**
-   * Has an interpreter know it, on whose thread this is called.
+   * Loads it into an interpreter; called on that interpreter's thread.
    *
    * @throws dev.rondo.server.command.CommandException when it cannot be compiled
    */

@@ -49,7 +49,7 @@ final class ProgramRunner {
     this.isSpread = isSpread;
   }
 
-  /** A program's end, and how it is to be told. */
+  /** A program's result, and how to reply with it. */
   private record Ended(Program program, LuaOutcome outcome, boolean resp3) {}
 
   /** How many keys a call names. */

@@ -77,7 +77,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   /**
    * @param session a session of the script's own: what it selects is not for its client
-   * @param subscriptions those whom PUBLISH would reach
+   * @param subscriptions the subscribers that PUBLISH would reach
    */
   ScriptCommands(
       Invocation call,
@@ -177,7 +177,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     replies.release();
   }
 
-  /** Nobody is told of what has not happened yet, and may be done again. */
+  /** Nothing is published yet, because the script may still fail or run again. */
   private LuaData publishLater(CommandSpec spec, byte[][] arguments) {
     execution.afterCommit(
         () ->

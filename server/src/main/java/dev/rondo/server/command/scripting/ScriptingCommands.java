@@ -59,7 +59,7 @@ public final class ScriptingCommands {
   /**
    * @param libraries the functions that FCALL calls
    * @param exchange shows them to the other nodes
-   * @param subscriptions those whom a script's PUBLISH reaches
+   * @param subscriptions the subscribers that a script's PUBLISH reaches
    * @param inCluster whether this node is a member of a cluster
    * @param isSpread whether keys of different slots have different coordinators
    */
@@ -156,7 +156,7 @@ public final class ScriptingCommands {
                 .tips("request_policy:all_shards", "response_policy:agg_logical_and")
                 .complexity("O(N) with N scripts")
                 .since("2.6.0")
-                .summary("Tells which scripts the server knows."),
+                .summary("Returns which scripts the server knows."),
             row("flush", -2, this::flush)
                 .flags(NOSCRIPT, EVERYWHERE)
                 .repeatable()
@@ -180,7 +180,7 @@ public final class ScriptingCommands {
                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N) with N bytes of script")
                 .since("2.6.0")
-                .summary("Has the server know a script."))
+                .summary("Loads a script into the cache."))
         .since("2.6.0")
         .complexity("Depends on the subcommand")
         .summary("Manages the scripts that the server knows.");
@@ -191,8 +191,8 @@ public final class ScriptingCommands {
   }
 
   /**
-   * Who debugs a script expects that nothing of what it does lasts, so its client runs none from
-   * then on: redis-cli does not look at the answer.
+   * A user who debugs a script expects no lasting changes, and redis-cli ignores the refusal. So
+   * this client may run no scripts from then on.
    */
   private static void debug(Invocation call) {
     if (call.argumentIs(2, "no")) {

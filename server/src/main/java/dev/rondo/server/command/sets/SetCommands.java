@@ -53,7 +53,7 @@ public final class SetCommands {
             .repeatable()
             .keys(KeySpec.one("RW", "insert"))
             .complexity(PER_MEMBER)
-            .summary("Puts members into a set, and tells how many of them are new."),
+            .summary("Puts members into a set, and returns how many of them are new."),
         row("smove", 4, MemberCommands::smove)
             .flags(WRITE, FAST)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
@@ -71,23 +71,23 @@ public final class SetCommands {
         row("scard", 2, MemberCommands::scard)
             .flags(READONLY, FAST)
             .keys(LOOK)
-            .summary("Answers how many members a set has."),
+            .summary("Returns how many members a set has."),
         row("sismember", 3, MemberCommands::sismember)
             .flags(READONLY, FAST)
             .keys(LOOK)
-            .summary("Tells whether something is in a set."),
+            .summary("Returns whether something is in a set."),
         row("smembers", 2, MemberCommands::smembers)
             .flags(READONLY)
             .keys(READ)
             .tips("nondeterministic_output_order")
             .complexity(PER_SIZE)
-            .summary("Answers all members of a set."),
+            .summary("Returns all members of a set."),
         row("smismember", -3, MemberCommands::smismember)
             .flags(READONLY, FAST)
             .keys(READ)
             .since("6.2.0")
             .complexity(PER_MEMBER)
-            .summary("Tells of several things whether each is in a set."),
+            .summary("Checks for several values whether each is in a set."),
         row("sscan", -3, MemberCommands::sscan)
             .flags(READONLY)
             .keys(READ)
@@ -110,20 +110,20 @@ public final class SetCommands {
             .keys(READ)
             .tips("nondeterministic_output")
             .complexity("O(1) without a count, " + PER_SIZE)
-            .summary("Answers members drawn at random."));
+            .summary("Returns members drawn at random."));
   }
 
   private static List<CommandSpec> algebra() {
     return List.of(
         answering("sdiff", SetAlgebra::difference)
             .complexity(PER_ALL)
-            .summary("Answers what is in the first set and in none of the others."),
+            .summary("Returns what is in the first set and in none of the others."),
         storing(Events.SDIFFSTORE, KeySpec.one("OW", "update"), SetAlgebra::difference)
             .complexity(PER_ALL)
             .summary("Makes a key a set of what is in the first set and in none of the others."),
         answering("sinter", SetAlgebra::intersection)
             .complexity(PER_SMALLEST)
-            .summary("Answers what several sets have in common."),
+            .summary("Returns what several sets have in common."),
         row("sintercard", -3, AlgebraCommands::sintercard)
             .flags(READONLY)
             .keys(
@@ -140,7 +140,7 @@ public final class SetCommands {
             .summary("Makes a key a set of what several sets have in common."),
         answering("sunion", SetAlgebra::union)
             .complexity(PER_ALL)
-            .summary("Answers what is in any of several sets."),
+            .summary("Returns what is in any of several sets."),
         storing(Events.SUNIONSTORE, KeySpec.one("OW", "update"), SetAlgebra::union)
             .complexity(PER_ALL)
             .summary("Makes a key a set of what is in any of several sets."));

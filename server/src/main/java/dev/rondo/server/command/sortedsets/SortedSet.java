@@ -76,7 +76,7 @@ public final class SortedSet {
     return new ScoredMember(member(rank), score(rank));
   }
 
-  /** The score of a member, if it is there. */
+  /** The score of a member, if it exists. */
   public OptionalDouble scoreOf(byte[] member) {
     byte[] value = elements == null ? null : elements.get(member);
     return value == null ? OptionalDouble.empty() : OptionalDouble.of(Scores.decode(value));
@@ -86,7 +86,7 @@ public final class SortedSet {
     return elements != null && elements.contains(member);
   }
 
-  /** The rank of a member, if it is there. */
+  /** The rank of a member, if it exists. */
   public OptionalInt rankOf(byte[] member) {
     byte[] value = elements == null ? null : elements.get(member);
     return value == null ? OptionalInt.empty() : OptionalInt.of(order().rankOf(member, value));

@@ -101,32 +101,32 @@ public final class SortedSetCommands {
             .keys(READ)
             .since("1.2.0")
             .complexity(PER_LOOKUP)
-            .summary("Answers the score of a member."),
+            .summary("Returns the score of a member."),
         row("zmscore", -3, MemberCommands::zmscore)
             .flags(READONLY, FAST)
             .keys(READ)
             .since("6.2.0")
             .complexity("O(M*log(N)) for M of N members")
-            .summary("Answers the scores of several members."),
+            .summary("Returns the scores of several members."),
         row("zrank", -3, MemberCommands.rank(false))
             .flags(READONLY, FAST)
             .keys(READ)
             .since("2.0.0")
             .complexity(PER_LOOKUP)
-            .summary("Tells how many members stand before one, from the lowest score."),
+            .summary("Returns how many members stand before one, from the lowest score."),
         row("zrevrank", -3, MemberCommands.rank(true))
             .flags(READONLY, FAST)
             .keys(READ)
             .since("2.0.0")
             .complexity(PER_LOOKUP)
-            .summary("Tells how many members stand before one, from the highest score."),
+            .summary("Returns how many members stand before one, from the highest score."),
         row("zrandmember", -2, members::zrandmember)
             .flags(READONLY)
             .keys(READ)
             .tips("nondeterministic_output")
             .since("6.2.0")
             .complexity("O(N) with N members")
-            .summary("Answers members drawn at random."),
+            .summary("Returns members drawn at random."),
         row("zscan", -3, MemberCommands::zscan)
             .flags(READONLY)
             .keys(READ)
@@ -143,7 +143,7 @@ public final class SortedSetCommands {
             .keys(READ)
             .since("1.2.0")
             .complexity(PER_RANGE)
-            .summary("Answers the members of a range of ranks, scores or bytes."),
+            .summary("Returns the members of a range of ranks, scores or bytes."),
         row("zrangestore", -5, RangeCommands::zrangestore)
             .flags(WRITE, DENYOOM)
             .keys(REPLACE, KeySpec.at(2, "RO", "access"))
@@ -170,23 +170,23 @@ public final class SortedSetCommands {
         oldRange("zrangebylex", RangeQuery.Kind.MEMBER, false)
             .since("2.8.9")
             .deprecated("6.2.0", "`ZRANGE` with the `BYLEX` argument")
-            .summary("Answers the members of a range of bytes."),
+            .summary("Returns the members of a range of bytes."),
         oldRange("zrangebyscore", RangeQuery.Kind.SCORE, false)
             .since("1.0.5")
             .deprecated("6.2.0", "`ZRANGE` with the `BYSCORE` argument")
-            .summary("Answers the members of a range of scores."),
+            .summary("Returns the members of a range of scores."),
         oldRange("zrevrange", RangeQuery.Kind.RANK, true)
             .since("1.2.0")
             .deprecated("6.2.0", "`ZRANGE` with the `REV` argument")
-            .summary("Answers the members of a range of ranks, the highest score first."),
+            .summary("Returns the members of a range of ranks, the highest score first."),
         oldRange("zrevrangebylex", RangeQuery.Kind.MEMBER, true)
             .since("2.8.9")
             .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYLEX` arguments")
-            .summary("Answers the members of a range of bytes, the highest first."),
+            .summary("Returns the members of a range of bytes, the highest first."),
         oldRange("zrevrangebyscore", RangeQuery.Kind.SCORE, true)
             .since("2.2.0")
             .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYSCORE` arguments")
-            .summary("Answers the members of a range of scores, the highest first."));
+            .summary("Returns the members of a range of scores, the highest first."));
   }
 
   private static CommandSpec oldRange(String name, RangeQuery.Kind kind, boolean reverse) {
@@ -219,16 +219,16 @@ public final class SortedSetCommands {
     return List.of(
         shown("zdiff", CombineCommands.show(CombineCommands::difference, Kind.SHOW_DIFFERENCE))
             .since("6.2.0")
-            .summary("Answers the members of one sorted set that others do not have."),
+            .summary("Returns the members of one sorted set that others do not have."),
         shown("zinter", CombineCommands.show(CombineCommands::intersection, Kind.SHOW))
             .since("6.2.0")
-            .summary("Answers the members that several sorted sets have in common."),
+            .summary("Returns the members that several sorted sets have in common."),
         shown("zintercard", CombineCommands::zintercard)
             .since("7.0.0")
             .summary("Counts the members that several sorted sets have in common."),
         shown("zunion", CombineCommands.show(CombineCommands::union, Kind.SHOW))
             .since("6.2.0")
-            .summary("Answers the members that any of several sorted sets has."));
+            .summary("Returns the members that any of several sorted sets has."));
   }
 
   private static CommandSpec shown(String name, Handler handler) {

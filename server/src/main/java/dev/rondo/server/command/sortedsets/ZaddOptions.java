@@ -7,7 +7,7 @@ import java.util.Locale;
 /**
  * The options of ZADD.
  *
- * @param onlyNew NX: members that are there stay as they are
+ * @param onlyNew NX: members that exist stay as they are
  * @param onlyPresent XX: members that are missing are not added
  * @param onlyGreater GT: a score is replaced by greater ones only
  * @param onlyLess LT: a score is replaced by smaller ones only

@@ -50,7 +50,7 @@ final class GroupEdits {
     changed.put(id, Optional.of(delivery));
   }
 
-  /** Has an entry pend no more. */
+  /** Removes an entry from the pending ones. */
   void settle(StreamId id) {
     removeFromOwners(id);
     edits.remove(StreamKeys.pending(group.name(), id));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What XREAD and XREADGROUP are asked for.
  *
  * @param count how many entries of a stream at most; 0 for all
- * @param timeoutMillis for how long the client waits, 0 for ever; -1 when it does not
+ * @param timeoutMillis for how long the client waits, 0 forever; -1 when it does not
  * @param reader for which group and consumer; null for XREAD
  * @param acknowledged whether what is answered is not pending afterwards
  * @param firstKey the position of the first key

@@ -32,7 +32,7 @@ public final class StreamCommands {
   private final InfoCommands info;
 
   /**
-   * @param clock tells for how long entries have been pending and consumers idle
+   * @param clock measures how long entries have been pending and consumers idle
    */
   public StreamCommands(InstantSource clock) {
     this.pending = new PendingCommands(clock);
@@ -86,12 +86,12 @@ public final class StreamCommands {
             .flags(READONLY)
             .keys(READ)
             .complexity(PER_ANSWER)
-            .summary("Answers the entries between two ids."),
+            .summary("Returns the entries between two ids."),
         row("xrevrange", -4, EntryCommands.range(true))
             .flags(READONLY)
             .keys(READ)
             .complexity(PER_ANSWER)
-            .summary("Answers the entries between two ids, the highest first."));
+            .summary("Returns the entries between two ids, the highest first."));
   }
 
   private static List<CommandSpec> waits() {
@@ -102,7 +102,7 @@ public final class StreamCommands {
             .keys(streams(1))
             .movableKeys(ReadOptions::keyUses)
             .complexity(PER_ANSWER)
-            .summary("Answers the entries of streams behind given ids, and may wait for some."),
+            .summary("Returns the entries of streams behind given ids, and may wait for some."),
         row("xreadgroup", -7, ReadCommands::xreadgroup)
             .flags(WRITE)
             .waits(new ReadWaiting(true))
@@ -124,13 +124,13 @@ public final class StreamCommands {
             .repeatable()
             .keys(UPDATE)
             .complexity(PER_ID)
-            .summary("Has entries pend no more for a group."),
+            .summary("Acknowledges pending entries of a group."),
         row("xpending", -3, pending::xpending)
             .flags(READONLY)
             .keys(READ)
             .tips(UNCERTAIN)
             .complexity(PER_ANSWER)
-            .summary("Tells what is pending for a group."),
+            .summary("Returns what is pending for a group."),
         row("xclaim", -6, ClaimCommands::xclaim)
             .flags(WRITE, FAST)
             .keys(UPDATE)
@@ -182,7 +182,7 @@ public final class StreamCommands {
                 .repeatable()
                 .keys(KeySpec.at(2, "RW", "update"))
                 .complexity(LOOK_UP)
-                .summary("Tells up to where a group has come."))
+                .summary("Returns up to where a group has come."))
         .complexity("Depends on the subcommand")
         .since("5.0.0")
         .summary("Manages the groups of a stream.");
@@ -197,12 +197,12 @@ public final class StreamCommands {
                 .keys(KeySpec.at(2, "RO", "access"))
                 .tips(UNCERTAIN)
                 .complexity("O(log(N)) for each consumer")
-                .summary("Tells about the consumers of a group."),
+                .summary("Describes the consumers of a group."),
             row("xinfo|groups", 3, InfoCommands::groups)
                 .flags(READONLY)
                 .keys(KeySpec.at(2, "RO", "access"))
                 .complexity("O(log(N)) for each group")
-                .summary("Tells about the groups of a stream."),
+                .summary("Describes the groups of a stream."),
             row("xinfo|help", 2, InfoCommands.HELP)
                 .flags(LOADING, STALE)
                 .summary("Explains the subcommands."),
@@ -210,10 +210,10 @@ public final class StreamCommands {
                 .flags(READONLY)
                 .keys(KeySpec.at(2, "RO", "access"))
                 .complexity("O(log(N)); with FULL, for each entry and group in the answer")
-                .summary("Tells about a stream."))
+                .summary("Describes a stream."))
         .complexity("Depends on the subcommand")
         .since("5.0.0")
-        .summary("Tells about a stream, its groups and their consumers.");
+        .summary("Describes a stream, its groups and their consumers.");
   }
 
   private static CommandSpec row(String name, int arity, Handler handler) {

@@ -195,7 +195,7 @@ final class StreamView {
   }
 
   /**
-   * The elements whose keys begin alike.
+   * The elements whose keys have a common prefix.
    *
    * @param from the place of the first
    * @param to the place behind the last

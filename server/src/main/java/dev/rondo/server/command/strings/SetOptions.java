@@ -21,7 +21,7 @@ record SetOptions(
     ALWAYS,
     /** NX: only a new key. */
     IF_ABSENT,
-    /** XX: only a key that is there. */
+    /** XX: only a key that exists. */
     IF_PRESENT;
 
     boolean holds(boolean present) {

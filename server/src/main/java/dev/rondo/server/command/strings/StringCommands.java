@@ -49,18 +49,18 @@ public final class StringCommands {
         row("get", 2, GetCommand::get)
             .flags(READONLY, FAST)
             .keys(READ)
-            .summary("Answers the string a key holds."),
+            .summary("Returns the string a key holds."),
         row("getdel", 2, GetCommand::getdel)
             .flags(WRITE, FAST)
             .keys(KeySpec.one("RW", "access", "delete"))
             .since("6.2.0")
-            .summary("Answers the string a key holds, and deletes the key."),
+            .summary("Returns the string a key holds, and deletes the key."),
         row("getex", -2, GetCommand::getex)
             .flags(WRITE, FAST)
             .repeatableWhen(args -> !Bytes.containsWord(args, 2, "EXAT", "PXAT"))
             .keys(READ_AND_UPDATE.withNotes("RW and UPDATE because it changes the TTL"))
             .since("6.2.0")
-            .summary("Answers the string a key holds, and sets or removes its expiry."),
+            .summary("Returns the string a key holds, and sets or removes its expiry."),
         row("set", -3, SetCommand::set)
             .flags(WRITE, DENYOOM)
             .repeatableWhen(args -> !Bytes.containsWord(args, 3, "NX", "XX", "GET"))
@@ -112,7 +112,7 @@ public final class StringCommands {
             .keys(KeySpec.allFrom(1, 1, "RO", "access"))
             .complexity("O(N) for N keys")
             .tips("request_policy:multi_shard")
-            .summary("Answers the strings several keys hold."),
+            .summary("Returns the strings several keys hold."),
         row("mset", -3, MultiKeyCommands::mset)
             .flags(WRITE, DENYOOM)
             .repeatable()
@@ -151,7 +151,7 @@ public final class StringCommands {
             .since("2.0.0")
             .complexity("O(N) for a new value of N bytes")
             .summary("Puts bytes behind the string a key holds."),
-        substring("getrange").since("2.4.0").summary("Answers a part of the string a key holds."),
+        substring("getrange").since("2.4.0").summary("Returns a part of the string a key holds."),
         row("setrange", 4, ranges::setrange)
             .flags(WRITE, DENYOOM)
             .repeatable()
@@ -163,10 +163,10 @@ public final class StringCommands {
             .flags(READONLY, FAST)
             .keys(KeySpec.one("RO"))
             .since("2.2.0")
-            .summary("Answers how many bytes the string of a key has."),
+            .summary("Returns how many bytes the string of a key has."),
         substring("substr")
             .deprecated("2.0.0", "`GETRANGE`")
-            .summary("Answers a part of a string: the old name of GETRANGE."));
+            .summary("Returns a part of a string: the old name of GETRANGE."));
   }
 
   private static CommandSpec substring(String name) {

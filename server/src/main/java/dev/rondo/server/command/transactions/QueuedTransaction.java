@@ -60,7 +60,7 @@ public final class QueuedTransaction {
   /**
    * The replies of the commands, one behind the other.
    *
-   * @param buffer to be released by who takes them
+   * @param buffer to be released by the receiver
    * @param lengths the length of each in bytes
    */
   public record Replies(ReplyBuffer buffer, List<Long> lengths) {}
@@ -171,7 +171,7 @@ public final class QueuedTransaction {
     return commands.stream().filter(condition).toList();
   }
 
-  /** Whether it may be run again when nobody knows whether it already ran. */
+  /** Whether it may be run again when it is unknown whether it already ran. */
   public boolean isRepeatable() {
     return watched.size() == 0
         && commands.stream().allMatch(queued -> queued.spec().isRepeatable(queued.arguments()));
@@ -206,7 +206,7 @@ public final class QueuedTransaction {
     }
   }
 
-  /** One run; a completion, so that replies nobody will see are released. */
+  /** One run; a completion, so that unused replies are released. */
   private final class Run implements Completion<Optional<Replies>> {
     private final Dispatcher dispatcher;
     private final Session session;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replays a session recorded with Redis 7.0.15, and compares what it tells of its commands. */
+/** Replays a session recorded with Redis 7.0.15, and compares what it reports of its commands. */
 final class AdminTranscriptTest {
   private AdminClient node;
 

@@ -100,7 +100,7 @@ final class HashCommandsTest {
     assertThat(Objects.requireNonNull(harness.entry("h")).clock()).isNotEqualTo(before.clock());
   }
 
-  /** Fields that are there all the time come exactly once, whatever happens to others meanwhile. */
+  /** Fields that exist all the time come exactly once, whatever happens to others meanwhile. */
   @Test
   void scanReturnsEveryLastingElement() {
     for (int i = 0; i < 2_000; i++) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Two nodes change the same list at once and are merged: where both put an item at one position,
- * both items are there.
+ * both items exist.
  */
 final class ListSiblingsTest {
   private CommandHarness one;
