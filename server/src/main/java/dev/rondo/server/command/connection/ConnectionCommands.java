@@ -75,7 +75,7 @@ public final class ConnectionCommands {
             .summary("Authenticates the connection."),
         CommandSpec.named("echo", 2, CONNECTION, ConnectionCommands::echo)
             .flags(LOADING, STALE, FAST)
-            .summary("Returns with its argument."),
+            .summary("Answers with its argument."),
         CommandSpec.named("hello", -1, CONNECTION, hello::hello)
             .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
             .secrets(HelloCommand::secrets)
