@@ -41,6 +41,9 @@ public final class ClockComparison {
 
   private static final long OTHERS_ERROR_NANOS = 20 * NANOS_PER_MILLI;
 
+  /** A larger change of the machine's clock against the monotonic one is a jump. */
+  private static final long JUMP_NANOS = 20 * NANOS_PER_MILLI;
+
   /** Older readings do not count. */
   private static final long FRESH_NANOS = 10_000 * NANOS_PER_MILLI;
 
@@ -72,8 +75,14 @@ public final class ClockComparison {
   private int ticks;
   private int next;
 
-  /** The machine's clock at the last tick. */
-  private long machineNanos;
+  /** The offset of the machine's clock after its last jump. */
+  private volatile long machineNanos;
+
+  /** When it last jumped; at first, when this node started. */
+  private long jumpedNanos;
+
+  /** Whether it has jumped since it was compared with the others. */
+  private boolean isInDoubt;
 
   private volatile boolean ready;
 
@@ -102,12 +111,16 @@ public final class ClockComparison {
     this.members = members;
     this.ring = ring;
     this.startedNanos = nanoClock.getAsLong();
+    this.jumpedNanos = startedNanos;
     this.machineNanos = clock.machineOriginNanos();
   }
 
-  /** Whether commands may use this node's time: the nodes agree on it, or did not agree in time. */
+  /**
+   * Whether commands may use this node's time: the nodes agree on it, or did not agree in time. The
+   * time of a machine that was suspended is behind until it was compared again.
+   */
   public boolean isReady() {
-    return ready;
+    return !isJumping() && ready;
   }
 
   /** By how many milliseconds each machine's clock is ahead of this node's time. */
@@ -145,24 +158,33 @@ public final class ClockComparison {
 
   /** Updates the time, and regularly asks other nodes; called a few times a second. */
   public void tick() {
-    if (hasJumped() || ticks++ % TICKS_A_ROUND == 0) {
+    if (ticks++ % TICKS_A_ROUND == 0) {
       askSome();
     }
     judge();
   }
 
   /**
-   * Whether the machine's clock was set, or the machine was suspended, since the last tick. A
-   * monotonic clock stops with its machine, so older readings are useless then.
+   * Compares the clocks anew if the machine's clock was set, or the machine was suspended; called
+   * every few milliseconds.
    */
-  private synchronized boolean hasJumped() {
-    long before = machineNanos;
-    machineNanos = clock.machineOriginNanos();
-    boolean jumped = !ClockVote.isNear(before, machineNanos);
-    if (jumped) {
-      readings.clear();
+  public void watchForJumps() {
+    if (!isJumping()) {
+      return;
     }
-    return jumped;
+    synchronized (this) {
+      readings.clear(); // the monotonic clock stops with its machine, so they are useless
+      ready = false;
+      isInDoubt = true;
+      jumpedNanos = nanoClock.getAsLong();
+      machineNanos = clock.machineOriginNanos();
+    }
+    askSome();
+    judge();
+  }
+
+  private boolean isJumping() {
+    return Math.abs(clock.machineOriginNanos() - machineNanos) > JUMP_NANOS;
   }
 
   private void askSome() {
@@ -221,7 +243,9 @@ public final class ClockComparison {
             estimate(reply.clockMillis(), sentNanos, tookNanos),
             reply.agreed());
     synchronized (this) {
-      readings.put(node, new Reading(reported, nowNanos));
+      if (sentNanos - jumpedNanos >= 0) {
+        readings.put(node, new Reading(reported, nowNanos));
+      }
     }
     judge();
   }
@@ -263,7 +287,9 @@ public final class ClockComparison {
       clock.agreed();
     }
     boolean hasWaited = nowNanos - startedNanos >= PATIENCE_NANOS;
-    ready = clock.isAgreed() || hasWaited;
+    isInDoubt &=
+        vote.majority().isEmpty() && !vote.isDivided() && nowNanos - jumpedNanos < PATIENCE_NANOS;
+    ready = (clock.isAgreed() || hasWaited) && !isInDoubt;
     if (hasWaited && (vote.isDivided() || vote.majority().isPresent())) {
       nameWrongClocks(vote.isDivided());
     }

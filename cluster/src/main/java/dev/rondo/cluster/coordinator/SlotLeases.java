@@ -30,6 +30,11 @@ public interface SlotLeases {
         }
 
         @Override
+        public boolean isOverdue(int slot) {
+          return false;
+        }
+
+        @Override
         public boolean isSettled(int slot) {
           return false;
         }
@@ -80,6 +85,9 @@ public interface SlotLeases {
    * it. Also requests it.
    */
   boolean isComing(int slot);
+
+  /** Whether this node has requested the lease of a slot for so long that writes do without it. */
+  boolean isOverdue(int slot);
 
   /**
    * Whether this node's copy of a slot has had every acknowledged write since it holds the lease.

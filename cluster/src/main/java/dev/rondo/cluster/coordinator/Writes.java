@@ -247,17 +247,17 @@ final class Writes {
       return new Decision.Wait(
           HANDOVER_MILLIS, unavailable("an unreachable node holds the slot's lease"));
     }
-    if (request.slots() != null && leases.areUsed(slot)) {
-      // without leases, two coordinators could each run half of two transactions
-      return new Decision.Wait(
-          HANDOVER_MILLIS, unavailable("the leases for a transaction did not come"));
-    }
     ClusterException cutOff = unavailable("most replicas cannot be reached");
     List<NodeId> replicas = state.replicas(slot);
     if (2 * state.live(replicas).size() <= replicas.size()
         && patience.isWorthWaiting(cutOff, replicas, request.deadlineNanos())) {
       // perhaps this node is cut off, and the others serve without it
       return new Decision.Wait(Patience.REACH_MILLIS, cutOff);
+    }
+    // This node may be returning the lease, or the members have changed since the checks above.
+    // A transaction waits even for an overdue lease: two coordinators could each run half of two.
+    if (leases.areUsed(slot) && (request.slots() != null || !leases.isOverdue(slot))) {
+      return new Decision.Wait(HANDOVER_MILLIS, unavailable("the slot's lease did not come"));
     }
     return level == Level.Named.SERIAL
         ? new Decision.Refuse(unavailable("write=SERIAL needs the slot's lease"))

@@ -133,10 +133,14 @@ public final class Leases implements SlotLeases {
   }
 
   @Override
-  public boolean isComing(int slot) {
+  public boolean isOverdue(int slot) {
     long since = states.missingSinceNanos(slot);
-    if (!shouldHold.contains(slot)
-        || (since != 0 && nanoClock.getAsLong() - since > PATIENCE_NANOS)) {
+    return since != 0 && nanoClock.getAsLong() - since > PATIENCE_NANOS;
+  }
+
+  @Override
+  public boolean isComing(int slot) {
+    if (!shouldHold.contains(slot) || isOverdue(slot)) {
       return false;
     }
     isAwaited = true;
@@ -196,7 +200,7 @@ public final class Leases implements SlotLeases {
     boolean isDue =
         now - lastRoundNanos
             >= (hasChanged || isAwaited ? Terms.SHORTEST_ROUND_NANOS : Terms.RENEWAL_NANOS);
-    if (isDue) {
+    if (isDue && state.isReady()) {
       lastRoundNanos = now;
       if (storeAnswers()) {
         isAwaited = false;

@@ -289,6 +289,7 @@ public final class Node implements Inbox {
     every(
         REQUESTS_TICK_MILLIS,
         () -> {
+          clocks.watchForJumps();
           leases.tick();
           copies.tick();
           unconfirmed.tick(world.nanoClock().getAsLong());

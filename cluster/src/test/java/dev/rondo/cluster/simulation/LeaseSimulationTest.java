@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
@@ -336,6 +337,42 @@ final class LeaseSimulationTest {
               "it expires", LONG_ENOUGH, () -> s.get(s.a).equals(SimCommand.NOTHING));
           s.a.crash();
           assertThat(s.get(s.b)).isEqualTo(SimCommand.NOTHING);
+        });
+  }
+
+  @Test
+  void expiredKeyDoesNotReturnOnAMachineThatWasSuspended() {
+    play(
+        3,
+        s -> {
+          s.done(s.a, Kind.SET_PX, "2");
+          s.pass(200);
+          s.a.suspend();
+          s.pass(320);
+          assertThat(s.get(s.b)).isEqualTo(SimCommand.NOTHING);
+          s.a.resume();
+          assertThat(s.get(s.a)).isEqualTo(SimCommand.NOTHING);
+        });
+  }
+
+  /** A still has its own vote for a moment after it has learned that it must catch up. */
+  @Test
+  void returningNodeWritesNothingWithoutALease() {
+    play(
+        3,
+        s -> {
+          s.cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                if (message instanceof Message.Write write) {
+                  assertThat(write.lease()).isNotEqualTo(Message.Write.WITHOUT_LEASE);
+                }
+              });
+          s.cluster.network.breakConnections(s.a.machine, s.b.machine);
+          for (int i = 0; i < 300; i++) {
+            s.begin(s.a, Kind.INCR, "");
+            s.pass(3);
+          }
+          s.simulation.runFor(LONG_ENOUGH);
         });
   }
 
