@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
@@ -178,7 +179,7 @@ public final class Coordinator implements Keyspace {
             Entry written = applied.written();
             if (written == null) {
               open.end();
-              answerConfirmed(request, request.keys(), lease, applied.result(), done);
+              answerConfirmed(request, request.keys(), lease, false, applied.result(), done);
               return;
             }
             open.applied(written.clock());
@@ -361,7 +362,8 @@ public final class Coordinator implements Keyspace {
     long number = WriteOperation.leaseNumber(lease, !request.level().isLocal());
     writer.send(flushing, number, request.deadlineNanos(), all);
     List<Key> onlyRead = request.keys().stream().filter(key -> !written.containsKey(key)).toList();
-    answerConfirmed(request, onlyRead, lease, true, all);
+    answerConfirmed(
+        request, onlyRead, lease, !written.isEmpty() || !applied.flushed().isEmpty(), true, all);
   }
 
   private List<NodeId> otherReplicas(Writes.Request request) {
@@ -375,9 +377,15 @@ public final class Coordinator implements Keyspace {
    * For example, SET NX must not be refused because of a value that a failure could undo.
    *
    * @param keys that were read and not written
+   * @param hasWritten whether the request changed other keys, so that it cannot be repeated
    */
   private <T extends @Nullable Object> void answerConfirmed(
-      Writes.Request request, List<Key> keys, @Nullable Lease lease, T result, Completion<T> done) {
+      Writes.Request request,
+      List<Key> keys,
+      @Nullable Lease lease,
+      boolean hasWritten,
+      T result,
+      Completion<T> done) {
     if (lease == null || request.level().required(state.replicas(request.slot()).size()) == 1) {
       done.success(result);
       return;
@@ -388,7 +396,22 @@ public final class Coordinator implements Keyspace {
       // a read of the holder waits for the same reason
       reads.read(
           new Reads.Request(key, false, Level.Named.QUORUM, request.deadlineNanos()),
-          Completions.<@Nullable Entry>then(all, stored -> all.success(true)));
+          Completions.<@Nullable Entry>then(
+              all,
+              stored -> {
+                // another holder may have written the key without the entry that the result is
+                // based on
+                if (writes.isRenewed(request, lease, lease.lastTime())) {
+                  all.success(true);
+                } else if (hasWritten) {
+                  all.failure(
+                      new ClusterException(
+                          ClusterException.Kind.TIMEOUT,
+                          "the lease ended; the write may have been applied"));
+                } else {
+                  all.failure(new LeaseEndedException());
+                }
+              }));
     }
   }
 

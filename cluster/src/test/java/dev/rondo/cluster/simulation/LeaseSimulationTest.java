@@ -233,6 +233,24 @@ final class LeaseSimulationTest {
   }
 
   @Test
+  void lockIsNotRefusedBecauseOfAWriteThatFailed() {
+    play(
+        3,
+        s -> {
+          s.done(s.a, Kind.DEL, "");
+          s.pass(12_000);
+          s.isolate(s.a);
+          s.begin(s.a, Kind.SET, "2");
+          Operation waiting = s.begin(s.a, Kind.SET_NX, "3");
+          s.done(s.b, Kind.INCR, "");
+          s.done(s.b, Kind.DEL, "");
+          s.cluster.network.heal();
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(waiting.reply()).isNotEqualTo(SimCommand.NOTHING);
+        });
+  }
+
+  @Test
   void holderThatMissesTheSwitchOfItsSlotStopsFirst() {
     play(
         4,
