@@ -247,7 +247,7 @@ public final class ArrayElements extends MapElements {
       size += end - from;
       from = place >= 0 ? end + 1 : end;
       if (!change.getValue().isEmpty()) {
-        newKeys[size] = change.getKey();
+        newKeys[size] = place >= 0 ? keys[place] : change.getKey();
         newValues[size++] = change.getValue();
       }
     }

@@ -1,5 +1,7 @@
 package dev.rondo.storage.entry;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
@@ -24,24 +26,36 @@ public final class SingleElement implements Elements {
   static final long SIBLING_BYTES = 56;
 
   /** No value: a missing element of a collection. */
-  static final SingleElement NOTHING = new SingleElement(new Dot[0], new byte[0][]);
+  static final SingleElement NOTHING = new SingleElement(new Dot(0, 0, 0), new byte[0], 0, null);
 
-  private final Dot[] dots;
-  private final byte[][] values;
+// The latest sibling is stored inline. Nearly every element has no other, and each further object
+// costs a cache miss when it is read and time in the collector.
+private final long actor;
+private final long counter;
+private final long hybridTime;
+private final byte[] value;
+private final int siblings;
+private final @Nullable SingleElement earlier;
 
-  SingleElement(Dot[] dots, byte[][] values) {
-    this.dots = dots;
-    this.values = values;
-  }
+private SingleElement(Dot dot, byte[] value, int siblings, @Nullable SingleElement earlier) {
+this.actor = dot.actor(); this.counter = dot.counter(); this.hybridTime = dot.hybridTime();
+this.value = value; this.siblings = siblings; this.earlier = earlier;
+}
 
-  /** One value, written by one write. The array is owned by the element from now on. */
-  public static SingleElement of(Dot dot, byte[] value) {
-    return new SingleElement(new Dot[] {dot}, new byte[][] {value});
-  }
+/** One value, written by one write. The array is owned by the element from now on. */
+public static SingleElement of(Dot dot, byte[] value) { return new SingleElement(dot, value, 1, null); }
+
+/** The first so many siblings of two arrays, which are ordered with the latest one first. */
+static SingleElement ofOrdered(Dot[] dots, byte[][] values, int count) {
+SingleElement element = null;
+for (int i = count - 1; i >= 0; i--) { element = new SingleElement(dots[i], values[i], count - i, element); }
+return element == null ? NOTHING : element;
+}
 
   /** Siblings in any order; the arrays are owned by the element from now on. */
   static SingleElement ofSiblings(List<Dot> dots, List<byte[]> values) {
-    List<Integer> order = new ArrayList<>(dots.size());
+    if (dots.size() == 1) { return of(dots.get(0), values.get(0)); }
+List<Integer> order = new ArrayList<>(dots.size());
     for (int i = 0; i < dots.size(); i++) {
       order.add(i);
     }
@@ -52,40 +66,44 @@ public final class SingleElement implements Elements {
       sortedDots[i] = dots.get(order.get(i));
       sortedValues[i] = values.get(order.get(i));
     }
-    return new SingleElement(sortedDots, sortedValues);
+    return ofOrdered(sortedDots, sortedValues, sortedDots.length);
   }
 
   /** How many siblings there are; 1 unless writes were concurrent, 0 for a tombstone. */
   public int siblings() {
-    return dots.length;
+    return siblings;
   }
 
   /** The write that made the i-th sibling. */
   public Dot dot(int i) {
-    return dots[i];
+    SingleElement sibling = sibling(i);
+return new Dot(sibling.actor, sibling.counter, sibling.hybridTime);
   }
 
   /** The bytes of the i-th sibling; not to be changed. */
   public byte[] value(int i) {
-    return values[i];
-  }
+    return sibling(i).value; }
+
+private SingleElement sibling(int i) {
+SingleElement sibling = this;
+for (int left = Objects.checkIndex(i, siblings); left > 0; left--) { sibling = Objects.requireNonNull(sibling.earlier); }
+return sibling;
+}
 
   @Override
   public boolean isEmpty() {
-    return dots.length == 0;
+    return siblings == 0;
   }
 
   @Override
   public long latestHybridTime() {
-    return dots.length == 0 ? 0 : dots[0].hybridTime();
+    return hybridTime;
   }
 
   @Override
   public long weightBytes() {
     long bytes = BYTES;
-    for (byte[] value : values) {
-      bytes += SIBLING_BYTES + value.length;
-    }
+    for (int i = 0; i < siblings; i++) { bytes += SIBLING_BYTES + value(i).length; }
     return bytes;
   }
 
@@ -111,25 +129,25 @@ public final class SingleElement implements Elements {
 
   /** As {@link #merge}, of one element of a collection. */
   SingleElement mergeOne(VectorClock clock, SingleElement theirs, VectorClock otherClock) {
-    List<Dot> keptDots = new ArrayList<>(dots.length + theirs.dots.length);
-    List<byte[]> keptValues = new ArrayList<>(dots.length + theirs.dots.length);
-    for (int i = 0; i < dots.length; i++) {
-      if (theirs.has(dots[i]) || !otherClock.includes(dots[i])) {
-        keptDots.add(dots[i]);
-        keptValues.add(values[i]);
+    List<Dot> keptDots = new ArrayList<>(siblings + theirs.siblings);
+    List<byte[]> keptValues = new ArrayList<>(siblings + theirs.siblings);
+    for (int i = 0; i < siblings; i++) {
+      if (theirs.has(dot(i)) || !otherClock.includes(dot(i))) {
+        keptDots.add(dot(i));
+        keptValues.add(value(i));
       }
     }
-    for (int i = 0; i < theirs.dots.length; i++) {
-      if (!has(theirs.dots[i]) && !clock.includes(theirs.dots[i])) {
-        keptDots.add(theirs.dots[i]);
-        keptValues.add(theirs.values[i]);
+    for (int i = 0; i < theirs.siblings; i++) {
+      if (!has(theirs.dot(i)) && !clock.includes(theirs.dot(i))) {
+        keptDots.add(theirs.dot(i));
+        keptValues.add(theirs.value(i));
       }
     }
     return keptDots.isEmpty() ? NOTHING : ofSiblings(keptDots, keptValues);
   }
 
   private boolean has(Dot dot) {
-    for (Dot mine : dots) {
+    for (int i = 0; i < siblings; i++) { Dot mine = dot(i);
       if (mine.actor() == dot.actor() && mine.counter() == dot.counter()) {
         return true;
       }

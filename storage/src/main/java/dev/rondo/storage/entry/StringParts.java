@@ -179,6 +179,6 @@ public final class StringParts {
                 : Arrays.copyOfRange(value, from, Math.min(value.length, from + BYTES));
       }
     }
-    return new SingleElement(Arrays.copyOf(dots, count), Arrays.copyOf(values, count));
+    return SingleElement.ofOrdered(dots, values, count);
   }
 }

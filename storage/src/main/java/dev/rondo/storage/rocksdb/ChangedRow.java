@@ -37,7 +37,7 @@ final class ChangedRow {
   private volatile StoredRow row;
   private volatile int lastUseSecond;
 
-  /** Whether the contents were read since the row was first changed. */
+  /** Whether the contents were in memory before the first change, or were read since. */
   private volatile boolean wasRead;
 
   /**
@@ -49,6 +49,7 @@ final class ChangedRow {
     this.lastUseSecond = nowSecond;
     this.tableIndexMillis = before.indexedExpiryMillis();
     this.isInTable = !before.isAbsent();
+this.wasRead = before.entry().isLoaded() && !before.entry().isTombstone();
     Elements elements = before.entry().elements();
     this.tableCollection = elements.collection();
     this.tableTree = elements instanceof TreeElements tree ? tree : null;
@@ -64,7 +65,7 @@ final class ChangedRow {
 
   void become(StoredRow changed, int nowSecond) {
     row = changed;
-    lastUseSecond = nowSecond;
+lastUsed(nowSecond);
   }
 
   /**
@@ -94,16 +95,14 @@ final class ChangedRow {
 
   /** The contents are used. */
   void use(int nowSecond) {
-    if (lastUseSecond != nowSecond) {
-      lastUseSecond = nowSecond;
-    }
+    lastUsed(nowSecond);
     if (!wasRead) {
       wasRead = true;
     }
   }
 
   void lastUsed(int second) {
-    lastUseSecond = second;
+    if (lastUseSecond != second) { lastUseSecond = second; }
   }
 
   int lastUseSecond() {

@@ -52,6 +52,8 @@ final class ChangedRows {
      */
     private volatile boolean obsolete;
 
+private volatile boolean movesToCache;
+
     /**
      * @param replacesTable whether everything was removed before the first of these changes
      */
@@ -111,7 +113,10 @@ final class ChangedRows {
       return replacesTable;
     }
 
-    boolean isObsolete() {
+    /** The table has the rows. From here on their memory counts as that of the cache. */
+void moveToCache() { movesToCache = true; }
+
+boolean isObsolete() {
       return obsolete;
     }
 
@@ -163,9 +168,9 @@ final class ChangedRows {
       generation.rows.incrementAndGet();
       generation.weightBytes.addAndGet(row.weightBytes());
     } else {
-      long before = row.weightBytes();
-      row.become(change.after(), now);
-      generation.weightBytes.addAndGet(row.weightBytes() - before);
+      long grown = change.after().entry().weightBytes() - row.row().entry().weightBytes();
+row.become(change.after(), now);
+if (grown != 0) { generation.weightBytes.addAndGet(grown); }
     }
     if (change.kind() == RowChange.Kind.ATTACH) {
       row.attached((TreeElements) change.after().entry().elements());
@@ -273,7 +278,13 @@ final class ChangedRows {
     return current.weightBytes() + (earlier == null ? 0 : earlier.weightBytes());
   }
 
-  long size() {
+  /** The memory that the cache must leave to these rows. */
+long uncachedBytes() {
+Generation earlier = ended;
+return current.weightBytes() + (earlier == null || earlier.movesToCache ? 0 : earlier.weightBytes());
+}
+
+long size() {
     Generation earlier = ended;
     return current.rows() + (earlier == null ? 0 : earlier.rows());
   }

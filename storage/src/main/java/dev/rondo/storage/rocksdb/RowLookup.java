@@ -68,6 +68,7 @@ final class RowLookup {
    * none, null when only the disk can tell, or the row cannot be read.
    */
   @Nullable StoredRow inMemory(Key physical, boolean needsElements) {
+int stripe = StripedLocks.stripeOf(physical); long version = locks.version(stripe);
     StoredRow row = changedOrCached(physical, needsElements);
     if (row != null) {
       hits.increment();
@@ -77,8 +78,6 @@ final class RowLookup {
     if (!searches.isWorthwhile()) {
       return null;
     }
-    int stripe = StripedLocks.stripeOf(physical);
-    long version = locks.version(stripe);
     Decoder found = new Decoder(physical, needsElements);
     RocksFiles.InMemory outcome = files.getEntryFromMemory(RowKey.encode(physical), found);
     searches.ended(outcome != RocksFiles.InMemory.UNKNOWN);

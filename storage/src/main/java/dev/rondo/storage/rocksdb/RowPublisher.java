@@ -67,6 +67,7 @@ final class RowPublisher {
 
   private void show(RowChange change) {
     changed.show(change);
+if (change.isFirst()) { cache.remove(change.key()); }
     unreadable.forget(change.key());
   }
 }

@@ -27,7 +27,7 @@ record TableLimits(long rowBytes, long maxBytes) {
 
   /** What the cache may take now. */
   long cacheBytes(ChangedRows rows) {
-    return Math.max(rowBytes / 3, rowBytes - rows.weightBytes());
+    return Math.max(rowBytes / 3, rowBytes - rows.uncachedBytes());
   }
 
   /** Whether a generation is to be ended. */

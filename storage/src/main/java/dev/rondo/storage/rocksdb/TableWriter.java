@@ -262,8 +262,10 @@ final class TableWriter implements AutoCloseable {
     batch.write();
   }
 
-  /** Rows that were read since they changed will be read again. */
-  private void keepInCache(Generation generation) {
+  /** Moves rows to the cache. Contents that were never read do not displace other rows. */
+private void keepInCache(Generation generation) {
+generation.moveToCache();
+cache.resize(limits.cacheBytes(changed));
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       for (ChangedRow row : generation.inSlot(slot)) {
         StoredRow written = row.row();
@@ -280,10 +282,11 @@ final class TableWriter implements AutoCloseable {
     int stripe = StripedLocks.stripeOf(key);
     locks.lock(stripe);
     try {
-      if (written.isAbsent()) {
+      if (written.isAbsent() || changed.current().get(key) != null) {
         cache.remove(key);
       } else if (!generation.isObsolete() && databases.current().logical(key.database()) >= 0) {
-        cache.put(key, row.wasRead() ? written : written.unloaded(), row.lastUseSecond());
+        boolean keepsContents = row.wasRead() || cache.hasRoomFor(key, written);
+cache.put(key, keepsContents ? written : written.unloaded(), row.lastUseSecond());
       }
       if (written.entry().elements() instanceof TreeElements tree
           && !(tree.isResident() && cache.fits(key, written))) {
