@@ -312,12 +312,7 @@ public final class CommitLog implements AutoCloseable {
     }
   }
 
-  /** How many bytes the current file has. */
-  public long sizeOfLastFile() {
-    synchronized (lock) {
-      return end - begin;
-    }
-  }
+  
 
   /** Where the next frame goes. */
   public long end() {

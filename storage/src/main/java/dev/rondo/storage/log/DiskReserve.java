@@ -33,7 +33,10 @@ public final class DiskReserve {
     if (held || bytes == 0) {
       return;
     }
-    try (OutputStream out = Files.newOutputStream(file)) {
+    if (file.toFile().length() == bytes) {
+held = true; // since the last start
+return;}
+try (OutputStream out = Files.newOutputStream(file)) {
       byte[] chunk = new byte[CHUNK_BYTES];
       for (long done = 0; done < bytes; done += chunk.length) {
         out.write(chunk, 0, (int) Math.min(chunk.length, bytes - done));

@@ -22,10 +22,10 @@ final class ChangedRow {
   private final Key key;
 
   /** The time under which the expiry index has the table's row. */
-  private final long tableIndexMillis;
+  private long tableIndexMillis;
 
   /** The collection of the table's row; 0 for none. */
-  private final long tableCollection;
+  private long tableCollection;
 
   /** The tree of the table's row, if it was needed for the change. */
   private volatile @Nullable TreeElements tableTree;
@@ -33,7 +33,12 @@ final class ChangedRow {
   /** The drafts that the row has taken, as the table has their pages. */
   private List<TreeElements> drafts = List.of();
 
-  private final boolean isInTable;
+  private boolean isInTable;
+
+/** False while the row in the table is unknown: see {@link LogReplay}. */
+private boolean knowsTable;
+
+
   private volatile StoredRow row;
   private volatile int lastUseSecond;
 
@@ -47,13 +52,24 @@ final class ChangedRow {
     this.key = key;
     this.row = row;
     this.lastUseSecond = nowSecond;
-    this.tableIndexMillis = before.indexedExpiryMillis();
-    this.isInTable = !before.isAbsent();
-this.wasRead = before.entry().isLoaded() && !before.entry().isTombstone();
-    Elements elements = before.entry().elements();
-    this.tableCollection = elements.collection();
-    this.tableTree = elements instanceof TreeElements tree ? tree : null;
-  }
+    this.wasRead = before.entry().isLoaded() && !before.entry().isTombstone();
+replaces(before);
+}
+
+/** Notes the table's row, of which the version is enough. */
+void replaces(StoredRow before) {
+tableIndexMillis = before.indexedExpiryMillis();
+isInTable = !before.isAbsent();
+Elements elements = before.entry().elements();
+tableCollection = elements.collection();
+tableTree = elements instanceof TreeElements tree ? tree : null;
+knowsTable = true;
+}
+
+/** The table's row was not looked up; that must be done before this one is written. */
+void replacesUnknownRow() { knowsTable = false; }
+
+boolean knowsTable() { return knowsTable; }
 
   Key key() {
     return key;

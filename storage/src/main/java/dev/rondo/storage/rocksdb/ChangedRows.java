@@ -45,7 +45,8 @@ final class ChangedRows {
     private final ExpiryQueue expiries = new ExpiryQueue();
     private final AtomicLong weightBytes = new AtomicLong();
     private final AtomicLong rows = new AtomicLong();
-    private final boolean replacesTable;
+    private final AtomicLong replayCost = new AtomicLong();
+private final boolean replacesTable;
 
     /**
      * Whether everything was removed after these changes, so that they are not visible any more.
@@ -109,7 +110,12 @@ private volatile boolean movesToCache;
       return rows.get();
     }
 
-    boolean replacesTable() {
+    /** What reading the log of these changes would cost: see {@link TableLimits#replayCost}. */
+long replayCost() { return replayCost.get(); }
+
+void addReplayCost(long cost) { replayCost.addAndGet(cost); }
+
+boolean replacesTable() {
       return replacesTable;
     }
 

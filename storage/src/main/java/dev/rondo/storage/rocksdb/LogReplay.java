@@ -1,5 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
+import java.util.Set;
+import java.util.HashSet;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -29,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * delta is applied if the row is what it was made from, and passed over otherwise: the row has seen
  * it already, or a later record makes it anew. So reading a log twice gives the same as once.
  *
- * <p>A change needs the row that it replaces. Most of a start would go by with looking up one row
- * after another in the table, so changes wait until there are many, and their rows are read
- * together.
+ * <p>A delta needs the row that it changes. Looking up one row after another would take most of a
+ * start, so changes wait until there are many, and their rows are read together. The row that a whole
+ * entry or a removal replaces is not read at all: {@link TableWriter} looks it up after the start.
  */
 final class LogReplay implements LogCodec.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
@@ -127,22 +129,25 @@ final class LogReplay implements LogCodec.Receiver {
     Map<Key, StoredRow> table = readTable();
     for (Change change : waiting) {
       StoredRow changed = parts.changed().get(change.key(), false);
-      apply(change, changed != null ? changed : Objects.requireNonNull(table.get(change.key())));
+      StoredRow before = changed != null ? changed : table.get(change.key());
+apply(change, before != null ? before : StoredRow.ABSENT);
+if (before == null) {
+Objects.requireNonNull(parts.changed().current().get(change.key())).replacesUnknownRow();
+}
     }
     waiting.clear();
     waitingBytes = 0;
   }
 
-  /** The table's rows of all keys that change now for the first time. */
-  private Map<Key, StoredRow> readTable() {
-    Map<Key, Boolean> needsElements = new HashMap<>();
-    for (Change change : waiting) {
-      if (parts.changed().get(change.key(), false) == null) {
-        // whatever comes after a whole entry or a removal is made from that
-        needsElements.putIfAbsent(change.key(), change.delta() != null);
-      }
-    }
-    return parts.lookup().findInTable(needsElements);
+  /** The table's rows of all keys whose first change is a delta. */
+private Map<Key, StoredRow> readTable() {
+Set<Key> seen = new HashSet<>();
+List<Key> needed = new ArrayList<>();
+for (Change change : waiting) {
+if (parts.changed().get(change.key(), false) == null && seen.add(change.key()) && change.delta() != null) {
+needed.add(change.key());
+}}
+return parts.lookup().findInTable(needed);
   }
 
   private void apply(Change change, StoredRow before) {
@@ -153,7 +158,7 @@ final class LogReplay implements LogCodec.Receiver {
     }
     if (change.entry() != null) {
       show(RowChange.put(key, before, change.entry(), parts.pages()::newCollection));
-    } else if (!before.isAbsent()) {
+    } else {
       show(RowChange.purge(key, before));
     }
     incomplete.remove(key);

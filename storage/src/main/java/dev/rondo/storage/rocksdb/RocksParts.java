@@ -95,7 +95,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     BatchSink sink = aroundSink.apply(new LogSink(log));
     commits = new CommitQueue(open, sink, settings.fsync(), this);
     syncer = new LogSyncer(sink, clock);
-    backpressure = new Backpressure(() -> open.isFull() || limits.isFull(changed), threads);
+    backpressure = new Backpressure(() -> open.isFull() || table().isBehind(), threads);
     table = new TableWriter(this, limits, backpressure);
     publisher = new RowPublisher(locks, open, changed, cache, databases, unreadable);
     guard = new DiskGuard(settings.minFreeDiskBytes(), () -> freeBytes(directory.path()), reserve);
@@ -175,7 +175,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     }
     batch.counts().forEach(loggedCounts::set);
     syncer.written(forced);
-    table.wakeIfDue();
+    table.logged(batch.operations().size());
   }
 
   /** Changes are lost: they are taken back, the last one first. */

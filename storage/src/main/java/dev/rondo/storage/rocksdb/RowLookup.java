@@ -126,13 +126,16 @@ int stripe = StripedLocks.stripeOf(physical); long version = locks.version(strip
     return row.isUnreadable() ? find(physical, false).row() : row;
   }
 
-  /**
-   * Rows as the table has them, read together: several times faster than one by one.
-   *
-   * @param needsElements the keys, and whether the contents are needed
-   */
-  Map<Key, StoredRow> findInTable(Map<Key, Boolean> needsElements) {
-    List<Key> keys = new ArrayList<>(needsElements.keySet());
+  /** The version of the table's row that a changed row replaces. */
+StoredRow versionInTable(Key physical) {
+StoredRow row = fromFiles(physical, false);
+unreadable.forget(physical); // readers get the changed row
+return row;
+}
+
+/** Rows as the table has them, read together: several times faster than one by one. */
+Map<Key, StoredRow> findInTable(List<Key> wanted) {
+List<Key> keys = new ArrayList<>(wanted);
     keys.sort(RowKey.ORDER);
     Map<Key, StoredRow> rows = new ConcurrentHashMap<>(2 * keys.size());
     int batches = (keys.size() + BATCH_KEYS - 1) / BATCH_KEYS;
@@ -140,19 +143,19 @@ int stripe = StripedLocks.stripeOf(physical); long version = locks.version(strip
         .parallel()
         .map(batch -> batch * BATCH_KEYS)
         .mapToObj(from -> keys.subList(from, Math.min(from + BATCH_KEYS, keys.size())))
-        .forEach(batch -> findInTable(batch, needsElements, rows));
+        .forEach(batch -> findInTable(batch, rows));
     return rows;
   }
 
   private void findInTable(
-      List<Key> keys, Map<Key, Boolean> needsElements, Map<Key, StoredRow> into) {
+      List<Key> keys, Map<Key, StoredRow> into) {
     List<byte @Nullable []> values = files.getEntries(keys.stream().map(RowKey::encode).toList());
     for (int i = 0; i < keys.size(); i++) {
       Key key = keys.get(i);
       byte[] value = values.get(i);
-      boolean elements = needsElements.getOrDefault(key, true);
+      
       // a row that the disk does not give back is missing here, too
-      into.put(key, value == null ? fromFiles(key, elements) : decode(key, value, elements));
+      into.put(key, value == null ? fromFiles(key, true) : decode(key, value, true));
     }
   }
 

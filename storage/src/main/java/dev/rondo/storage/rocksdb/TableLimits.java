@@ -10,11 +10,11 @@ import dev.rondo.storage.rocksdb.ChangedRows.Generation;
  * @param maxBytes memory for changed rows; beyond it, changes wait
  */
 record TableLimits(long rowBytes, long maxBytes) {
-  /**
-   * After a crash the log is read again: so many bytes, and so many rows to look up, take a second
-   * or two.
-   */
-  private static final long MAX_LOG_BYTES = 256L << 20;
+  /** After a crash the log of two generations is read again: each takes a second or so. */
+private static final long MAX_REPLAY_COST = 256L << 20;
+
+/** Applying a record takes about as long as reading so many bytes of the log. */
+private static final long RECORD_COST = 256;
 
   private static final long MAX_ROWS = 300_000;
 
@@ -30,14 +30,24 @@ record TableLimits(long rowBytes, long maxBytes) {
     return Math.max(rowBytes / 3, rowBytes - rows.uncachedBytes());
   }
 
-  /** Whether a generation is to be ended. */
-  boolean isDue(Generation generation, long logBytes) {
-    return generation.weightBytes() >= maxBytes / 2
-        || generation.rows() >= MAX_ROWS
-        || logBytes >= MAX_LOG_BYTES;
-  }
+  /** The work of reading a part of the log after a crash, in bytes. */
+static long replayCost(long logBytes, int records) { return logBytes + RECORD_COST * records; }
 
-  /** Whether changes have to wait. */
+/** Whether a generation is to be ended. */
+boolean isDue(Generation generation) {
+return generation.weightBytes() >= maxBytes / 2 || hasLongLog(generation);
+}
+
+private static boolean hasLongLog(Generation generation) {
+return generation.rows() >= MAX_ROWS || generation.replayCost() >= MAX_REPLAY_COST;
+}
+
+/** Whether changes have to wait for the table, because a start would take too long otherwise. */
+static boolean isLogFull(ChangedRows rows) {
+return rows.ended() != null && hasLongLog(rows.current());
+}
+
+  /** Whether changes have to wait for memory. */
   boolean isFull(ChangedRows rows) {
     return rows.weightBytes() >= maxBytes;
   }

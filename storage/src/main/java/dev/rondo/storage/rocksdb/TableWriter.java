@@ -44,6 +44,7 @@ final class TableWriter implements AutoCloseable {
   private final MetaChanges meta;
   private final RowCounts counts;
   private final EntryCache cache;
+private final RowLookup lookup;
   private final PhysicalDatabases databases;
   private final ExpiryHorizon horizon;
   private final TreePages pages;
@@ -58,6 +59,7 @@ final class TableWriter implements AutoCloseable {
   private final ReentrantLock wakeLock = new ReentrantLock();
   private final Condition wake = wakeLock.newCondition();
   private boolean closing;
+private long countedLogEnd;
 
   /** The end of the generation that is being written, in the log. */
   private BatchOperation.EndOfFile end = new BatchOperation.EndOfFile();
@@ -71,6 +73,8 @@ final class TableWriter implements AutoCloseable {
   TableWriter(RocksParts parts, TableLimits limits, Backpressure backpressure) {
     this.files = parts.files();
     this.log = parts.log();
+this.countedLogEnd = log.end();
+this.lookup = parts.lookup();
     this.commits = parts.commits();
     this.open = parts.openBatch();
     this.locks = parts.locks();
@@ -91,8 +95,11 @@ final class TableWriter implements AutoCloseable {
     thread.start();
   }
 
-  /** Looks whether there is something to do; cheap, called after each commit. */
-  void wakeIfDue() {
+  /** The log has more records; cheap, called after each commit by one thread at a time. */
+void logged(int records) {
+long logEnd = log.end();
+changed.current().addReplayCost(TableLimits.replayCost(logEnd - countedLogEnd, records));
+countedLogEnd = logEnd;
     if (isDue() && !failing) {
       wakeLock.lock();
       try {
@@ -103,10 +110,13 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
-  private boolean isDue() {
+  /** Whether changes have to wait. A long log does not stop the deletions that a full disk needs. */
+boolean isBehind() { return limits.isFull(changed) || (!failing && TableLimits.isLogFull(changed)); }
+
+private boolean isDue() {
     return changed.ended() != null
         || wasRead
-        || limits.isDue(changed.current(), log.sizeOfLastFile());
+        || limits.isDue(changed.current());
   }
 
   private void run() {
@@ -132,6 +142,7 @@ final class TableWriter implements AutoCloseable {
     }
     failing = true;
     backpressure.tableFailed(e);
+backpressure.release();
   }
 
   /** Waits until there is something to do; false when the thread shall end. */
@@ -252,7 +263,8 @@ final class TableWriter implements AutoCloseable {
     }
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       for (ChangedRow row : generation.ordered(slot)) {
-        batch.put(row);
+        if (!row.knowsTable()) { row.replaces(lookup.versionInTable(row.key())); }
+batch.put(row);
         if (batch.sizeBytes() >= BATCH_BYTES) {
           batch.write();
         }
