@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
  * The log that makes changes durable. A position counts the bytes from the log's first one ever;
  * each file is named by the position at which it begins, so a missing file is noticed.
  *
- * <p>One thread at a time appends and begins files. Any thread may force the log to the disk while
- * others append.
+ * <p>Safe for use by many threads. Appends go on while the log is forced to disk.
  */
 public final class CommitLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLog.class);
@@ -35,11 +34,19 @@ public final class CommitLog implements AutoCloseable {
 
   private static final String ENDING = ".log";
 
-  private final Path directory;
+  /** Forcing less than this delays appends too little to be worth another file. */
+static final int MIN_ROLLED_BYTES = 256 << 10;
+
+private final Path directory;
   private final LogFile.Factory files;
   private final DiskReserve reserve;
 
-  /** Guards what follows; never held while the disk is waited for, but for a new file. */
+  /** Held while a frame is appended or a file is begun. */
+private final Object appending = new Object();
+
+private volatile @Nullable Thread lastAppender;
+
+/** Guards what follows; never held while the disk is waited for. */
   private final Object lock = new Object();
 
   private @Nullable LogFile current;
@@ -83,6 +90,7 @@ public final class CommitLog implements AutoCloseable {
       Files.createDirectories(directory);
       CommitLog log = new CommitLog(directory, files, reserve, end);
       log.beginFile();
+DurableFiles.forceDirectory(directory);
       return log;
     } catch (IOException e) {
       throw StoreException.io("cannot begin a log in " + directory, e);
@@ -115,14 +123,7 @@ public final class CommitLog implements AutoCloseable {
   public void append(Frame frame) {
     int size = frame.sizeBytes();
     byte[] bytes = frame.complete(forcedUpTo());
-    try {
-      writeWithReserve(() -> write(file -> file.append(bytes, 0, size)));
-    } catch (IOException e) {
-      throw StoreException.io("the log cannot be written: " + e.getMessage(), e);
-    }
-    synchronized (lock) {
-      end += size;
-    }
+    append(size, file -> file.append(bytes, 0, size));
   }
 
   /**
@@ -137,23 +138,20 @@ public final class CommitLog implements AutoCloseable {
     long size = counted.end();
     long contentBytes = size - Frame.HEADER_BYTES - Frame.CHECKSUM_BYTES;
     long forcedBefore = forcedUpTo();
-    try {
-      writeWithReserve(
-          () ->
-              write(
-                  file -> {
-                    PartedFrame frame =
-                        new PartedFrame((bytes, length) -> file.append(bytes, 0, length));
-                    frame.begin(contentBytes, forcedBefore);
-                    contents.accept(frame);
-                    frame.end();
-                  }));
-    } catch (IOException e) {
-      throw StoreException.io("the log cannot be written: " + e.getMessage(), e);
-    }
-    synchronized (lock) {
-      end += size;
-    }
+    append(size, file -> {
+PartedFrame frame = new PartedFrame((bytes, length) -> file.append(bytes, 0, length));
+frame.begin(contentBytes, forcedBefore);
+contents.accept(frame);
+frame.end();});
+}
+
+private void append(long size, Appending frame) {
+synchronized (appending) {
+lastAppender = Thread.currentThread();
+try { writeWithReserve(() -> write(frame)); } catch (IOException e) {
+throw StoreException.io("the log cannot be written: " + e.getMessage(), e);}
+synchronized (lock) { end += size; }
+}
   }
 
   private interface Write {
@@ -222,9 +220,7 @@ public final class CommitLog implements AutoCloseable {
    *
    * @return where it begins: everything before this position is in earlier files
    */
-  public long roll() {
-    try {
-      synchronized (lock) {
+  public long roll() { try { synchronized (appending) {
         if (end > begin + FILE_HEADER_BYTES) {
           LogFile old = writable();
           if (torn) {
@@ -232,7 +228,7 @@ public final class CommitLog implements AutoCloseable {
             torn = false;
           }
           writeWithReserve(this::beginFile);
-          ended.add(old);
+          
         }
         return begin;
       }
@@ -243,17 +239,17 @@ public final class CommitLog implements AutoCloseable {
 
   private void beginFile() throws IOException {
     LogFile file = files.create(file(directory, end));
-    byte[] header = header(end, forced);
+    byte[] header = header(end, forcedUpTo());
     try {
       file.append(header, 0, header.length);
-      // without this, a machine that crashes may forget that the file was made
-      DurableFiles.forceDirectory(directory);
-    } catch (IOException e) {
-      file.close();
+      } catch (IOException e) { file.close();
+Files.deleteIfExists(file(directory, end)); // the current file goes on beyond this position
+
       throw e;
     }
     synchronized (lock) {
-      current = file;
+      if (current != null) { ended.add(current); }
+current = file;
       begin = end;
       end += header.length;
     }
@@ -272,28 +268,38 @@ public final class CommitLog implements AutoCloseable {
    */
   public void force() {
     synchronized (forcing) {
-      forceAll();
-    }
-  }
+      long wanted = end();
+if (wanted - forcedUpTo() >= MIN_ROLLED_BYTES && !Thread.currentThread().equals(lastAppender)) {
+rollBeforeForcing();
+}
+forceUpTo(wanted); } }
 
-  private void forceAll() {
+/** The system delays appends to a file that is being forced, so they go to a new file. */
+private void rollBeforeForcing() {
+try { roll(); } catch (StoreException e) { LOG.debug("the current file of the log is forced while it is appended to", e); }
+}
+
+private void forceUpTo(long wanted) {
     List<LogFile> files;
     int endedFiles;
     long position;
     synchronized (lock) {
-      if (forced == end) {
+      if (forced >= wanted) {
         return;
       }
       files = new ArrayList<>(ended);
       endedFiles = files.size();
-      files.add(writable());
-      position = end;
+      position = wanted > begin ? end : begin;
+if (wanted > begin) { files.add(writable()); }
     }
     try {
       for (LogFile file : files) {
         file.force();
       }
-      for (LogFile file : files.subList(0, endedFiles)) {
+      if (endedFiles > 0) {
+// without this, a machine that crashes may forget that the later files were made
+DurableFiles.forceDirectory(directory);}
+for (LogFile file : files.subList(0, endedFiles)) {
         file.close();
       }
     } catch (IOException e) {

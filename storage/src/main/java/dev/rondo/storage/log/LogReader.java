@@ -59,18 +59,24 @@ public final class LogReader {
     long end = files.isEmpty() ? 0 : files.get(0);
     for (int i = 0; i < files.size(); i++) {
       if (files.get(i) != end) {
-        throw damaged(end, "the file that begins here is missing");
-      }
-      end += readFile(i, receiver);
+// a machine that crashed may keep a file, and lose whole frames or files before it
+if (files.get(i) < end || wasForced(i - 1, end)) {
+throw damaged(end, "the file that begins here is missing");}
+cut(i - 1, end);
+return end;
+}
+end += readFile(i, receiver);
       boolean isComplete = end == files.get(i) + Files.size(path(i));
       if (!isComplete) {
-        requireNeverForced(i, end);
+        if (wasForced(i, end)) { throw damaged(end, "what is here cannot be read, and later changes can"); }
         cut(i, end);
-        return end;
-      }
-    }
-    return end;
-  }
+        return end; }
+force(i); } return end; }
+
+/** A killed process leaves data unforced, and the next file will say that all is on the disk. */
+private void force(int file) throws IOException {
+try (RandomAccessFile read = new RandomAccessFile(path(file).toFile(), "r")) { read.getFD().sync(); }
+}
 
   private Path path(int file) {
     return CommitLog.file(directory, files.get(file));
@@ -122,16 +128,14 @@ public final class LogReader {
     return isWhole && magic == CommitLog.MAGIC && begin == position;
   }
 
-  /** Fails if anything behind an incomplete place was written when that place was on the disk. */
-  private void requireNeverForced(int file, long bad) throws IOException {
+  /** Whether anything behind an incomplete place was written when that place was on the disk. */
+  private boolean wasForced(int file, long bad) throws IOException {
     for (int i = file; i < files.size(); i++) {
       try (FileChannel channel = FileChannel.open(path(i), StandardOpenOption.READ)) {
         long from = i == file ? bad - files.get(i) : 0;
         if (forcedAfter(channel, from) > bad) {
-          throw damaged(bad, "what is here cannot be read, and later changes can");
-        }
-      }
-    }
+          return true; } } }
+return false;
   }
 
   /** The highest position that headers in the rest of a file say was on the disk. */

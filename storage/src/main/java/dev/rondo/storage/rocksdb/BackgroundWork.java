@@ -12,13 +12,7 @@ final class BackgroundWork {
   private static final long SHARE_MILLIS = 100;
   private static final long SYNC_MILLIS = 1000;
 
-  /**
-   * While a file is forced to disk, appending to it may have to wait, and longer if there is more
-   * to write. So the log does not wait for the next second when it has grown by this much.
-   */
-  private static final long MAX_UNFORCED_BYTES = 8 << 20;
-
-  private static final int SYNC_CHECKS = 5;
+  
   private static final long DISK_CHECK_MILLIS = 1000;
   private static final long RETRY_MILLIS = 500;
   private static final long PURGE_MILLIS = 1000;
@@ -28,7 +22,7 @@ final class BackgroundWork {
   private final ExpirySweeper sweeper;
   private final DatabasePurger purger;
   private final SlotCounter slotCounter;
-  private int syncChecks;
+  
 
   BackgroundWork(RocksParts parts, RocksExtras extras) {
     this.parts = parts;
@@ -42,7 +36,7 @@ final class BackgroundWork {
     threads.every(SWEEP_MILLIS, "purging expired entries", sweeper::tick);
     threads.every(COUNT_MILLIS, "counting rows", slotCounter::tick);
     threads.every(SHARE_MILLIS, "sharing the memory for rows", parts::shareMemory);
-    threads.every(SYNC_MILLIS / SYNC_CHECKS, "forcing the log to disk", this::syncLog);
+    threads.every(SYNC_MILLIS, "forcing the log to disk", this::syncLog);
     threads.every(DISK_CHECK_MILLIS, "checking the free disk space", parts.guard()::check);
     threads.every(RETRY_MILLIS, "writing the log again", parts.commits()::tryAgain);
     threads.every(PURGE_MILLIS, "purging flushed databases", purger::purge);
@@ -51,9 +45,7 @@ final class BackgroundWork {
 
   /** With ALWAYS, only changes from before that setting was made still have to be forced. */
   private void syncLog() {
-    boolean isDue = syncChecks++ % SYNC_CHECKS == 0;
-    long unforced = parts.log().end() - parts.log().forcedUpTo();
-    if ((isDue || unforced >= MAX_UNFORCED_BYTES) && parts.commits().fsync() != Fsync.NO) {
+    if (parts.commits().fsync() != Fsync.NO) {
       parts.sync();
     }
   }

@@ -1,5 +1,6 @@
 package dev.rondo.storage.log;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -194,7 +195,48 @@ class CommitLogTest {
   }
 
   @Test
-  void damageIsReported() throws IOException {
+void unforcedFileMayEndEarlyBetweenTwoFrames() throws IOException {
+try (CommitLog log = open()) {
+append(log, "forced"); log.force(); append(log, "lost"); log.roll(); append(log, "later");
+}
+Path first = files().get(0);
+Files.write(first, Arrays.copyOf(Files.readAllBytes(first), 25 + 26));
+open().close();
+assertThat(read).containsExactly("forced");
+}
+
+@Test
+void backgroundForceLeavesTheFileOfLaterAppendsAlone() throws IOException {
+FullDisk disk = new FullDisk();
+try (CommitLog log = open(disk::create)) {
+append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
+long end = log.end();
+CompletableFuture.runAsync(log::force).join();
+append(log, "later");
+assertThat(log.forcedUpTo()).isEqualTo(end);
+assertThat(files()).hasSize(2);
+assertThat(disk.forced).containsExactly(files().get(0));
+}
+open().close();
+assertThat(read).hasSize(2).endsWith("later");
+}
+
+@Test
+void logIsForcedWhenTheDiskHasNoRoomForAnotherFile() {
+FullDisk disk = new FullDisk();
+try (CommitLog log = open(disk::create)) {
+append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
+disk.room = 0;
+CompletableFuture.runAsync(log::force).join();
+assertThat(log.forcedUpTo()).isEqualTo(log.end());
+disk.room = Integer.MAX_VALUE;
+append(log, "later");
+}
+open().close();
+assertThat(read).hasSize(2).endsWith("later");
+}
+
+@Test void damageIsReported() throws IOException {
     try (CommitLog log = open()) {
       append(log, "first");
       append(log, "second");
@@ -222,9 +264,8 @@ class CommitLogTest {
       log.roll();
       append(log, "second");
       log.roll();
-      append(log, "third");
-    }
-    Files.delete(files().get(1));
+      log.force();
+append(log, "third"); } Files.delete(files().get(1));
     assertThatThrownBy(this::open)
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("missing");
@@ -234,6 +275,7 @@ class CommitLogTest {
   private static final class FullDisk {
     int room = Integer.MAX_VALUE;
     boolean isStuck;
+final List<Path> forced = new ArrayList<>();
     Runnable whenFull = () -> {};
 
     LogFile create(Path path) throws IOException {
@@ -262,7 +304,7 @@ class CommitLogTest {
 
         @Override
         public void force() throws IOException {
-          file.force();
+          file.force(); forced.add(path);
         }
 
         @Override
