@@ -41,6 +41,7 @@ public final class LoadMeter {
   private final double[] slotBytes = new double[Slots.COUNT];
   private final SpaceSaving<Key> keys = new SpaceSaving<>(KEYS_COUNTED);
   private long fadedNanos;
+  private long operationsSinceFading;
 
   /** How many commands of a thread are skipped until one is sampled. */
   private static final class Turn {
@@ -113,6 +114,7 @@ public final class LoadMeter {
   public void ran(int standsFor, List<Key> named, long bytes) {
     int count = Math.min(named.size(), MAX_KEYS_OF_COMMAND);
     synchronized (this) {
+      operationsSinceFading += (long) standsFor * count;
       for (int i = 0; i < count; i++) {
         Key key = named.get(i);
         int slot = key.slot();
@@ -132,15 +134,16 @@ public final class LoadMeter {
       return;
     }
     double factor = Math.exp((fadedNanos - now) / NANOS_A_SECOND / MEMORY_SECONDS);
+    double recentRate = operationsSinceFading * NANOS_A_SECOND / (now - fadedNanos);
+    operationsSinceFading = 0;
     fadedNanos = now;
-    double operations = 0;
+
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       slotOperations[slot] *= factor;
       slotBytes[slot] *= factor;
-      operations += slotOperations[slot];
     }
     keys.fade(factor);
-    double wanted = operations * perSecond() / SAMPLES_PER_SECOND;
+    double wanted = recentRate / SAMPLES_PER_SECOND;
     period = (int) Math.max(1, Math.min(MAX_PERIOD, wanted));
   }
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param clock what the entry after the write has seen
  * @param expireAtMillis see {@link Entry}
  * @param expiryHybridTime see {@link Entry}
- * @param changed the elements of a collection that were put, or, without values, removed
+ * @param changed the elements of a collection that were put, or, without values, removed; not to be
+ *     changed
  */
 public record EntryDelta(
     DataType type,
@@ -59,18 +60,18 @@ public record EntryDelta(
       return null;
     }
     SortedMap<byte[], SingleElement> changed = elements.changesSince(earlier);
-    return changed == null || 2L * changed.size() > elements.size()
-        ? null
-        : Collections.unmodifiableSortedMap(changed);
+    return changed == null || 2L * changed.size() > elements.size() ? null : changed;
   }
 
   /**
    * The latest time anywhere in this, for {@link dev.rondo.storage.version.HybridClock#observe}.
    */
   public long latestHybridTime() {
-    return changed.values().stream()
-        .mapToLong(SingleElement::latestHybridTime)
-        .reduce(expiryHybridTime, Math::max);
+    long latest = expiryHybridTime;
+    for (SingleElement element : changed.values()) {
+      latest = Math.max(latest, element.latestHybridTime());
+    }
+    return latest;
   }
 
   /** Whether an entry has seen enough for {@link #mergeInto}. */

@@ -37,6 +37,9 @@ public final class EntryDeltaCodec {
   public static int sizeOf(EntryDelta delta) {
     int size = 2 + sizeOf(delta.seen()) + sizeOf(delta.clock()) + 2 * Long.BYTES;
     size += Varint.sizeOf(delta.changed().size());
+    if (delta.changed().isEmpty()) {
+      return size;
+    }
     for (var change : delta.changed().entrySet()) {
       int element = sizeOf(change.getValue());
       size += Varint.sizeOf(change.getKey().length) + change.getKey().length;
@@ -56,6 +59,9 @@ public final class EntryDeltaCodec {
     encode(delta.clock(), into);
     into.putLong(delta.expireAtMillis()).putLong(delta.expiryHybridTime());
     Varint.write(delta.changed().size(), into);
+    if (delta.changed().isEmpty()) {
+      return;
+    }
     for (var change : delta.changed().entrySet()) {
       Varint.write(change.getKey().length, into);
       into.put(change.getKey());

@@ -1,12 +1,12 @@
 package dev.rondo.storage.entry;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One element: a dotted value, or several siblings after concurrent writes. A string consists of
@@ -28,34 +28,44 @@ public final class SingleElement implements Elements {
   /** No value: a missing element of a collection. */
   static final SingleElement NOTHING = new SingleElement(new Dot(0, 0, 0), new byte[0], 0, null);
 
-// The latest sibling is stored inline. Nearly every element has no other, and each further object
-// costs a cache miss when it is read and time in the collector.
-private final long actor;
-private final long counter;
-private final long hybridTime;
-private final byte[] value;
-private final int siblings;
-private final @Nullable SingleElement earlier;
+  // The latest sibling is stored inline. Nearly every element has no other, and each further object
+  // costs a cache miss when it is read and time in the collector.
+  private final long actor;
+  private final long counter;
+  private final long hybridTime;
+  private final byte[] value;
+  private final int siblings;
+  private final @Nullable SingleElement earlier;
 
-private SingleElement(Dot dot, byte[] value, int siblings, @Nullable SingleElement earlier) {
-this.actor = dot.actor(); this.counter = dot.counter(); this.hybridTime = dot.hybridTime();
-this.value = value; this.siblings = siblings; this.earlier = earlier;
-}
+  private SingleElement(Dot dot, byte[] value, int siblings, @Nullable SingleElement earlier) {
+    this.actor = dot.actor();
+    this.counter = dot.counter();
+    this.hybridTime = dot.hybridTime();
+    this.value = value;
+    this.siblings = siblings;
+    this.earlier = earlier;
+  }
 
-/** One value, written by one write. The array is owned by the element from now on. */
-public static SingleElement of(Dot dot, byte[] value) { return new SingleElement(dot, value, 1, null); }
+  /** One value, written by one write. The array is owned by the element from now on. */
+  public static SingleElement of(Dot dot, byte[] value) {
+    return new SingleElement(dot, value, 1, null);
+  }
 
-/** The first so many siblings of two arrays, which are ordered with the latest one first. */
-static SingleElement ofOrdered(Dot[] dots, byte[][] values, int count) {
-SingleElement element = null;
-for (int i = count - 1; i >= 0; i--) { element = new SingleElement(dots[i], values[i], count - i, element); }
-return element == null ? NOTHING : element;
-}
+  /** The first so many siblings of two arrays, which are ordered with the latest one first. */
+  static SingleElement ofOrdered(Dot[] dots, byte[][] values, int count) {
+    SingleElement element = null;
+    for (int i = count - 1; i >= 0; i--) {
+      element = new SingleElement(dots[i], values[i], count - i, element);
+    }
+    return element == null ? NOTHING : element;
+  }
 
   /** Siblings in any order; the arrays are owned by the element from now on. */
   static SingleElement ofSiblings(List<Dot> dots, List<byte[]> values) {
-    if (dots.size() == 1) { return of(dots.get(0), values.get(0)); }
-List<Integer> order = new ArrayList<>(dots.size());
+    if (dots.size() == 1) {
+      return of(dots.get(0), values.get(0));
+    }
+    List<Integer> order = new ArrayList<>(dots.size());
     for (int i = 0; i < dots.size(); i++) {
       order.add(i);
     }
@@ -77,18 +87,21 @@ List<Integer> order = new ArrayList<>(dots.size());
   /** The write that made the i-th sibling. */
   public Dot dot(int i) {
     SingleElement sibling = sibling(i);
-return new Dot(sibling.actor, sibling.counter, sibling.hybridTime);
+    return new Dot(sibling.actor, sibling.counter, sibling.hybridTime);
   }
 
   /** The bytes of the i-th sibling; not to be changed. */
   public byte[] value(int i) {
-    return sibling(i).value; }
+    return sibling(i).value;
+  }
 
-private SingleElement sibling(int i) {
-SingleElement sibling = this;
-for (int left = Objects.checkIndex(i, siblings); left > 0; left--) { sibling = Objects.requireNonNull(sibling.earlier); }
-return sibling;
-}
+  private SingleElement sibling(int i) {
+    SingleElement sibling = this;
+    for (int left = Objects.checkIndex(i, siblings); left > 0; left--) {
+      sibling = Objects.requireNonNull(sibling.earlier);
+    }
+    return sibling;
+  }
 
   @Override
   public boolean isEmpty() {
@@ -103,7 +116,9 @@ return sibling;
   @Override
   public long weightBytes() {
     long bytes = BYTES;
-    for (int i = 0; i < siblings; i++) { bytes += SIBLING_BYTES + value(i).length; }
+    for (int i = 0; i < siblings; i++) {
+      bytes += SIBLING_BYTES + value(i).length;
+    }
     return bytes;
   }
 
@@ -147,7 +162,8 @@ return sibling;
   }
 
   private boolean has(Dot dot) {
-    for (int i = 0; i < siblings; i++) { Dot mine = dot(i);
+    for (int i = 0; i < siblings; i++) {
+      Dot mine = dot(i);
       if (mine.actor() == dot.actor() && mine.counter() == dot.counter()) {
         return true;
       }

@@ -35,7 +35,7 @@ public record StoredRow(Entry entry, long indexedExpiryMillis) {
 
   /** Whether there is no row. */
   public boolean isAbsent() {
-    return entry.clock().size() == 0 && entry.isTombstone();
+    return entry.isTombstone() && entry.clock().size() == 0;
   }
 
   /** Whether the row is unreadable; see {@link Entry#isUnreadable}. */

@@ -35,18 +35,18 @@ public final class CommitLog implements AutoCloseable {
   private static final String ENDING = ".log";
 
   /** Forcing less than this delays appends too little to be worth another file. */
-static final int MIN_ROLLED_BYTES = 256 << 10;
+  static final int MIN_ROLLED_BYTES = 256 << 10;
 
-private final Path directory;
+  private final Path directory;
   private final LogFile.Factory files;
   private final DiskReserve reserve;
 
   /** Held while a frame is appended or a file is begun. */
-private final Object appending = new Object();
+  private final Object appending = new Object();
 
-private volatile @Nullable Thread lastAppender;
+  private volatile @Nullable Thread lastAppender;
 
-/** Guards what follows; never held while the disk is waited for. */
+  /** Guards what follows; never held while the disk is waited for. */
   private final Object lock = new Object();
 
   private @Nullable LogFile current;
@@ -90,7 +90,7 @@ private volatile @Nullable Thread lastAppender;
       Files.createDirectories(directory);
       CommitLog log = new CommitLog(directory, files, reserve, end);
       log.beginFile();
-DurableFiles.forceDirectory(directory);
+      DurableFiles.forceDirectory(directory);
       return log;
     } catch (IOException e) {
       throw StoreException.io("cannot begin a log in " + directory, e);
@@ -138,20 +138,28 @@ DurableFiles.forceDirectory(directory);
     long size = counted.end();
     long contentBytes = size - Frame.HEADER_BYTES - Frame.CHECKSUM_BYTES;
     long forcedBefore = forcedUpTo();
-    append(size, file -> {
-PartedFrame frame = new PartedFrame((bytes, length) -> file.append(bytes, 0, length));
-frame.begin(contentBytes, forcedBefore);
-contents.accept(frame);
-frame.end();});
-}
+    append(
+        size,
+        file -> {
+          PartedFrame frame = new PartedFrame((bytes, length) -> file.append(bytes, 0, length));
+          frame.begin(contentBytes, forcedBefore);
+          contents.accept(frame);
+          frame.end();
+        });
+  }
 
-private void append(long size, Appending frame) {
-synchronized (appending) {
-lastAppender = Thread.currentThread();
-try { writeWithReserve(() -> write(frame)); } catch (IOException e) {
-throw StoreException.io("the log cannot be written: " + e.getMessage(), e);}
-synchronized (lock) { end += size; }
-}
+  private void append(long size, Appending frame) {
+    synchronized (appending) {
+      lastAppender = Thread.currentThread();
+      try {
+        writeWithReserve(() -> write(frame));
+      } catch (IOException e) {
+        throw StoreException.io("the log cannot be written: " + e.getMessage(), e);
+      }
+      synchronized (lock) {
+        end += size;
+      }
+    }
   }
 
   private interface Write {
@@ -220,7 +228,9 @@ synchronized (lock) { end += size; }
    *
    * @return where it begins: everything before this position is in earlier files
    */
-  public long roll() { try { synchronized (appending) {
+  public long roll() {
+    try {
+      synchronized (appending) {
         if (end > begin + FILE_HEADER_BYTES) {
           LogFile old = writable();
           if (torn) {
@@ -228,7 +238,6 @@ synchronized (lock) { end += size; }
             torn = false;
           }
           writeWithReserve(this::beginFile);
-          
         }
         return begin;
       }
@@ -242,14 +251,17 @@ synchronized (lock) { end += size; }
     byte[] header = header(end, forcedUpTo());
     try {
       file.append(header, 0, header.length);
-      } catch (IOException e) { file.close();
-Files.deleteIfExists(file(directory, end)); // the current file goes on beyond this position
+    } catch (IOException e) {
+      file.close();
+      Files.deleteIfExists(file(directory, end)); // the current file goes on beyond this position
 
       throw e;
     }
     synchronized (lock) {
-      if (current != null) { ended.add(current); }
-current = file;
+      if (current != null) {
+        ended.add(current);
+      }
+      current = file;
       begin = end;
       end += header.length;
     }
@@ -269,17 +281,24 @@ current = file;
   public void force() {
     synchronized (forcing) {
       long wanted = end();
-if (wanted - forcedUpTo() >= MIN_ROLLED_BYTES && !Thread.currentThread().equals(lastAppender)) {
-rollBeforeForcing();
-}
-forceUpTo(wanted); } }
+      if (wanted - forcedUpTo() >= MIN_ROLLED_BYTES
+          && !Thread.currentThread().equals(lastAppender)) {
+        rollBeforeForcing();
+      }
+      forceUpTo(wanted);
+    }
+  }
 
-/** The system delays appends to a file that is being forced, so they go to a new file. */
-private void rollBeforeForcing() {
-try { roll(); } catch (StoreException e) { LOG.debug("the current file of the log is forced while it is appended to", e); }
-}
+  /** The system delays appends to a file that is being forced, so they go to a new file. */
+  private void rollBeforeForcing() {
+    try {
+      roll();
+    } catch (StoreException e) {
+      LOG.debug("the current file of the log is forced while it is appended to", e);
+    }
+  }
 
-private void forceUpTo(long wanted) {
+  private void forceUpTo(long wanted) {
     List<LogFile> files;
     int endedFiles;
     long position;
@@ -290,16 +309,19 @@ private void forceUpTo(long wanted) {
       files = new ArrayList<>(ended);
       endedFiles = files.size();
       position = wanted > begin ? end : begin;
-if (wanted > begin) { files.add(writable()); }
+      if (wanted > begin) {
+        files.add(writable());
+      }
     }
     try {
       for (LogFile file : files) {
         file.force();
       }
       if (endedFiles > 0) {
-// without this, a machine that crashes may forget that the later files were made
-DurableFiles.forceDirectory(directory);}
-for (LogFile file : files.subList(0, endedFiles)) {
+        // without this, a machine that crashes may forget that the later files were made
+        DurableFiles.forceDirectory(directory);
+      }
+      for (LogFile file : files.subList(0, endedFiles)) {
         file.close();
       }
     } catch (IOException e) {
@@ -317,8 +339,6 @@ for (LogFile file : files.subList(0, endedFiles)) {
       return forced;
     }
   }
-
-  
 
   /** Where the next frame goes. */
   public long end() {

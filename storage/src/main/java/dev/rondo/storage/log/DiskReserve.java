@@ -34,9 +34,10 @@ public final class DiskReserve {
       return;
     }
     if (file.toFile().length() == bytes) {
-held = true; // since the last start
-return;}
-try (OutputStream out = Files.newOutputStream(file)) {
+      held = true; // since the last start
+      return;
+    }
+    try (OutputStream out = Files.newOutputStream(file)) {
       byte[] chunk = new byte[CHUNK_BYTES];
       for (long done = 0; done < bytes; done += chunk.length) {
         out.write(chunk, 0, (int) Math.min(chunk.length, bytes - done));

@@ -59,24 +59,33 @@ public final class LogReader {
     long end = files.isEmpty() ? 0 : files.get(0);
     for (int i = 0; i < files.size(); i++) {
       if (files.get(i) != end) {
-// a machine that crashed may keep a file, and lose whole frames or files before it
-if (files.get(i) < end || wasForced(i - 1, end)) {
-throw damaged(end, "the file that begins here is missing");}
-cut(i - 1, end);
-return end;
-}
-end += readFile(i, receiver);
+        // a machine that crashed may keep a file, and lose whole frames or files before it
+        if (files.get(i) < end || wasForced(i - 1, end)) {
+          throw damaged(end, "the file that begins here is missing");
+        }
+        cut(i - 1, end);
+        return end;
+      }
+      end += readFile(i, receiver);
       boolean isComplete = end == files.get(i) + Files.size(path(i));
       if (!isComplete) {
-        if (wasForced(i, end)) { throw damaged(end, "what is here cannot be read, and later changes can"); }
+        if (wasForced(i, end)) {
+          throw damaged(end, "what is here cannot be read, and later changes can");
+        }
         cut(i, end);
-        return end; }
-force(i); } return end; }
+        return end;
+      }
+      force(i);
+    }
+    return end;
+  }
 
-/** A killed process leaves data unforced, and the next file will say that all is on the disk. */
-private void force(int file) throws IOException {
-try (RandomAccessFile read = new RandomAccessFile(path(file).toFile(), "r")) { read.getFD().sync(); }
-}
+  /** A killed process leaves data unforced, and the next file will say that all is on the disk. */
+  private void force(int file) throws IOException {
+    try (RandomAccessFile read = new RandomAccessFile(path(file).toFile(), "r")) {
+      read.getFD().sync();
+    }
+  }
 
   private Path path(int file) {
     return CommitLog.file(directory, files.get(file));
@@ -134,8 +143,11 @@ try (RandomAccessFile read = new RandomAccessFile(path(file).toFile(), "r")) { r
       try (FileChannel channel = FileChannel.open(path(i), StandardOpenOption.READ)) {
         long from = i == file ? bad - files.get(i) : 0;
         if (forcedAfter(channel, from) > bad) {
-          return true; } } }
-return false;
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** The highest position that headers in the rest of a file say was on the disk. */

@@ -12,7 +12,6 @@ final class BackgroundWork {
   private static final long SHARE_MILLIS = 100;
   private static final long SYNC_MILLIS = 1000;
 
-  
   private static final long DISK_CHECK_MILLIS = 1000;
   private static final long RETRY_MILLIS = 500;
   private static final long PURGE_MILLIS = 1000;
@@ -22,7 +21,6 @@ final class BackgroundWork {
   private final ExpirySweeper sweeper;
   private final DatabasePurger purger;
   private final SlotCounter slotCounter;
-  
 
   BackgroundWork(RocksParts parts, RocksExtras extras) {
     this.parts = parts;

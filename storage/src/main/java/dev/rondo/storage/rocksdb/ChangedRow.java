@@ -53,23 +53,27 @@ private boolean knowsTable;
     this.row = row;
     this.lastUseSecond = nowSecond;
     this.wasRead = before.entry().isLoaded() && !before.entry().isTombstone();
-replaces(before);
-}
+    replaces(before);
+  }
 
-/** Notes the table's row, of which the version is enough. */
-void replaces(StoredRow before) {
-tableIndexMillis = before.indexedExpiryMillis();
-isInTable = !before.isAbsent();
-Elements elements = before.entry().elements();
-tableCollection = elements.collection();
-tableTree = elements instanceof TreeElements tree ? tree : null;
-knowsTable = true;
-}
+  /** Notes the table's row, of which the version is enough. */
+  void replaces(StoredRow before) {
+    tableIndexMillis = before.indexedExpiryMillis();
+    isInTable = !before.isAbsent();
+    Elements elements = before.entry().elements();
+    tableCollection = elements.collection();
+    tableTree = elements instanceof TreeElements tree ? tree : null;
+    knowsTable = true;
+  }
 
-/** The table's row was not looked up; that must be done before this one is written. */
-void replacesUnknownRow() { knowsTable = false; }
+  /** The table's row was not looked up; that must be done before this one is written. */
+  void replacesUnknownRow() {
+    knowsTable = false;
+  }
 
-boolean knowsTable() { return knowsTable; }
+  boolean knowsTable() {
+    return knowsTable;
+  }
 
   Key key() {
     return key;
@@ -81,7 +85,7 @@ boolean knowsTable() { return knowsTable; }
 
   void become(StoredRow changed, int nowSecond) {
     row = changed;
-lastUsed(nowSecond);
+    lastUsed(nowSecond);
   }
 
   /**
@@ -118,7 +122,9 @@ lastUsed(nowSecond);
   }
 
   void lastUsed(int second) {
-    if (lastUseSecond != second) { lastUseSecond = second; }
+    if (lastUseSecond != second) {
+      lastUseSecond = second;
+    }
   }
 
   int lastUseSecond() {

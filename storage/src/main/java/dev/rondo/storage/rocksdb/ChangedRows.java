@@ -46,14 +46,14 @@ final class ChangedRows {
     private final AtomicLong weightBytes = new AtomicLong();
     private final AtomicLong rows = new AtomicLong();
     private final AtomicLong replayCost = new AtomicLong();
-private final boolean replacesTable;
+    private final boolean replacesTable;
 
     /**
      * Whether everything was removed after these changes, so that they are not visible any more.
      */
     private volatile boolean obsolete;
 
-private volatile boolean movesToCache;
+    private volatile boolean movesToCache;
 
     /**
      * @param replacesTable whether everything was removed before the first of these changes
@@ -111,18 +111,24 @@ private volatile boolean movesToCache;
     }
 
     /** What reading the log of these changes would cost: see {@link TableLimits#replayCost}. */
-long replayCost() { return replayCost.get(); }
+    long replayCost() {
+      return replayCost.get();
+    }
 
-void addReplayCost(long cost) { replayCost.addAndGet(cost); }
+    void addReplayCost(long cost) {
+      replayCost.addAndGet(cost);
+    }
 
-boolean replacesTable() {
+    boolean replacesTable() {
       return replacesTable;
     }
 
     /** The table has the rows. From here on their memory counts as that of the cache. */
-void moveToCache() { movesToCache = true; }
+    void moveToCache() {
+      movesToCache = true;
+    }
 
-boolean isObsolete() {
+    boolean isObsolete() {
       return obsolete;
     }
 
@@ -175,8 +181,10 @@ boolean isObsolete() {
       generation.weightBytes.addAndGet(row.weightBytes());
     } else {
       long grown = change.after().entry().weightBytes() - row.row().entry().weightBytes();
-row.become(change.after(), now);
-if (grown != 0) { generation.weightBytes.addAndGet(grown); }
+      row.become(change.after(), now);
+      if (grown != 0) {
+        generation.weightBytes.addAndGet(grown);
+      }
     }
     if (change.kind() == RowChange.Kind.ATTACH) {
       row.attached((TreeElements) change.after().entry().elements());
@@ -285,12 +293,13 @@ if (grown != 0) { generation.weightBytes.addAndGet(grown); }
   }
 
   /** The memory that the cache must leave to these rows. */
-long uncachedBytes() {
-Generation earlier = ended;
-return current.weightBytes() + (earlier == null || earlier.movesToCache ? 0 : earlier.weightBytes());
-}
+  long uncachedBytes() {
+    Generation earlier = ended;
+    return current.weightBytes()
+        + (earlier == null || earlier.movesToCache ? 0 : earlier.weightBytes());
+  }
 
-long size() {
+  long size() {
     Generation earlier = ended;
     return current.rows() + (earlier == null ? 0 : earlier.rows());
   }

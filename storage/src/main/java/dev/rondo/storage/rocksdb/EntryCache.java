@@ -1,14 +1,15 @@
 package dev.rondo.storage.rocksdb;
 
-import java.time.InstantSource;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.util.Iterator;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.entry.StoredRow;
-import org.jspecify.annotations.Nullable;
+import dev.rondo.storage.key.Key;
+import java.time.InstantSource;
 import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A limited cache of rows that are equal to the table's, by physical key. A row leaves it when it
  * changes, and returns when the table has the new one. A row may be cached without its contents:

@@ -1,7 +1,5 @@
 package dev.rondo.storage.rocksdb;
 
-import java.util.Set;
-import java.util.HashSet;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -32,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * it already, or a later record makes it anew. So reading a log twice gives the same as once.
  *
  * <p>A delta needs the row that it changes. Looking up one row after another would take most of a
- * start, so changes wait until there are many, and their rows are read together. The row that a whole
- * entry or a removal replaces is not read at all: {@link TableWriter} looks it up after the start.
+ * start, so changes wait until there are many, and their rows are read together. The row that a
+ * whole entry or a removal replaces is not read at all: {@link TableWriter} looks it up after the
+ * start.
  */
 final class LogReplay implements LogCodec.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
@@ -130,24 +129,27 @@ final class LogReplay implements LogCodec.Receiver {
     for (Change change : waiting) {
       StoredRow changed = parts.changed().get(change.key(), false);
       StoredRow before = changed != null ? changed : table.get(change.key());
-apply(change, before != null ? before : StoredRow.ABSENT);
-if (before == null) {
-Objects.requireNonNull(parts.changed().current().get(change.key())).replacesUnknownRow();
-}
+      apply(change, before != null ? before : StoredRow.ABSENT);
+      if (before == null) {
+        Objects.requireNonNull(parts.changed().current().get(change.key())).replacesUnknownRow();
+      }
     }
     waiting.clear();
     waitingBytes = 0;
   }
 
   /** The table's rows of all keys whose first change is a delta. */
-private Map<Key, StoredRow> readTable() {
-Set<Key> seen = new HashSet<>();
-List<Key> needed = new ArrayList<>();
-for (Change change : waiting) {
-if (parts.changed().get(change.key(), false) == null && seen.add(change.key()) && change.delta() != null) {
-needed.add(change.key());
-}}
-return parts.lookup().findInTable(needed);
+  private Map<Key, StoredRow> readTable() {
+    Set<Key> seen = new HashSet<>();
+    List<Key> needed = new ArrayList<>();
+    for (Change change : waiting) {
+      if (parts.changed().get(change.key(), false) == null
+          && seen.add(change.key())
+          && change.delta() != null) {
+        needed.add(change.key());
+      }
+    }
+    return parts.lookup().findInTable(needed);
   }
 
   private void apply(Change change, StoredRow before) {

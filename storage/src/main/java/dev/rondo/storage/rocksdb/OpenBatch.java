@@ -38,7 +38,7 @@ final class OpenBatch {
   private final MerkleLeaves leaves;
   private final Object lock = new Object();
   private List<BatchOperation> operations = new ArrayList<>();
-  private BitSet counted = new BitSet(DatabaseMap.IDS);
+  private final BitSet counted = new BitSet(DatabaseMap.IDS);
   private Map<Key, RowChange> large = new HashMap<>();
   private volatile int size;
   private volatile long weightBytes;
@@ -144,12 +144,9 @@ final class OpenBatch {
   /** Takes all appended operations and begins a new batch. */
   Taken take() {
     synchronized (lock) {
-      Taken taken =
-          new Taken(operations, weightBytes, counted.stream().mapToObj(counts::of).toList());
+      Taken taken = new Taken(operations, weightBytes, changedCounts());
       operations = new ArrayList<>();
-      if (!counted.isEmpty()) {
-        counted = new BitSet(DatabaseMap.IDS);
-      }
+      counted.clear();
       if (!large.isEmpty()) {
         large = new HashMap<>();
       }
@@ -157,6 +154,14 @@ final class OpenBatch {
       size = 0;
       return taken;
     }
+  }
+
+  private List<RowCounts.Of> changedCounts() {
+    List<RowCounts.Of> changed = new ArrayList<>();
+    for (int id = counted.nextSetBit(0); id >= 0; id = counted.nextSetBit(id + 1)) {
+      changed.add(counts.of(id));
+    }
+    return changed;
   }
 
   /**

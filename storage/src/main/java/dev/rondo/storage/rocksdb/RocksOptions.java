@@ -33,6 +33,9 @@ final class RocksOptions implements AutoCloseable {
   /** Four sessions of 2 KB: with one or two in a block, compaction mostly handles blocks. */
   private static final long BLOCK_BYTES = 8 << 10;
 
+  /** The allocator reuses blocks of this size; larger ones come from the system page by page. */
+  private static final long ARENA_BLOCK_BYTES = 256 << 10;
+
   private final List<AutoCloseable> natives = new ArrayList<>();
   private final Cache blockCache;
   private final DBOptions database;
@@ -91,6 +94,7 @@ final class RocksOptions implements AutoCloseable {
         .setMaxBytesForLevelBase(LEVEL_0_FILES * memtableBytes)
         .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(4)
+        .setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES, memtableBytes / 8))
         // a test suite flushes its databases thousands of times, each with a range deletion
         .setMemtableMaxRangeDeletions(1000);
   }

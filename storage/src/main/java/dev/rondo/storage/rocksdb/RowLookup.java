@@ -68,7 +68,8 @@ final class RowLookup {
    * none, null when only the disk can tell, or the row cannot be read.
    */
   @Nullable StoredRow inMemory(Key physical, boolean needsElements) {
-int stripe = StripedLocks.stripeOf(physical); long version = locks.version(stripe);
+    int stripe = StripedLocks.stripeOf(physical);
+    long version = locks.version(stripe);
     StoredRow row = changedOrCached(physical, needsElements);
     if (row != null) {
       hits.increment();
@@ -127,15 +128,15 @@ int stripe = StripedLocks.stripeOf(physical); long version = locks.version(strip
   }
 
   /** The version of the table's row that a changed row replaces. */
-StoredRow versionInTable(Key physical) {
-StoredRow row = fromFiles(physical, false);
-unreadable.forget(physical); // readers get the changed row
-return row;
-}
+  StoredRow versionInTable(Key physical) {
+    StoredRow row = fromFiles(physical, false);
+    unreadable.forget(physical); // readers get the changed row
+    return row;
+  }
 
-/** Rows as the table has them, read together: several times faster than one by one. */
-Map<Key, StoredRow> findInTable(List<Key> wanted) {
-List<Key> keys = new ArrayList<>(wanted);
+  /** Rows as the table has them, read together: several times faster than one by one. */
+  Map<Key, StoredRow> findInTable(List<Key> wanted) {
+    List<Key> keys = new ArrayList<>(wanted);
     keys.sort(RowKey.ORDER);
     Map<Key, StoredRow> rows = new ConcurrentHashMap<>(2 * keys.size());
     int batches = (keys.size() + BATCH_KEYS - 1) / BATCH_KEYS;
@@ -147,13 +148,12 @@ List<Key> keys = new ArrayList<>(wanted);
     return rows;
   }
 
-  private void findInTable(
-      List<Key> keys, Map<Key, StoredRow> into) {
+  private void findInTable(List<Key> keys, Map<Key, StoredRow> into) {
     List<byte @Nullable []> values = files.getEntries(keys.stream().map(RowKey::encode).toList());
     for (int i = 0; i < keys.size(); i++) {
       Key key = keys.get(i);
       byte[] value = values.get(i);
-      
+
       // a row that the disk does not give back is missing here, too
       into.put(key, value == null ? fromFiles(key, true) : decode(key, value, true));
     }

@@ -67,7 +67,9 @@ final class RowPublisher {
 
   private void show(RowChange change) {
     changed.show(change);
-if (change.isFirst()) { cache.remove(change.key()); }
+    if (change.isFirst()) {
+      cache.remove(change.key());
+    }
     unreadable.forget(change.key());
   }
 }

@@ -11,10 +11,10 @@ import dev.rondo.storage.rocksdb.ChangedRows.Generation;
  */
 record TableLimits(long rowBytes, long maxBytes) {
   /** After a crash the log of two generations is read again: each takes a second or so. */
-private static final long MAX_REPLAY_COST = 256L << 20;
+  private static final long MAX_REPLAY_COST = 256L << 20;
 
-/** Applying a record takes about as long as reading so many bytes of the log. */
-private static final long RECORD_COST = 256;
+  /** Applying a record takes about as long as reading so many bytes of the log. */
+  private static final long RECORD_COST = 256;
 
   private static final long MAX_ROWS = 300_000;
 
@@ -31,21 +31,23 @@ private static final long RECORD_COST = 256;
   }
 
   /** The work of reading a part of the log after a crash, in bytes. */
-static long replayCost(long logBytes, int records) { return logBytes + RECORD_COST * records; }
+  static long replayCost(long logBytes, int records) {
+    return logBytes + RECORD_COST * records;
+  }
 
-/** Whether a generation is to be ended. */
-boolean isDue(Generation generation) {
-return generation.weightBytes() >= maxBytes / 2 || hasLongLog(generation);
-}
+  /** Whether a generation is to be ended. */
+  boolean isDue(Generation generation) {
+    return generation.weightBytes() >= maxBytes / 2 || hasLongLog(generation);
+  }
 
-private static boolean hasLongLog(Generation generation) {
-return generation.rows() >= MAX_ROWS || generation.replayCost() >= MAX_REPLAY_COST;
-}
+  private static boolean hasLongLog(Generation generation) {
+    return generation.rows() >= MAX_ROWS || generation.replayCost() >= MAX_REPLAY_COST;
+  }
 
-/** Whether changes have to wait for the table, because a start would take too long otherwise. */
-static boolean isLogFull(ChangedRows rows) {
-return rows.ended() != null && hasLongLog(rows.current());
-}
+  /** Whether changes have to wait for the table, because a start would take too long otherwise. */
+  static boolean isLogFull(ChangedRows rows) {
+    return rows.ended() != null && hasLongLog(rows.current());
+  }
 
   /** Whether changes have to wait for memory. */
   boolean isFull(ChangedRows rows) {

@@ -44,7 +44,7 @@ final class TableWriter implements AutoCloseable {
   private final MetaChanges meta;
   private final RowCounts counts;
   private final EntryCache cache;
-private final RowLookup lookup;
+  private final RowLookup lookup;
   private final PhysicalDatabases databases;
   private final ExpiryHorizon horizon;
   private final TreePages pages;
@@ -59,7 +59,7 @@ private final RowLookup lookup;
   private final ReentrantLock wakeLock = new ReentrantLock();
   private final Condition wake = wakeLock.newCondition();
   private boolean closing;
-private long countedLogEnd;
+  private long countedLogEnd;
 
   /** The end of the generation that is being written, in the log. */
   private BatchOperation.EndOfFile end = new BatchOperation.EndOfFile();
@@ -73,8 +73,8 @@ private long countedLogEnd;
   TableWriter(RocksParts parts, TableLimits limits, Backpressure backpressure) {
     this.files = parts.files();
     this.log = parts.log();
-this.countedLogEnd = log.end();
-this.lookup = parts.lookup();
+    this.countedLogEnd = log.end();
+    this.lookup = parts.lookup();
     this.commits = parts.commits();
     this.open = parts.openBatch();
     this.locks = parts.locks();
@@ -96,10 +96,10 @@ this.lookup = parts.lookup();
   }
 
   /** The log has more records; cheap, called after each commit by one thread at a time. */
-void logged(int records) {
-long logEnd = log.end();
-changed.current().addReplayCost(TableLimits.replayCost(logEnd - countedLogEnd, records));
-countedLogEnd = logEnd;
+  void logged(int records) {
+    long logEnd = log.end();
+    changed.current().addReplayCost(TableLimits.replayCost(logEnd - countedLogEnd, records));
+    countedLogEnd = logEnd;
     if (isDue() && !failing) {
       wakeLock.lock();
       try {
@@ -110,13 +110,15 @@ countedLogEnd = logEnd;
     }
   }
 
-  /** Whether changes have to wait. A long log does not stop the deletions that a full disk needs. */
-boolean isBehind() { return limits.isFull(changed) || (!failing && TableLimits.isLogFull(changed)); }
+  /**
+   * Whether changes have to wait. A long log does not stop the deletions that a full disk needs.
+   */
+  boolean isBehind() {
+    return limits.isFull(changed) || (!failing && TableLimits.isLogFull(changed));
+  }
 
-private boolean isDue() {
-    return changed.ended() != null
-        || wasRead
-        || limits.isDue(changed.current());
+  private boolean isDue() {
+    return changed.ended() != null || wasRead || limits.isDue(changed.current());
   }
 
   private void run() {
@@ -142,7 +144,7 @@ private boolean isDue() {
     }
     failing = true;
     backpressure.tableFailed(e);
-backpressure.release();
+    backpressure.release();
   }
 
   /** Waits until there is something to do; false when the thread shall end. */
@@ -263,8 +265,10 @@ backpressure.release();
     }
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       for (ChangedRow row : generation.ordered(slot)) {
-        if (!row.knowsTable()) { row.replaces(lookup.versionInTable(row.key())); }
-batch.put(row);
+        if (!row.knowsTable()) {
+          row.replaces(lookup.versionInTable(row.key()));
+        }
+        batch.put(row);
         if (batch.sizeBytes() >= BATCH_BYTES) {
           batch.write();
         }
@@ -275,9 +279,9 @@ batch.put(row);
   }
 
   /** Moves rows to the cache. Contents that were never read do not displace other rows. */
-private void keepInCache(Generation generation) {
-generation.moveToCache();
-cache.resize(limits.cacheBytes(changed));
+  private void keepInCache(Generation generation) {
+    generation.moveToCache();
+    cache.resize(limits.cacheBytes(changed));
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       for (ChangedRow row : generation.inSlot(slot)) {
         StoredRow written = row.row();
@@ -298,7 +302,7 @@ cache.resize(limits.cacheBytes(changed));
         cache.remove(key);
       } else if (!generation.isObsolete() && databases.current().logical(key.database()) >= 0) {
         boolean keepsContents = row.wasRead() || cache.hasRoomFor(key, written);
-cache.put(key, keepsContents ? written : written.unloaded(), row.lastUseSecond());
+        cache.put(key, keepsContents ? written : written.unloaded(), row.lastUseSecond());
       }
       if (written.entry().elements() instanceof TreeElements tree
           && !(tree.isResident() && cache.fits(key, written))) {

@@ -16,7 +16,7 @@ import java.util.Arrays;
  */
 public final class VectorClock {
   /** The clock of a key that was never written. */
-  public static final VectorClock EMPTY = new VectorClock(new long[0], new long[0]);
+  public static final VectorClock EMPTY = new VectorClock(new long[0]);
 
   /** The relation of two clocks. */
   public enum Order {
@@ -29,15 +29,15 @@ public final class VectorClock {
   /** The actor of the floor. */
   private static final long EVERYBODY = 0;
 
-  private final long[] actors;
-  private final long[] counters;
+  /** Each actor followed by its counter. One array, because every cached row has a clock. */
+  private final long[] pairs;
+
   private final long floor;
 
-  private VectorClock(long[] actors, long[] counters) {
-    this.actors = actors;
-    this.counters = counters;
-    int at = Arrays.binarySearch(actors, EVERYBODY);
-    this.floor = at < 0 ? 0 : counters[at];
+  private VectorClock(long[] pairs) {
+    this.pairs = pairs;
+    int at = indexOf(EVERYBODY);
+    this.floor = at < 0 ? 0 : counter(at);
   }
 
   /** A clock from its parts, as a codec reads them; actors must ascend and counters be positive. */
@@ -45,12 +45,15 @@ public final class VectorClock {
     if (actors.length != counters.length) {
       throw new IllegalArgumentException("one counter an actor");
     }
+    long[] pairs = new long[2 * actors.length];
     for (int i = 0; i < actors.length; i++) {
       if (counters[i] <= 0 || (i > 0 && actors[i - 1] >= actors[i])) {
         throw StoreException.corrupt("vector clock out of order");
       }
+      pairs[2 * i] = actors[i];
+      pairs[2 * i + 1] = counters[i];
     }
-    return actors.length == 0 ? EMPTY : new VectorClock(actors.clone(), counters.clone());
+    return actors.length == 0 ? EMPTY : new VectorClock(pairs);
   }
 
   /**
@@ -66,44 +69,46 @@ public final class VectorClock {
    * @param number all existing writes up to it must have been seen, or be lost
    */
   public VectorClock withFloor(long number) {
-    return number <= floor
-        ? this
-        : merge(new VectorClock(new long[] {EVERYBODY}, new long[] {number}));
+    return number <= floor ? this : merge(new VectorClock(new long[] {EVERYBODY, number}));
   }
 
   /** The highest number of any write that this clock has seen; 0 for none. */
   public long latest() {
     long latest = 0;
-    for (long counter : counters) {
-      latest = Math.max(latest, counter);
+    for (int i = 0; i < size(); i++) {
+      latest = Math.max(latest, counter(i));
     }
     return latest;
   }
 
   /** How many counters are kept, the floor included. */
   public int size() {
-    return actors.length;
+    return pairs.length / 2;
   }
 
   /** The i-th actor, in ascending order. */
   public long actor(int i) {
-    return actors[i];
+    return pairs[2 * i];
   }
 
   /** The counter of the i-th actor. */
   public long counter(int i) {
-    return counters[i];
+    return pairs[2 * i + 1];
   }
 
   /** The last write of an actor that was seen; 0 for none. */
   public long counterOf(long actor) {
-    int i = Arrays.binarySearch(actors, actor);
-    return i < 0 ? floor : counters[i];
+    int i = indexOf(actor);
+    return i < 0 ? floor : counter(i);
   }
 
   /** The index of an actor, or a negative number. */
   public int indexOf(long actor) {
-    return Arrays.binarySearch(actors, actor);
+    int i = 0;
+    while (i < size() && actor(i) < actor) {
+      i++;
+    }
+    return i < size() && actor(i) == actor ? i : -i - 1;
   }
 
   /** Whether this version has seen the write that the dot names. */
@@ -125,49 +130,35 @@ public final class VectorClock {
     if (actor == EVERYBODY || counter <= counterOf(actor)) {
       throw new IllegalArgumentException("event " + counter + " is not after " + this);
     }
-    int i = Arrays.binarySearch(actors, actor);
+    int i = indexOf(actor);
     if (i >= 0) {
-      long[] raised = counters.clone();
-      raised[i] = counter;
-      return new VectorClock(actors, raised);
+      long[] raised = Arrays.copyOf(pairs, pairs.length);
+      raised[2 * i + 1] = counter;
+      return new VectorClock(raised);
     }
-    int at = -i - 1;
-    long[] newActors = new long[actors.length + 1];
-    long[] newCounters = new long[actors.length + 1];
-    System.arraycopy(actors, 0, newActors, 0, at);
-    System.arraycopy(counters, 0, newCounters, 0, at);
-    newActors[at] = actor;
-    newCounters[at] = counter;
-    System.arraycopy(actors, at, newActors, at + 1, actors.length - at);
-    System.arraycopy(counters, at, newCounters, at + 1, actors.length - at);
-    return new VectorClock(newActors, newCounters);
+    return merge(new VectorClock(new long[] {actor, counter}));
   }
 
   /** The writes that either clock has seen. */
   public VectorClock merge(VectorClock other) {
     long mergedFloor = Math.max(floor, other.floor);
-    long[] mergedActors = new long[actors.length + other.actors.length];
-    long[] mergedCounters = new long[mergedActors.length];
+    long[] merged = new long[pairs.length + other.pairs.length];
     int size = 0;
     int i = 0;
     int j = 0;
-    while (i < actors.length || j < other.actors.length) {
-      boolean mine =
-          j == other.actors.length || (i < actors.length && actors[i] <= other.actors[j]);
-      boolean theirs =
-          i == actors.length || (j < other.actors.length && other.actors[j] <= actors[i]);
-      long actor = mine ? actors[i] : other.actors[j];
-      long counter = Math.max(mine ? counters[i] : 0, theirs ? other.counters[j] : 0);
+    while (i < size() || j < other.size()) {
+      boolean mine = j == other.size() || (i < size() && actor(i) <= other.actor(j));
+      boolean theirs = i == size() || (j < other.size() && other.actor(j) <= actor(i));
+      long actor = mine ? actor(i) : other.actor(j);
+      long counter = Math.max(mine ? counter(i) : 0, theirs ? other.counter(j) : 0);
       if (counter > mergedFloor || actor == EVERYBODY) {
-        mergedActors[size] = actor;
-        mergedCounters[size++] = counter;
+        merged[size++] = actor;
+        merged[size++] = counter;
       }
       i += mine ? 1 : 0;
       j += theirs ? 1 : 0;
     }
-    return size == 0
-        ? EMPTY
-        : new VectorClock(Arrays.copyOf(mergedActors, size), Arrays.copyOf(mergedCounters, size));
+    return size == 0 ? EMPTY : new VectorClock(Arrays.copyOf(merged, size));
   }
 
   /** The relation of this clock to another one. */
@@ -182,8 +173,8 @@ public final class VectorClock {
 
   /** Whether this version has seen every write that the other has. */
   public boolean covers(VectorClock other) {
-    for (int i = 0; i < other.actors.length; i++) {
-      if (counterOf(other.actors[i]) < other.counters[i]) {
+    for (int i = 0; i < other.size(); i++) {
+      if (counterOf(other.actor(i)) < other.counter(i)) {
         return false;
       }
     }
@@ -192,24 +183,22 @@ public final class VectorClock {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof VectorClock clock
-        && Arrays.equals(clock.actors, actors)
-        && Arrays.equals(clock.counters, counters);
+    return other instanceof VectorClock clock && Arrays.equals(clock.pairs, pairs);
   }
 
   @Override
   public int hashCode() {
-    return 31 * Arrays.hashCode(actors) + Arrays.hashCode(counters);
+    return Arrays.hashCode(pairs);
   }
 
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("D(");
-    for (int i = 0; i < actors.length; i++) {
+    for (int i = 0; i < size(); i++) {
       text.append(i == 0 ? "[" : ",[")
-          .append(Long.toHexString(actors[i]))
+          .append(Long.toHexString(actor(i)))
           .append(',')
-          .append(counters[i])
+          .append(counter(i))
           .append(']');
     }
     return text.append(')').toString();

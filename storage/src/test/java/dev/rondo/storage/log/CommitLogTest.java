@@ -1,6 +1,5 @@
 package dev.rondo.storage.log;
 
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -195,48 +195,53 @@ class CommitLogTest {
   }
 
   @Test
-void unforcedFileMayEndEarlyBetweenTwoFrames() throws IOException {
-try (CommitLog log = open()) {
-append(log, "forced"); log.force(); append(log, "lost"); log.roll(); append(log, "later");
-}
-Path first = files().get(0);
-Files.write(first, Arrays.copyOf(Files.readAllBytes(first), 25 + 26));
-open().close();
-assertThat(read).containsExactly("forced");
-}
+  void unforcedFileMayEndEarlyBetweenTwoFrames() throws IOException {
+    try (CommitLog log = open()) {
+      append(log, "forced");
+      log.force();
+      append(log, "lost");
+      log.roll();
+      append(log, "later");
+    }
+    Path first = files().get(0);
+    Files.write(first, Arrays.copyOf(Files.readAllBytes(first), 25 + 26));
+    open().close();
+    assertThat(read).containsExactly("forced");
+  }
 
-@Test
-void backgroundForceLeavesTheFileOfLaterAppendsAlone() throws IOException {
-FullDisk disk = new FullDisk();
-try (CommitLog log = open(disk::create)) {
-append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
-long end = log.end();
-CompletableFuture.runAsync(log::force).join();
-append(log, "later");
-assertThat(log.forcedUpTo()).isEqualTo(end);
-assertThat(files()).hasSize(2);
-assertThat(disk.forced).containsExactly(files().get(0));
-}
-open().close();
-assertThat(read).hasSize(2).endsWith("later");
-}
+  @Test
+  void backgroundForceLeavesTheFileOfLaterAppendsAlone() throws IOException {
+    FullDisk disk = new FullDisk();
+    try (CommitLog log = open(disk::create)) {
+      append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
+      long end = log.end();
+      CompletableFuture.runAsync(log::force).join();
+      append(log, "later");
+      assertThat(log.forcedUpTo()).isEqualTo(end);
+      assertThat(files()).hasSize(2);
+      assertThat(disk.forced).containsExactly(files().get(0));
+    }
+    open().close();
+    assertThat(read).hasSize(2).endsWith("later");
+  }
 
-@Test
-void logIsForcedWhenTheDiskHasNoRoomForAnotherFile() {
-FullDisk disk = new FullDisk();
-try (CommitLog log = open(disk::create)) {
-append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
-disk.room = 0;
-CompletableFuture.runAsync(log::force).join();
-assertThat(log.forcedUpTo()).isEqualTo(log.end());
-disk.room = Integer.MAX_VALUE;
-append(log, "later");
-}
-open().close();
-assertThat(read).hasSize(2).endsWith("later");
-}
+  @Test
+  void logIsForcedWhenTheDiskHasNoRoomForAnotherFile() {
+    FullDisk disk = new FullDisk();
+    try (CommitLog log = open(disk::create)) {
+      append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
+      disk.room = 0;
+      CompletableFuture.runAsync(log::force).join();
+      assertThat(log.forcedUpTo()).isEqualTo(log.end());
+      disk.room = Integer.MAX_VALUE;
+      append(log, "later");
+    }
+    open().close();
+    assertThat(read).hasSize(2).endsWith("later");
+  }
 
-@Test void damageIsReported() throws IOException {
+  @Test
+  void damageIsReported() throws IOException {
     try (CommitLog log = open()) {
       append(log, "first");
       append(log, "second");
@@ -265,7 +270,9 @@ assertThat(read).hasSize(2).endsWith("later");
       append(log, "second");
       log.roll();
       log.force();
-append(log, "third"); } Files.delete(files().get(1));
+      append(log, "third");
+    }
+    Files.delete(files().get(1));
     assertThatThrownBy(this::open)
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("missing");
@@ -275,7 +282,7 @@ append(log, "third"); } Files.delete(files().get(1));
   private static final class FullDisk {
     int room = Integer.MAX_VALUE;
     boolean isStuck;
-final List<Path> forced = new ArrayList<>();
+    final List<Path> forced = new ArrayList<>();
     Runnable whenFull = () -> {};
 
     LogFile create(Path path) throws IOException {
@@ -304,7 +311,8 @@ final List<Path> forced = new ArrayList<>();
 
         @Override
         public void force() throws IOException {
-          file.force(); forced.add(path);
+          file.force();
+          forced.add(path);
         }
 
         @Override

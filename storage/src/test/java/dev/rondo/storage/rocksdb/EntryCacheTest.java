@@ -48,6 +48,17 @@ class EntryCacheTest {
   }
 
   @Test
+  void keepsARowInUseWhileOthersPassThrough() {
+    cache.loaded(key("hot"), row(1, 1000));
+    for (int i = 0; i < 2000; i++) {
+      cache.loaded(key("k" + i), row(1, 1000));
+      assertThat(cache.get(key("hot"), true)).isNotNull();
+    }
+    cache.resize(16_000);
+    assertThat(cache.weightBytes()).isBetween(14_000L, 16_000L);
+  }
+
+  @Test
   void forgets() {
     cache.loaded(key("a"), row(1, 10));
     cache.loaded(key("b"), row(1, 10));

@@ -124,6 +124,54 @@ class LogAndTableTest {
   }
 
   @Test
+  void rowsThatReplayReplacesLeaveTheTableAndItsIndex() throws IOException {
+    store.set(key("replaced"), "old", SOON);
+    store.set(key("removed"), "old", SOON);
+    store.writeTable();
+    store.set("replaced", "new");
+    store.mutate(key("removed"), TestStore.purging());
+    crash();
+    store.writeTable();
+
+    assertThat(store.get("replaced")).isEqualTo("new");
+    assertThat(store.get("removed")).isNull();
+    RocksFiles files = store.store.parts().files();
+    boolean hasIndexRow =
+        files.walk(
+            files.expiry(),
+            rows -> {
+              rows.seekToFirst();
+              return rows.isValid();
+            });
+    assertThat(hasIndexRow).isFalse();
+  }
+
+  @Test
+  void writersWaitWhileTwoGenerationsHaveALongLog() {
+    RocksParts parts = store.store.parts();
+    store.set("k", "v");
+    CountDownLatch gate = sink.hold();
+    CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
+    await().until(() -> parts.changed().ended() != null && !parts.locks().isHeldExclusively());
+    parts.changed().current().addReplayCost(TableLimits.replayCost(0, 2_000_000));
+    CompletableFuture<Void> set = CompletableFuture.runAsync(() -> store.set("k", "later"));
+    await().until(() -> parts.backpressure().parkedEver() > 0);
+    gate.countDown();
+    writing.join();
+    set.join();
+    assertThat(store.get("k")).isEqualTo("later");
+  }
+
+  @Test
+  void writtenSessionIsReadFromMemoryWhileTheCacheHasRoom() {
+    store.set("k", "v");
+    store.writeTable();
+    long misses = store.store.parts().lookup().misses();
+    assertThat(store.get("k")).isEqualTo("v");
+    assertThat(store.store.parts().lookup().misses()).isEqualTo(misses);
+  }
+
+  @Test
   void tableHasNothingThatTheLogCouldLose() {
     store.set("k", "v".repeat(5000));
     store.commit();
