@@ -7,17 +7,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * What a web application does with its sessions, for scripts/bench: each request reads a session,
  * extends its expiry, and often changes a field; now and then somebody logs in or out.
  *
- * <p>Arguments: port, clients, commands in all, pipeline depth, sessions, bytes of a session.
- * Prints commands a second and the milliseconds within which 50, 99 and 99.9 % of them were
- * answered.
+ * <p>Arguments: port, clients, commands in all, pipeline depth, sessions, bytes of a session,
+ * commands a second (0: as many as possible). Prints commands a second and the milliseconds within
+ * which 50, 99, 99.9 and 100 % of them were answered.
  */
 final class SessionLoad {
   private static final int TTL_SECONDS = 1800;
+  private static final long START_NANOS = 500_000_000;
 
   private final int port;
   private final int depth;
@@ -36,12 +38,13 @@ final class SessionLoad {
   public static void main(String[] arguments) throws InterruptedException {
     int[] given = Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray();
     SessionLoad load = new SessionLoad(given[0], given[2], given[3], given[4], given[5]);
+    long periodNanos = given[6] == 0 ? 0 : 1_000_000_000L * given[1] * given[3] / given[6];
     long[][] nanos = new long[given[1]][];
     Thread[] clients = new Thread[given[1]];
     long begin = System.nanoTime();
     for (int i = 0; i < clients.length; i++) {
       int client = i;
-      clients[i] = new Thread(() -> nanos[client] = load.run(client));
+      clients[i] = new Thread(() -> nanos[client] = load.run(periodNanos));
       clients[i].start();
     }
     for (Thread client : clients) {
@@ -50,22 +53,26 @@ final class SessionLoad {
     double seconds = (System.nanoTime() - begin) / 1e9;
     long[] all = Arrays.stream(nanos).flatMapToLong(Arrays::stream).sorted().toArray();
     System.out.printf(
-        "%.0f %.3f %.3f %.3f%n",
+        "%.0f %.3f %.3f %.3f %.3f%n",
         all.length * (double) load.depth / seconds,
         all[all.length / 2] / 1e6,
         all[(int) (all.length * 0.99)] / 1e6,
-        all[(int) (all.length * 0.999)] / 1e6);
+        all[(int) (all.length * 0.999)] / 1e6,
+        all[all.length - 1] / 1e6);
   }
 
   /** One client; answers how long each of its batches took. */
-  private long[] run(int seed) {
-    SplittableRandom random = new SplittableRandom(seed);
+  private long[] run(long periodNanos) {
+    SplittableRandom random = new SplittableRandom();
     long[] nanos = new long[1024];
     int batches = 0;
     try (Socket socket = new Socket("127.0.0.1", port)) {
       socket.setTcpNoDelay(true);
       InputStream in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
-      while (left.addAndGet(-depth) >= 0) {
+      // at a fixed rate, the first batch waits until all clients have connected
+      long due = System.nanoTime() + (periodNanos == 0 ? 0 : START_NANOS + random.nextLong(periodNanos));
+      for (; left.addAndGet(-depth) >= 0; due += periodNanos) {
+        LockSupport.parkNanos(due - System.nanoTime());
         ByteArrayOutputStream out = new ByteArrayOutputStream(256 * depth);
         for (int i = 0; i < depth; i++) {
           out.writeBytes(command(random));
@@ -85,7 +92,8 @@ final class SessionLoad {
   }
 
   private byte[] command(SplittableRandom random) {
-    String key = "session:" + random.nextInt(sessions);
+    // twelve digits, as in the keys that scripts/bench has written
+    String key = "session:" + Long.toString(1_000_000_000_000L + random.nextInt(sessions)).substring(1);
     int kind = random.nextInt(100);
     if (kind < 45) {
       return encode("HGETALL", key);

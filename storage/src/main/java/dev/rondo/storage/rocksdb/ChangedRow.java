@@ -35,9 +35,8 @@ final class ChangedRow {
 
   private boolean isInTable;
 
-/** False while the row in the table is unknown: see {@link LogReplay}. */
-private boolean knowsTable;
-
+  /** False while the row in the table is unknown: see {@link LogReplay}. */
+  private boolean knowsTable;
 
   private volatile StoredRow row;
   private volatile int lastUseSecond;

@@ -1,0 +1,66 @@
+# shellcheck shell=bash disable=SC2154  # the variables are those of scripts/bench
+# The scenarios of scripts/bench. Each prints its figures as the median of the rounds, with the
+# lowest and the highest one.
+
+# Reads a number from each line.
+summary() { # what it is
+  sort -n | awk -v what="$1" '{ v[NR] = $1 }
+    END { printf "%-64s %9.1f  (%.1f - %.1f)\n", what, v[int((NR + 1) / 2)], v[1], v[NR] }'
+}
+
+scenario_restart() {
+  local test round client begun
+  for test in $tests; do
+    for ((round = 1; round <= rounds; round++)); do
+      load "$rondo_port" "$test" 16 1000000000 >/dev/null 2>&1 &
+      client=$!
+      sleep $((6 + round)) # another length of the log each time
+      kill -9 "${rondo_pids[0]}"
+      wait "${rondo_pids[0]}" "$client" 2>/dev/null || true
+      unset 'pids[-1]'
+      rm "$work/rondo.out"
+      begun=$(date +%s%3N)
+      start_rondo "${server_options[@]}"
+      rondo_pids=("${pids[-1]}")
+      echo "$(($(date +%s%3N) - begun)) $(grep -o '[0-9]* changes were read' "$work/rondo.log")"
+    done >"$work/restarts"
+    summary "restart during $test: milliseconds until PING is answered" <"$work/restarts"
+    cut -d' ' -f2 "$work/restarts" | summary "restart during $test: changes in the log"
+  done
+}
+
+scenario_idle() {
+  local round ticks seconds=10
+  for_each_key "$rondo_port" idle 200000 SET "$value EX 1800"
+  for_each_key "$rondo_port" idle 200000 DEL ""
+  settle "$rondo_port"
+  for ((round = 1; round <= rounds; round++)); do
+    ticks=$(processor_ticks "$rondo_port")
+    sleep "$seconds"
+    awk -v t=$(($(processor_ticks "$rondo_port") - ticks)) -v all=$((hz * seconds)) 'BEGIN { print 100 * t / all }'
+  done | summary "idle after 200,000 deletions: percent of a core"
+}
+
+scenario_cold() {
+  local round
+  for ((round = 1; round <= rounds; round++)); do measure rondo get 16; done >"$work/cold"
+  cut -d' ' -f4 "$work/cold" | summary "GET of $keys keys: requests per second"
+  cut -d' ' -f8 "$work/cold" | summary "GET of $keys keys: microseconds of processor time"
+}
+
+scenario_pauses() {
+  local round rate server seen seconds=8
+  read -r rate _ < <(load "$rondo_port" session 16 $((requests * 4)))
+  rate=$((rate / 2))
+  for ((round = 1; round <= rounds; round++)); do
+    seen=$(wc -l <"$work/safepoints")
+    session_load "$redis_port" 16 $((rate * seconds)) "$rate" >>"$work/paced-redis"
+    session_load "$rondo_port" 16 $((rate * seconds)) "$rate" >>"$work/paced-rondo"
+    awk -v seen="$seen" 'NR > seen && sub(/.*Total: /, "") && $1 > most { most = $1 } END { print most / 1e6 }' \
+      "$work/safepoints"
+  done | summary "$rate requests per second: longest pause of Java, ms"
+  for server in redis rondo; do
+    cut -d' ' -f4 "$work/paced-$server" | summary "$server: 99.9 % of the replies within, ms"
+    cut -d' ' -f5 "$work/paced-$server" | summary "$server: slowest reply, ms"
+  done
+}
