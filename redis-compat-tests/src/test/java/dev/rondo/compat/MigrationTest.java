@@ -341,7 +341,7 @@ class MigrationTest {
           RondoProcess.command(LIMIT, "export", url(redis), "--port", port(rondo), "--once");
 
       assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
-      assertThat(result.output()).contains("0/expiring: its fields do not expire");
+      assertThat(result.output()).contains("0/expiring: the target does not support the expiry");
       assertThat(contents(there)).isEqualTo(contents(here)).containsKey("0/expiring");
     }
   }

@@ -171,8 +171,8 @@ public final class ReplyWriter {
   }
 
   /**
-   * The header of a message that is no reply, such as one of pub/sub; {@code size} elements follow.
-   * RESP2: an array.
+   * The header of a message that is not a reply, such as one of pub/sub; {@code size} elements
+   * follow. RESP2: an array.
    */
   public void push(int size) {
     aggregate(version == RespVersion.RESP3 ? '>' : '*', size);
@@ -192,7 +192,7 @@ public final class ReplyWriter {
     aggregate('|', pairs);
   }
 
-  /** A truth value. RESP2: the integer 1 or 0. */
+  /** A boolean. RESP2: the integer 1 or 0. */
   public void bool(boolean value) {
     if (version == RespVersion.RESP3) {
       copy(value ? TRUE : FALSE);

@@ -11,8 +11,8 @@ public interface RequestSink {
    *
    * @param arguments the command's name and its arguments as they were sent: at least one element;
    *     the arrays belong to the receiver
-   * @return true to go on decoding; false to pause, so that {@link RequestDecoder#decode} returns
-   *     at once and leaves the rest of its input unread
+   * @return true to continue decoding; false to pause, so that {@link RequestDecoder#decode}
+   *     returns at once and leaves the rest of its input unread
    */
   boolean onRequest(byte[][] arguments);
 }

@@ -326,7 +326,7 @@ public final class ClockComparison {
   private void nameWrongClocks(boolean divided) {
     if (divided && !isDivided) {
       LOG.error(
-          "the clocks of the nodes differ, and no majority shows the same time: set them right");
+          "the clocks of the nodes differ, and no majority shows the same time: correct them");
     }
     isDivided = divided;
     offsetsMillis()
@@ -334,7 +334,7 @@ public final class ClockComparison {
             (node, millis) -> {
               boolean isWrong = Math.abs(millis) > TOLERANCE_MILLIS;
               if (isWrong && named.add(node)) {
-                LOG.warn("{} is off by {}: set it right", nameOf(node), seconds(millis));
+                LOG.warn("{} is off by {}: correct it", nameOf(node), seconds(millis));
               } else if (!isWrong && named.remove(node)) {
                 LOG.info("{} is right again", nameOf(node));
               }

@@ -14,7 +14,7 @@ public interface Hints {
    * Stores that a node misses a write.
    *
    * @param row the entry as {@link dev.rondo.storage.entry.EntryCodec} writes it, if this node is
-   *     no replica of the key; null when this node's own row can be sent
+   *     not a replica of the key; null when this node's own row can be sent
    * @return false when it was dropped
    */
   boolean add(NodeId target, Key key, byte @Nullable [] row);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends clients' commands to other nodes, and runs those of other nodes. Thread-safe. */
 public final class PeerForwarder implements Forwarder {
-  /** An hour: a script takes as long as it takes. */
+  /** An hour, because scripts have no time limit. */
   private static final int LONG_MILLIS = 60 * 60 * 1000;
 
   /** A command with less time is not passed on once more. */
@@ -181,8 +181,7 @@ public final class PeerForwarder implements Forwarder {
     String reason = reply.reason();
     return switch (reply.status()) {
       case FAILED -> mayBeApplied(reason.isEmpty() ? "node " + node + " failed" : reason);
-      case OVERLOADED ->
-          overloaded(reason.isEmpty() ? "node " + node + " has too much to do" : reason);
+      case OVERLOADED -> overloaded(reason.isEmpty() ? "node " + node + " is overloaded" : reason);
       case OK, NOT_MINE, NOT_READY, NEEDS_ENTRY, UNREADABLE, SUPERSEDED, OK_LEASED, OK_HOLDER ->
           notApplied(reason.isEmpty() ? "node " + node + " refused: " + reply.status() : reason);
     };

@@ -217,7 +217,8 @@ final class Writes {
       }
     }
     if (leased > 0 && leased < slots.cardinality()) {
-      return new Decision.Wait(HANDOVER_MILLIS, unavailable("the lease of a slot did not come"));
+      return new Decision.Wait(
+          HANDOVER_MILLIS, unavailable("the lease of a slot was not granted in time"));
     }
     boolean missesKeys =
         request.keys().isEmpty()
@@ -236,7 +237,8 @@ final class Writes {
       return new Decision.Run(lease);
     }
     if (leases.isComing(slot)) {
-      return new Decision.Wait(HANDOVER_MILLIS, unavailable("the slot's lease did not come"));
+      return new Decision.Wait(
+          HANDOVER_MILLIS, unavailable("the slot's lease was not granted in time"));
     }
     NodeId coordinator = state.writeCoordinator(slot, level);
     if (leases.areUsed(slot) && coordinator != null && !coordinator.equals(state.self())) {
@@ -257,7 +259,8 @@ final class Writes {
     // This node may be returning the lease, or the members have changed since the checks above.
     // A transaction waits even for an overdue lease: two coordinators could each run half of two.
     if (leases.areUsed(slot) && (request.slots() != null || !leases.isOverdue(slot))) {
-      return new Decision.Wait(HANDOVER_MILLIS, unavailable("the slot's lease did not come"));
+      return new Decision.Wait(
+          HANDOVER_MILLIS, unavailable("the slot's lease was not granted in time"));
     }
     return level == Level.Named.SERIAL
         ? new Decision.Refuse(unavailable("write=SERIAL needs the slot's lease"))

@@ -1,8 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
-/**
- * What allows this node to make new versions: the lease of their slot, or nothing in particular.
- */
+/** This node's right to create versions: the slot's lease, if it holds one. */
 public interface Authority {
   /** No lease: versions may have any time, and other nodes may make some as well. */
   Authority WITHOUT_LEASE =

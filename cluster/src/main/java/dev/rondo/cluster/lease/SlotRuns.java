@@ -45,7 +45,7 @@ final class SlotRuns {
   /**
    * Decodes a set of slots.
    *
-   * @throws IllegalArgumentException when the bytes are no set of slots
+   * @throws IllegalArgumentException if the bytes cannot be decoded
    */
   static BitSet decode(byte[] bytes) {
     BitSet slots = new BitSet(Slots.COUNT);

@@ -73,7 +73,7 @@ final class WantedSlots {
     return 2 * live > replicas.size();
   }
 
-  /** Whether a slot changes hands, or is about to be received again. */
+  /** Whether a slot moves to another node, or is about to be received again. */
   boolean isMoving(int slot) {
     return state.isSwitching(slot) || state.isBeingCleared(slot);
   }

@@ -58,7 +58,7 @@ final class FrameReader {
     int tailLength = lengths.getInt();
     if (headLength < 0 || tailLength < 0 || (long) headLength + tailLength > maxFrameBytes) {
       throw new TooLongFrameException(
-          "a frame of %s + %s bytes, but %d is the most"
+          "a frame of %s + %s bytes, but the limit is %d"
               .formatted(
                   Integer.toUnsignedString(headLength),
                   Integer.toUnsignedString(tailLength),

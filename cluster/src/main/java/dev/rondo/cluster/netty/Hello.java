@@ -81,6 +81,6 @@ record Hello(
         return connectionClass;
       }
     }
-    throw new IllegalArgumentException("unknown lane " + number);
+    throw new IllegalArgumentException("unknown connection class " + number);
   }
 }

@@ -76,7 +76,7 @@ final class ServedConnection implements Wire.Owner {
     }
   }
 
-  /** Refuses a command that its sender has given up; see {@code PROTOCOL.md}. */
+  /** Refuses a command whose sender has timed out; see {@code PROTOCOL.md}. */
   private void received(Forward forward) {
     long nowMillis = context.nanoClock().getAsLong() / NANOS_PER_MILLI;
     long lateMillis = lateness.of(forward.sentMillis(), nowMillis);

@@ -51,7 +51,7 @@ final class Plans {
 
   /**
    * Adds new nodes to the ring, if a plan can start. Those that a ring that {@linkplain
-   * Ring#keepsTogether keeps all slots together} has no room for go on waiting.
+   * Ring#keepsTogether keeps all slots together} has no room for continue waiting.
    */
   void join(MembershipView view, List<RingNode> fresh) {
     Topology topology = rings.topology();
@@ -133,7 +133,7 @@ final class Plans {
         Kind.REARRANGE,
         List.of(),
         ring -> {
-          require(ring.keepsTogether() != together, "this is so already");
+          require(ring.keepsTogether() != together, "this is already the case");
           if (together) {
             Ring.whyNotTogether(ring.nodes(), ring.replicas()).ifPresent(Plans::refuse);
             requireTransactions(view, ring);

@@ -121,7 +121,7 @@ final class RingKeeper {
   }
 
   /**
-   * A seed that answers but is no member; null when there is none. A ring without it would be a
+   * A seed that answers but is not a member; null when there is none. A ring without it would be a
    * second cluster beside its own.
    */
   private @Nullable NodeAddress missingSeed(MembershipView view) {

@@ -177,7 +177,7 @@ final class Purge {
 
       @Override
       public void failure(Throwable cause) {
-        LOG.warn("some tombstones stay for now", cause);
+        LOG.warn("some tombstones could not be purged yet", cause);
         otherwise.run();
       }
     };

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of this node that scripts have claimed. Until the script ends, client writes to them
- * wait: not on a thread, but in a list, and are then done again from the beginning. Reads do not
- * wait, nor do merges from other nodes and the removal of expired keys. So a script must still
- * check that its keys are what it has read.
+ * wait: they are queued without blocking a thread, and then restarted. Reads do not wait, nor do
+ * merges from other nodes and the removal of expired keys. So a script must still check that its
+ * keys are what it has read.
  *
  * <p>There is no deadlock, because only younger claims wait for older ones: an older claim takes a
  * key away from a younger one. Thread-safe.
@@ -67,7 +67,7 @@ public final class Claims {
       applying = isApplying;
     }
 
-    /** The script has ended: does on this thread what has waited for it. */
+    /** The script has ended: runs the waiting writes on this thread. */
     @Override
     public void close() {
       List<Runnable> next;
@@ -122,9 +122,8 @@ public final class Claims {
   }
 
   /**
-   * A completion that does a write again when the claim has ended for which it was abandoned. While
-   * it waits, nothing may count the write as under way, because the script may wait for such
-   * writes.
+   * A completion that retries a write once the claim that aborted it has ended. Meanwhile the write
+   * must not count as in progress, because the script may wait for such writes.
    */
   public <T extends @Nullable Object> Completion<T> repeating(Completion<T> done, Runnable write) {
     return Completions.orElseOn(

@@ -161,14 +161,14 @@ public final class RingCodec {
     while (slot < owners.length) {
       int owner = bits.read(ownerBits);
       require(owner < nodeCount, "ring misses an owner");
-      require(slot == 0 || owners[slot - 1] != owner, "ring's run goes on in the next");
+      require(slot == 0 || owners[slot - 1] != owner, "ring has adjacent runs of one owner");
       int length = bits.readGamma(Slots.COUNT);
       require(length <= owners.length - slot, "ring has too many slots");
       for (int end = slot + length; slot < end; slot++) {
         owners[slot] = owner;
       }
     }
-    require(bits.atEnd(), "ring has bytes too many");
+    require(bits.atEnd(), "ring has trailing bytes");
     return owners;
   }
 

@@ -82,7 +82,7 @@ final class AddressDrill implements AutoCloseable {
       RondoProcess node = nodes.get(i);
       Awaitility.await(node + " names a seed that cannot reach it")
           .atMost(LIMIT)
-          .until(() -> node.outputTail(1 << 20).contains("answers, but is no member"));
+          .until(() -> node.outputTail(1 << 20).contains("answers, but is not a member"));
       founded += info(i).contains("cluster_state:ok") ? 1 : 0;
     }
     check("%d clusters of one were founded".formatted(founded), founded <= 1);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 
 /**
- * What was refused: ACL LOG. Equal refusals within a minute are one entry that counts them. Safe
- * for use by many threads.
+ * The ACL LOG: denied commands and logins. Equal refusals within a minute are one entry that counts
+ * them. Thread-safe.
  */
 public final class AccessLog {
   /** What a refusal was about. */
@@ -95,7 +95,7 @@ public final class AccessLog {
     this.maxLength = maxLength;
   }
 
-  /** Notes a refusal. */
+  /** Records a refusal. */
   public synchronized void add(Refusal refusal) {
     counts.merge(refusal.reason(), 1L, Long::sum);
     long now = clock.millis();

@@ -1,8 +1,8 @@
 package dev.rondo.server.acl;
 
 /**
- * The user of a client, as it is now: all clients of a user share this, and see each change of it.
- * Any thread may ask.
+ * A live reference to a user. All clients of the user share it, so they see each change at once.
+ * Thread-safe.
  */
 public final class Account {
   private final String name;
@@ -15,7 +15,10 @@ public final class Account {
     this.unrestricted = user.mayDoEverything();
   }
 
-  /** One of its own that may do everything without a password: where clients are checked before. */
+  /**
+   * A separate account with all permissions and no password, for clients that were checked
+   * elsewhere.
+   */
   public static Account unrestricted() {
     return new Account(User.unrestricted());
   }

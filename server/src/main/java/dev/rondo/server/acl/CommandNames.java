@@ -1,6 +1,6 @@
 package dev.rondo.server.acl;
 
-/** Which commands rules may name; the command table knows. */
+/** The command names that rules may use; provided by the command table. */
 @FunctionalInterface
 public interface CommandNames {
   /** What a name in lower case stands for. */

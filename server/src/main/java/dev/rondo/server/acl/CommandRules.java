@@ -11,8 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * Which commands are allowed. The rules are kept in the order in which they were given, and the
- * last one that concerns a command decides. Immutable but for what it remembers of its own
- * decisions.
+ * last one that concerns a command decides. Immutable, except for a cache of its decisions.
  *
  * <p>A rule is {@code +} or {@code -} and a command, {@code container|subcommand}, {@code
  * command|first-argument} or {@code @category}.

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users of other nodes' clients, for which scripts run here. What they may do comes with each
- * request, so that it does not matter what this node knows of them. Safe for use by many threads.
+ * The users of other nodes' clients, for which scripts run here. Their permissions come with each
+ * request, so this node need not know the user. Thread-safe.
  */
 public final class ForeignAccounts {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignAccounts.class);

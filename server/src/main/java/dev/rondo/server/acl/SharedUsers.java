@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the users of all nodes of a cluster the same: the latest change of a user counts on every
- * node and survives restarts. Config files and ACL files count for users that no command has
+ * Keeps the users of all nodes of a cluster the same: the latest change of a user wins on every
+ * node and survives restarts. Config files and ACL files apply to users that no command has
  * changed.
  *
  * <p>The catalog changes together with the users, so both are guarded by the lock of {@link Users}.
@@ -33,7 +33,7 @@ public final class SharedUsers implements Users.Journal, SharedCatalog {
   private volatile UserCatalog catalog;
 
   /**
-   * Reads what was saved. It holds from now on: users are to be read from files before.
+   * Reads the saved changes. They override users from files, which must be loaded first.
    *
    * @param nextTime gives a hybrid time after everything that this node knows of
    * @param node this node's number
@@ -51,7 +51,7 @@ public final class SharedUsers implements Users.Journal, SharedCatalog {
     this.catalog = saved == null ? UserCatalog.EMPTY : UserCatalogCodec.decode(saved);
   }
 
-  /** Applies the saved changes, and records new ones from now on. */
+  /** Applies the saved changes, and records further ones. */
   public void start() {
     synchronized (users) {
       users.journal(this);
@@ -89,9 +89,9 @@ public final class SharedUsers implements Users.Journal, SharedCatalog {
   }
 
   /**
-   * Writes changes to the disk and sends them to the other nodes before they are acknowledged.
+   * Saves and replicates changes before they are acknowledged.
    *
-   * @param exchange shows the catalog to the other nodes
+   * @param exchange sends the catalog to the other nodes
    */
   public Sharing sharing(Exchange exchange) {
     return done -> publish(exchange, done);

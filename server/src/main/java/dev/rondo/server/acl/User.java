@@ -87,7 +87,7 @@ public record User(
     return String.join(" ", parts);
   }
 
-  /** All rules that make this user, as ACL LIST shows them behind the name. */
+  /** All rules that make this user, as ACL LIST shows them after the name. */
   public String rules() {
     List<String> parts = new ArrayList<>(flags());
     passwords.forEach(hash -> parts.add("#" + hash));

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What commands last did to which users: an immutable value. {@link #merge} is commutative,
- * associative and idempotent.
+ * The latest change that a command made to each user: an immutable value. {@link #merge} is
+ * commutative, associative and idempotent.
  */
 final class UserCatalog {
   /** More deletions than this are not remembered; the oldest are forgotten. */
@@ -52,7 +52,7 @@ final class UserCatalog {
     return of(all);
   }
 
-  /** What both know: of each user the later change. */
+  /** Merges two catalogs: for each user the later change wins. */
   UserCatalog merge(UserCatalog other) {
     Map<String, Change> all = new TreeMap<>(byName);
     other.byName.forEach(

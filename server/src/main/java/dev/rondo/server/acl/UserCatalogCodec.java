@@ -50,7 +50,7 @@ final class UserCatalogCodec {
   /**
    * Reads a catalog.
    *
-   * @throws IllegalArgumentException when the bytes are none
+   * @throws IllegalArgumentException if the bytes cannot be decoded
    */
   static UserCatalog decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -68,17 +68,17 @@ final class UserCatalogCodec {
         all.put(name, new Change(stamp, length == DELETED ? null : text(in, length)));
       }
       if (in.hasRemaining()) {
-        throw new IllegalArgumentException("more than a catalog of users");
+        throw new IllegalArgumentException("trailing bytes after a catalog of users");
       }
       return UserCatalog.of(all);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("a catalog of users without its end", e);
+      throw new IllegalArgumentException("a truncated catalog of users", e);
     }
   }
 
   private static String text(ByteBuffer in, int length) {
     if (length < 0 || length > in.remaining()) {
-      throw new IllegalArgumentException("%d bytes are not there".formatted(length));
+      throw new IllegalArgumentException("%d bytes are missing".formatted(length));
     }
     byte[] bytes = new byte[length];
     in.get(bytes);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Users {
   /** Is notified of changes, on the thread that makes them; must not block. */
   public interface Listener {
-    /** A user may do something else than before. */
+    /** A user's permissions have changed. */
     void changed(Account account);
 
     /** A user is gone; its clients may do nothing any more. */
@@ -33,13 +33,13 @@ public final class Users {
   /** Keeps what commands change, see {@link SharedUsers}. */
   interface Journal {
     /**
-     * Notes a change.
+     * Records a change.
      *
      * @param user null when it was deleted
      */
     void changed(String name, @Nullable User user);
 
-    /** Whether a command has changed a user, so that files do not count for it. */
+    /** Whether a command has changed a user, which overrides the files. */
     boolean has(String name);
 
     /** For a single node: changes are not recorded, and a restart forgets what was not saved. */
@@ -105,7 +105,7 @@ public final class Users {
   }
 
   /**
-   * The lines that make these users in a config file, behind the word {@code user}; none when there
+   * The lines that make these users in a config file, after the word {@code user}; none when there
    * is only the default user as {@code requirepass} makes it.
    */
   public List<String> configLines() {
@@ -132,7 +132,7 @@ public final class Users {
   }
 
   /**
-   * The user that a client may be with a password, null for none. A wrong password takes the same
+   * The user's account if the password is right, otherwise null. A wrong password takes the same
    * time whether there is such a user or not.
    */
   public @Nullable Account authenticate(byte[] name, byte[] password) {
@@ -142,7 +142,7 @@ public final class Users {
     return user != null && user.enabled() && (user.noPassword() || matches) ? account : null;
   }
 
-  // What changes them.
+  // Changing users.
 
   /** Whether a user can have a name: files separate words by blanks. */
   public static boolean isName(String name) {
@@ -163,7 +163,7 @@ public final class Users {
     journal.changed(name, after);
   }
 
-  /** A user that these rules make out of nothing. */
+  /** Creates a new user from rules. */
   User made(String name, List<String> rules, CommandNames names) throws RuleException {
     return UserEditor.edit(created(name), rules, names, allChannels.getAsBoolean());
   }
@@ -172,7 +172,7 @@ public final class Users {
     return User.created(name, allChannels.getAsBoolean());
   }
 
-  /** Deletes users, but for the default user. Returns how many there were. */
+  /** Deletes users, except for the default user. Returns how many there were. */
   public synchronized int delete(List<String> names) {
     int deleted = 0;
     for (String name : names) {
@@ -193,7 +193,7 @@ public final class Users {
     }
   }
 
-  /** Has these users instead of the present ones, but for those that commands changed. */
+  /** Replaces the users, except those that commands have changed. */
   synchronized void replaceAll(List<User> users) {
     Map<String, User> wanted = new TreeMap<>();
     wanted.put(User.DEFAULT, configuredDefault());
@@ -211,7 +211,7 @@ public final class Users {
         });
   }
 
-  /** Makes a user what it is to be, without noting that. */
+  /** Stores a user without recording the change in the journal. */
   synchronized void put(User user) {
     Account account = accounts.get(user.name());
     if (account == null) {

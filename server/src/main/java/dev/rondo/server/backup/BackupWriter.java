@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Writes one node's part of a backup: a checkpoint of its data, and its functions. For one call at
  * a time.
  *
- * <p>Table files of RocksDB never change, so one that the node's last backup has is linked there
- * (and copied from there where the disk knows no links). It counts as the same when name, size and
- * time of the last change are.
+ * <p>Table files of RocksDB never change, so a file that the node's last backup has is hard-linked
+ * to it, or copied if the file system has no links. Files count as equal if name, size and
+ * modification time match.
  */
 public final class BackupWriter {
   /** The file with the node's functions, as FUNCTION DUMP gives them. */
@@ -256,7 +256,7 @@ public final class BackupWriter {
       try {
         Files.createLink(to, there);
       } catch (UnsupportedOperationException | IOException noLinks) {
-        // the data is at hand as well as there: copying it again also checks it
+        // copy the live file instead, which also verifies it
         return false;
       }
       files.put(path, known);

@@ -33,7 +33,8 @@ final class Digests {
   }
 
   /**
-   * Copies a file to one that does not exist yet, forces that to disk, and digests what went by.
+   * Copies a file to one that does not exist yet, forces that to disk, and returns the digest of
+   * the copied bytes.
    */
   static String copy(Path from, Path to) throws IOException {
     MessageDigest digest = digest();

@@ -93,7 +93,7 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
 
   private static void line(StringBuilder text, String line) {
     if (line.indexOf('\n') >= 0) {
-      throw new IllegalArgumentException("a line of a manifest has an end within");
+      throw new IllegalArgumentException("a line of a manifest contains a line break");
     }
     text.append(line).append('\n');
   }
@@ -118,7 +118,7 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
     int end = text.lastIndexOf("\nsha256 ") + 1;
     String digest = Digests.sha256(text.substring(0, end).getBytes(StandardCharsets.UTF_8));
     if (!text.substring(end).equals("sha256 " + digest + "\n")) {
-      throw new BackupException(where + " is damaged: its checksum is not that of its lines");
+      throw new BackupException(where + " is damaged: its checksum does not match its lines");
     }
     try {
       return new Lines(lines, where).manifest();
@@ -151,7 +151,7 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
           || !DIGEST.matcher(words[3]).matches()
           || !PATH.matcher(words[4]).matches()
           || Arrays.asList(words[4].split("/")).contains("..")) {
-        throw new BackupException(where + " has a line that is no file: " + line);
+        throw new BackupException(where + " has an invalid file entry: " + line);
       }
       into.put(
           words[4], new FileEntry(Long.parseLong(words[1]), Long.parseLong(words[2]), words[3]));
@@ -159,7 +159,7 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
 
     private String value(int line, String field) {
       if (line >= lines.size() || !lines.get(line).startsWith(field + " ")) {
-        throw new BackupException(where + " misses the line '" + field + "'");
+        throw new BackupException(where + " is missing the line '" + field + "'");
       }
       return lines.get(line).substring(field.length() + 1);
     }

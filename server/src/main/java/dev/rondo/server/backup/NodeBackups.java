@@ -56,7 +56,8 @@ public final class NodeBackups {
   public void start(Wanted wanted, Completion<BackupWriter.Written> done) {
     Path base = base(wanted.directory());
     if (!BackupName.isName(wanted.name())) {
-      throw new BackupException("the name of a backup is its moment, as 20240131T235959999Z");
+      throw new BackupException(
+          "the name of a backup must be a timestamp, such as 20240131T235959999Z");
     }
     if (!busy.compareAndSet(false, true)) {
       throw new BackupException("a backup is being written already");

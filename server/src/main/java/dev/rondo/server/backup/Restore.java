@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Gives the living keys of a backup to a target, in batches, no faster than it may. */
+/** Sends the live keys of a backup to a target, in rate-limited batches. */
 public final class Restore {
   private static final int MAX_BATCH_ROWS = 256;
   private static final long MAX_BATCH_BYTES = 1L << 20;

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Walks over the keys of several nodes' checkpoints at once, in the order of the ring. Of each key
- * it gives what all nodes together knew: their versions, merged as replicas merge them, without
- * what one of them knew to be flushed. Expired entries and tombstones are given.
+ * Iterates over the keys of several nodes' checkpoints together, in ring order. Each key's versions
+ * are merged as replicas merge them, without data that any of the nodes had flushed. Expired
+ * entries and tombstones are included.
  *
- * <p>For one thread. An entry that was given can be used until this is closed.
+ * <p>Not thread-safe. A returned entry stays usable until this is closed.
  */
 public final class SavedKeys implements AutoCloseable {
   private final List<CheckpointReader> readers = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class SavedKeys implements AutoCloseable {
     return Optional.of(here.next());
   }
 
-  /** All keys of the lowest position of the ring's order that any reader stands at. */
+  /** Merges all keys at the lowest ring position among the readers. */
   private Map<Key, Entry> mergeNextPosition() {
     long position = atRow.stream().mapToLong(SavedKeys::position).min().orElseThrow();
     Map<Key, Entry> merged = new LinkedHashMap<>();
@@ -80,7 +80,7 @@ public final class SavedKeys implements AutoCloseable {
     return merged;
   }
 
-  /** How many keys of single nodes could not be read so far, and were passed over. */
+  /** How many keys of single nodes could not be read so far, and were skipped. */
   public int unreadable() {
     return readers.stream().mapToInt(CheckpointReader::unreadable).sum();
   }

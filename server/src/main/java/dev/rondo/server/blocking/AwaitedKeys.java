@@ -17,10 +17,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers nodes without a copy of a key: whether the key holds something now, or will soon. The
- * answer is a number: {@link #NOTHING} when the time is over, otherwise a higher one. A stream
- * always holds something, so the question contains the previous answer, and the next one comes when
- * the stream has another version. Thread-safe.
+ * Serves long polls from nodes that have no replica of a key but a client blocked on it. The answer
+ * is a number: {@link #NOTHING} on timeout, otherwise a higher one. A stream exists even without
+ * new entries, so the request contains the previous answer, and is answered when the stream's
+ * version changes. Thread-safe.
  */
 public final class AwaitedKeys implements PutListener {
   /** The answer when the time is over, and the previous answer in the first question. */
@@ -108,7 +108,7 @@ public final class AwaitedKeys implements PutListener {
         });
   }
 
-  /** The answer for an entry; null for none. */
+  /** The answer for an entry, which is null if the key is absent. */
   private static long held(Place place, @Nullable Entry entry) {
     if (place.type() == DataType.STREAM) {
       return entry == null

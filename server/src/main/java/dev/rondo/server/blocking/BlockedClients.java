@@ -91,7 +91,7 @@ public final class BlockedClients implements Blocking, PutListener {
     return queues.containsKey(place);
   }
 
-  // The way of a command to its reply.
+  // From a command to its reply.
 
   @Override
   public void run(BlockingCall call) {

@@ -3,5 +3,5 @@ package dev.rondo.server.blocking;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 
-/** A condition to wait for: a key holds something of a type. */
+/** A condition to wait for: a key holds a value of a given type. */
 public record Place(Key key, DataType type) {}

@@ -68,7 +68,7 @@ final class ClusterQuestions {
         .toList();
   }
 
-  /** The members that can be asked; the node itself when it is in no cluster. */
+  /** The members that can be reached; the node itself when it is in no cluster. */
   List<NodeOptions.Address> liveNodes() throws IOException, InterruptedException {
     if (!isCluster()) {
       return List.of(node.address());
@@ -108,7 +108,10 @@ final class ClusterQuestions {
     return ranges;
   }
 
-  /** How many keys a node holds in all databases, copies included; empty when it does not say. */
+  /**
+   * How many keys a node holds in all databases, copies included; empty if the node does not report
+   * it.
+   */
   OptionalLong keysOf(String host, int port) throws InterruptedException {
     List<RedisValue> answers;
     try {
@@ -127,17 +130,17 @@ final class ClusterQuestions {
     return OptionalLong.of(keys);
   }
 
-  /** How many damaged keys a node knows of; empty when it does not say. */
+  /** How many damaged keys a node knows of; empty if the node does not report it. */
   OptionalLong unreadableOf(String host, int port) throws InterruptedException {
     return countOf(host, port, List.of("INFO", "persistence"), "unreadable_keys");
   }
 
-  /** How many slots a node holds the lease of; empty when it does not say. */
+  /** How many slots a node holds the lease of; empty if the node does not report it. */
   OptionalLong leasesOf(String host, int port) throws InterruptedException {
     return countOf(host, port, List.of("CLUSTER", "INFO"), "cluster_leases_held");
   }
 
-  /** A number among the lines that a node answers; empty when it does not say. */
+  /** A numeric field of a node's reply; empty if it is missing. */
   private OptionalLong countOf(String host, int port, List<String> question, String field)
       throws InterruptedException {
     try {

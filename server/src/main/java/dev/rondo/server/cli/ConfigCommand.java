@@ -21,7 +21,7 @@ final class ConfigCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (!defaults) {
-      throw new ParameterException(spec.commandLine(), "--defaults is what there is to print");
+      throw new ParameterException(spec.commandLine(), "--defaults is required");
     }
     spec.commandLine().getOut().print(SettingsText.configFile());
     spec.commandLine().getOut().flush();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Copies everything from Rondo to a running Redis (4.0 or newer) or Valkey.",
       "Changes are followed if the setting notify-keyspace-events is KA, until you press Enter.",
-      "If it is interrupted, the same command goes on."
+      "If it is interrupted, the same command resumes."
     },
     sortOptions = false)
 final class ExportCommand implements Callable<Integer> {

@@ -127,7 +127,7 @@ final class HotspotsCommand implements Callable<Integer> {
             .reversed());
   }
 
-  /** Of a value's copies on several nodes the first. */
+  /** Keeps only the first report of a value that several replicas reported. */
   private static void keepOneOfEach(List<Map<String, Object>> rows) {
     Set<List<Object>> met = new HashSet<>();
     rows.removeIf(

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Copies everything from a running Redis or Valkey, or from a dump file, to Rondo.",
       "Changes of a running server are followed until you press Enter, so that the application",
-      "stops for a moment only. If it is interrupted, the same command goes on."
+      "stops for a moment only. If it is interrupted, the same command resumes."
     },
     sortOptions = false)
 final class ImportCommand implements Callable<Integer> {

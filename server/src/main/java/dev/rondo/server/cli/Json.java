@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes JSON (RFC 8259) on one line: maps, lists, numbers, truth values; everything else as a
- * string.
+ * Writes JSON (RFC 8259) on one line: maps, lists, numbers, booleans; everything else as a string.
  */
 final class Json {
   private static final char FIRST_PRINTABLE = ' ';

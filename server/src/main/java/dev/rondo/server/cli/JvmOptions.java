@@ -7,10 +7,10 @@ import java.util.List;
 /**
  * The JVM's options for a node.
  *
- * <p>The collector is G1 on every version: it keeps pauses short at all heap sizes a plan can ask
- * for, finds room for an argument of 512 MB in a heap of two gigabytes, and never hands memory out
- * beyond the heap, as a plan must be able to rely on. Named outright, because a JVM that sees one
- * processor or little memory would choose another.
+ * <p>The collector is G1 on every version. It keeps pauses short at all planned heap sizes, fits an
+ * argument of 512 MB into a heap of two gigabytes, and never allocates beyond the heap, which the
+ * memory plan relies on. It is set explicitly, because a JVM with one processor or little memory
+ * would choose another.
  */
 final class JvmOptions {
   private static final long MB = 1L << 20;
@@ -49,7 +49,7 @@ final class JvmOptions {
     // the JVM writes its counters to a mapped file, also in pauses that all threads wait for, and
     // such a write waits while the system writes that page to a busy disk
     options.add("-XX:+PerfDisableSharedMem");
-    // a node whose memory ran out in the middle of something is not to be trusted
+    // after an OutOfMemoryError the node's state may be inconsistent
     options.add("-XX:+ExitOnOutOfMemoryError");
     // clients of the admin page must not block its threads: seconds for a request, for a response
     options.add("-Dsun.net.httpserver.maxReqTime=10");

@@ -35,7 +35,7 @@ final class KeyCommand implements Callable<Integer> {
   private static final List<String> COLUMNS =
       List.of(ADDRESS, STATE, "type", "bytes", "created", "changed", "expires", VERSION);
 
-  /** States in which a replica has something to show to clients. */
+  /** States in which the key is visible to clients. */
   private static final List<String> PRESENT = List.of("live", "unreadable");
 
   private static final String ABSENT = "absent";

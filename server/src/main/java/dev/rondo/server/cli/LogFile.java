@@ -81,7 +81,7 @@ final class LogFile extends OutputStream {
     write(new byte[] {(byte) oneByte}, 0, 1);
   }
 
-  /** A record that the file does not take goes to standard error, with the reason. */
+  /** A record that cannot be written to the file goes to standard error, with the reason. */
   @Override
   public void write(byte[] bytes, int offset, int length) {
     try {

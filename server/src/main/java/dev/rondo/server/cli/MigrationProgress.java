@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows how far a copy is: as one line that changes on a terminal, otherwise as a line at times.
+ * Shows the progress of a copy: as one updating line on a terminal, otherwise as periodic lines.
  */
 final class MigrationProgress {
   private static final int BAR = 30;

@@ -64,7 +64,7 @@ final class MigrationRun implements Callable<Integer> {
   private void interrupted() {
     if (!hasEnded) {
       display.say(
-          "rondo: interrupted. The copy is not complete: run the same command before anybody uses it");
+          "rondo: interrupted. The copy is not complete: run the same command before using it");
     }
   }
 
@@ -129,7 +129,7 @@ final class MigrationRun implements Callable<Integer> {
         "copied %,d keys (changed ones repeatedly), %,d MB"
             .formatted(progress.copied(), progress.bytes() / 1_000_000));
     print("were not copied", refused);
-    print("were copied without a part", reduced);
+    print("were copied incompletely", reduced);
     Map<String, String> differences = new LinkedHashMap<>();
     different.forEach(key -> differences.put(key.toString(), "differs from the source"));
     print("differ", differences);

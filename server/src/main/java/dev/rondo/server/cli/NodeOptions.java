@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options by which a command reaches a node, and the way there. */
+/** The options for connecting to a node, and the methods that send it requests. */
 final class NodeOptions {
   @Option(
       names = "--host",
@@ -60,7 +60,7 @@ final class NodeOptions {
   @Option(
       names = "--timeout",
       defaultValue = "2000",
-      description = "How many milliseconds it may take. Default: ${DEFAULT-VALUE}")
+      description = "Timeout in milliseconds. Default: ${DEFAULT-VALUE}")
   private long timeoutMillis;
 
   /** Where a node is reached. */
@@ -87,7 +87,7 @@ final class NodeOptions {
     return ask(otherHost, otherPort, requests, Duration.ofMillis(timeoutMillis));
   }
 
-  /** As the other, where the answers may take longer or shorter. */
+  /** As above, with a given timeout. */
   List<RedisValue> ask(
       String otherHost, int otherPort, List<List<String>> requests, Duration timeout)
       throws IOException, InterruptedException {
@@ -135,7 +135,7 @@ final class NodeOptions {
     return List.of(user.isEmpty() ? List.of("AUTH", password) : List.of("AUTH", user, password));
   }
 
-  /** What is wrong with an answer of the node. */
+  /** The exception for an unexpected reply. */
   IOException unexpected(String answer) {
     return new IOException(host + ":" + port + ": unexpected answer: " + answer);
   }

@@ -99,7 +99,7 @@ record PlanProgress(
     return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
   }
 
-  /** For programs. */
+  /** The fields for JSON output. */
   Map<String, Object> fields() {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("kind", kind);

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a few requests over a connection of their own and takes their answers. */
+/** Sends a few requests over a new connection and returns the replies. */
 final class RedisExchange {
   private RedisExchange() {}
 

@@ -42,7 +42,7 @@ record RedisUrl(
   /**
    * Reads an address.
    *
-   * @throws IllegalArgumentException when it is none; the message never has the password
+   * @throws IllegalArgumentException if it is invalid; the message never has the password
    */
   static RedisUrl parse(String text) {
     Matcher parts = FORM.matcher(text);

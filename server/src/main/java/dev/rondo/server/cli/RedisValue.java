@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A node's answer to a request, in RESP2, but for errors. */
+/** A node's RESP2 reply, other than an error. */
 sealed interface RedisValue {
   /** A simple or a bulk string. */
   record Text(String value) implements RedisValue {

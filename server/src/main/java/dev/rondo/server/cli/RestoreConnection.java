@@ -96,7 +96,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
     }
   }
 
-  /** Whether an answer will be the same the next time. */
+  /** Whether a retry would get the same reply. */
   private static boolean isFinal(IOException e) {
     return String.valueOf(e.getMessage()).contains(": ERR ")
         || String.valueOf(e.getMessage()).contains(": NO");
@@ -138,7 +138,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
   }
 
   /**
-   * A pace that keeps a mean of bytes a second.
+   * A throttle that limits the average bytes per second.
    *
    * @param bytesPerSecond 0 for no bound
    */

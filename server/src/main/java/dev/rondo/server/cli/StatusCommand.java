@@ -91,12 +91,12 @@ final class StatusCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** A line that names a node whose machine shows another time than most. */
+  /** A warning about a node whose clock differs from the majority's. */
   private static Optional<String> wrongClock(Map<String, Object> row) {
     return row.get(CLOCK_OFFSET) instanceof Long millis
             && Math.abs(millis) > ClockComparison.TOLERANCE_MILLIS
         ? Optional.of(
-            "the clock of %s is off by %+.1f s: set it right"
+            "the clock of %s is off by %+.1f s: correct it"
                 .formatted(row.get("address"), millis / 1000.0))
         : Optional.empty();
   }
@@ -126,7 +126,7 @@ final class StatusCommand implements Callable<Integer> {
     return row;
   }
 
-  /** How far the pass that goes on has come, and how many keys ever differed. */
+  /** Adds the progress of the current anti-entropy pass, and the total of keys that differed. */
   private static void putRepair(
       Map<String, Object> row, ClusterQuestions questions, String host, int port)
       throws InterruptedException {

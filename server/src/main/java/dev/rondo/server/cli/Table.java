@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Rows with the same fields, as text in columns under their names; numbers stand to the right. */
+/** Formats rows with the same fields as a text table; numbers are right-aligned. */
 final class Table {
   private static final String GAP = "  ";
   private static final String NOTHING = "-";

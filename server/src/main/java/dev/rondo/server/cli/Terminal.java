@@ -2,7 +2,7 @@ package dev.rondo.server.cli;
 
 import java.io.IOException;
 
-/** Whether a person is watching. */
+/** Detects whether output goes to a terminal. */
 final class Terminal {
   private Terminal() {}
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a client's user may make a call, and notes what was refused. */
+/** Checks a call against the user's ACL rules, and records denials in the ACL log. */
 public final class AccessControl {
   private static final byte[] NO_ARGUMENT = {};
 
@@ -27,7 +27,7 @@ public final class AccessControl {
     this.clientInfo = clientInfo;
   }
 
-  /** One that notes nothing. */
+  /** An instance without an ACL log. */
   static AccessControl withoutLog() {
     return new AccessControl(new AccessLog(InstantSource.system(), () -> 0), session -> "");
   }
@@ -38,8 +38,8 @@ public final class AccessControl {
   }
 
   /**
-   * As above. One selector has to allow the whole call. When none does, the answer is about the one
-   * that came furthest: a user learns of the missing key, not of the missing command.
+   * As above. One selector has to allow the whole call. When none does, the denial is that of the
+   * selector that passed the most checks: it names the forbidden key, not the command.
    */
   public static @Nullable Denial denial(User user, CommandSpec spec, byte[][] arguments) {
     List<KeyUse> keys = spec.hasKeys() ? spec.keyUses(arguments) : List.of();
@@ -114,7 +114,7 @@ public final class AccessControl {
     return selector.allowsKey(key, reads, writes);
   }
 
-  /** Notes that a call was refused. */
+  /** Records that a call was refused. */
   public void refused(Session session, Denial denial, Context context) {
     log.add(
         new Refusal(
@@ -122,7 +122,7 @@ public final class AccessControl {
   }
 
   /**
-   * Notes that a client could not log in.
+   * Records that a client could not log in.
    *
    * @param command the command with which it tried
    */

@@ -3,10 +3,10 @@ package dev.rondo.server.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one attempt of a blocking command came to.
+ * The result of one attempt of a blocking command.
  *
- * @param found what there was; null for nothing
- * @param again the arguments of the next attempt when nothing was there; null for the same
+ * @param found the result; null if there was no data
+ * @param again the arguments of the next attempt if there was no data; null for the same
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Attempt<T>(@Nullable T found, byte @Nullable [][] again) {
@@ -18,7 +18,7 @@ public record Attempt<T>(@Nullable T found, byte @Nullable [][] again) {
     return new Attempt<>(null, null);
   }
 
-  /** Nothing was there, and the next attempt is another call. */
+  /** No data was found, and the next attempt uses other arguments. */
   public static <T> Attempt<T> nothing(byte[][] again) {
     return new Attempt<>(null, again);
   }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking command of a client, past the gates: it can be attempted again and again, wherever it
- * belongs by then, and is answered once.
+ * A client's blocking command that has passed the dispatcher's checks. It may be attempted
+ * repeatedly, is routed again for each attempt, and is answered once.
  */
 public final class BlockingCall {
   private static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
@@ -59,7 +59,7 @@ public final class BlockingCall {
     return session;
   }
 
-  /** What is waited for: that one of these holds something. */
+  /** The keys that the client waits for. */
   public List<Key> keys() {
     return keys;
   }
@@ -85,9 +85,9 @@ public final class BlockingCall {
   }
 
   /**
-   * Tries once, on the client's event loop. If the keys have no common coordinator, their slots are
-   * tried one after the other, each on its coordinator: so no two clients take the same element.
-   * Its user may have lost a permission while the client waited.
+   * Makes one attempt, on the client's event loop. If the keys have no common coordinator, their
+   * slots are tried in turn, each on its coordinator, so no two clients take the same element.
+   * Permissions are checked again, because the user may have lost one while the client waited.
    */
   public void attempt(ReplyTarget outcome) {
     Denial denial = AccessControl.denial(session.account(), spec, arguments);
@@ -103,7 +103,7 @@ public final class BlockingCall {
     dispatcher.route(spec, parts.get(part), session, consistency, new PartOutcome(part, outcome));
   }
 
-  /** Goes on with the next part when one found nothing. */
+  /** Continues with the next part when one found nothing. */
   private final class PartOutcome implements ReplyTarget {
     private final int part;
     private final ReplyTarget outcome;
@@ -145,17 +145,17 @@ public final class BlockingCall {
     target.deliver(reply);
   }
 
-  /** Answers with what a failure means to a client. */
+  /** Replies with the error for a failure. */
   public void fail(Throwable failure) {
     invocation().fail(failure);
   }
 
-  /** Answers that the time is over. */
+  /** Sends the timeout reply. */
   public void answerNothing() {
     invocation().reply(ReplyWriter::nilArray);
   }
 
-  /** Answers that CLIENT UNBLOCK ended the wait. */
+  /** Sends the error of CLIENT UNBLOCK. */
   public void answerUnblocked() {
     fail(new CommandException(UNBLOCKED));
   }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Text whose characters are bytes, one each: how arguments are shown and compared as text. */
+/** Helpers for binary arguments. As text, each byte is one character. */
 public final class Bytes {
   private Bytes() {}
 

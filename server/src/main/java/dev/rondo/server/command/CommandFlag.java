@@ -3,8 +3,8 @@ package dev.rondo.server.command;
 import java.util.Locale;
 
 /**
- * What is true of a command. The first part are Redis's own flags, as {@code COMMAND INFO} shows
- * them (Redis command page COMMAND); the second part are ours and stay inside.
+ * The flags of a command. The first group are Redis's, as {@code COMMAND INFO} shows them (Redis
+ * command page COMMAND); the second group are internal to Rondo.
  */
 public enum CommandFlag {
   WRITE,
@@ -35,7 +35,7 @@ public enum CommandFlag {
   CONTROLS_TRANSACTION(false),
   /** Is EXEC: when it is refused the transaction is over. */
   ENDS_TRANSACTION(false),
-  /** Works on more than the keys it names, so that EXEC has to hold everything while it runs. */
+  /** Works on more than the keys it names, so that EXEC has to lock all keys while it runs. */
   WHOLE_KEYSPACE(false),
   /** May be sent by a client that has subscriptions and speaks RESP2. */
   FOR_SUBSCRIBERS(false),
@@ -49,7 +49,7 @@ public enum CommandFlag {
    * another server.
    */
   WHERE_ASKED(false),
-  /** What was said about the command after it holds for the one after this: CLIENT, MULTI. */
+  /** A preceding CLIENT CACHING still applies to the command after this one: CLIENT, MULTI. */
   SPEAKS_OF_NEXT(false),
   /** In a cluster it is refused, as Redis Cluster refuses it: SWAPDB. */
   ONE_NODE_ONLY(false);

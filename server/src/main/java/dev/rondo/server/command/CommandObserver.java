@@ -25,8 +25,8 @@ public interface CommandObserver {
   /**
    * A command ran and its reply was written.
    *
-   * @param elapsedNanos from the moment it was taken up
-   * @param error the error it answered, code first; null when it went well
+   * @param elapsedNanos since it was dispatched
+   * @param error the error it answered, code first; null on success
    */
   void completed(Invocation call, long elapsedNanos, @Nullable String error);
 

@@ -74,12 +74,12 @@ public final class CommandSpec {
     this.handler = handler;
   }
 
-  /** Starts a row. */
+  /** Starts a declaration. */
   public static CommandSpec named(String name, int arity, CommandGroup group, Handler handler) {
     return new CommandSpec(name, arity, group, handler);
   }
 
-  /** Starts the row of a command that is nothing but its subcommands. */
+  /** Starts the declaration of a command that consists only of subcommands. */
   public static CommandSpec container(String name, CommandGroup group, CommandSpec... subcommands) {
     CommandSpec spec =
         new CommandSpec(
@@ -116,8 +116,8 @@ public final class CommandSpec {
   }
 
   /**
-   * The keys of every call, where their positions do not depend on the arguments: so it is with
-   * most commands, and nothing has to be looked for when one comes. Null where they do.
+   * The keys of every call if their positions are fixed, as for most commands; this saves a search
+   * per call. Null if the positions depend on the arguments.
    */
   private static @Nullable List<KeyUse> sameInEachCall(List<KeySpec> specs, int leastArguments) {
     List<KeyUse> uses = new ArrayList<>();
@@ -152,8 +152,8 @@ public final class CommandSpec {
   }
 
   /**
-   * For a command whose keys may be meant in another database as well: which one a call's arguments
-   * name, -1 for none or for a mistake.
+   * For a command that also uses its keys in a second database: a function that returns that
+   * database for a call, or -1 if it is absent or invalid.
    */
   public CommandSpec alsoInDatabase(ToIntFunction<byte[][]> database) {
     otherDatabase = database;
@@ -182,8 +182,8 @@ public final class CommandSpec {
   }
 
   /**
-   * For a write that may be repeated when it is unknown whether it ran: running it twice leaves the
-   * same data as once. The reply may be that of the second run: DEL then counts nothing.
+   * Marks a write as idempotent: it may be retried when its outcome is unknown. The reply may be
+   * that of the retry, so DEL may then count 0.
    */
   public CommandSpec repeatable() {
     return repeatableWhen(arguments -> true);
@@ -195,7 +195,9 @@ public final class CommandSpec {
     return this;
   }
 
-  /** For a command that runs others: whether a call may change data, as far as it says so. */
+  /**
+   * For a command that runs others: whether a call may change data, according to what it declares.
+   */
   public CommandSpec mayWriteWhen(Predicate<byte[][]> condition) {
     mayWrite = condition;
     return this;
@@ -211,7 +213,7 @@ public final class CommandSpec {
     return waits(new Waiting.ForTimeout(type, timeoutAt));
   }
 
-  /** As {@link #waitsFor}, for a command that says in other ways for how long and for what. */
+  /** As {@link #waitsFor}, for a command that has its own syntax for timeout and keys. */
   public CommandSpec waits(Waiting how) {
     waiting = how;
     flags.add(CommandFlag.BLOCKING);
@@ -228,8 +230,8 @@ public final class CommandSpec {
   }
 
   /**
-   * For a command that may name something which only this node knows: what another node that is to
-   * run a call is handed instead.
+   * For a command that may refer to state local to this node: rewrites the arguments before a call
+   * is forwarded.
    */
   public CommandSpec forwardedAs(UnaryOperator<byte[][]> translation) {
     forwarded = translation;
@@ -242,7 +244,7 @@ public final class CommandSpec {
     return this;
   }
 
-  /** For a command that receives secrets: the positions of those among its arguments. */
+  /** For a command with secret arguments: their positions. */
   public CommandSpec secrets(Function<byte[][], List<Integer>> positions) {
     secrets = positions;
     return this;
@@ -320,7 +322,7 @@ public final class CommandSpec {
     return transactionRunner;
   }
 
-  /** The arguments of a call as another node is handed them: with the command's own name. */
+  /** The arguments of a call as they are forwarded, with the command's original name. */
   public byte[][] forwarded(byte[][] args) {
     if (CommandTable.equalsIgnoreCase(firstWord, args[0])) {
       return forwarded.apply(args);
@@ -347,12 +349,12 @@ public final class CommandSpec {
     return !subcommands.isEmpty();
   }
 
-  /** Whether this is a subcommand's row. */
+  /** Whether this is a subcommand's declaration. */
   public boolean isSubcommand() {
     return name.indexOf('|') >= 0;
   }
 
-  /** Whether a call with so many arguments, the name included, can be right. */
+  /** Whether this number of arguments, including the name, matches the arity. */
   public boolean accepts(int argumentCount) {
     return arity >= 0 ? argumentCount == arity : argumentCount >= -arity;
   }
@@ -430,7 +432,7 @@ public final class CommandSpec {
     return (is(CommandFlag.WRITE) || is(CommandFlag.MAY_REPLICATE)) && mayWrite.test(args);
   }
 
-  /** Whether a call may be run again when it is unknown whether it already ran. */
+  /** Whether a call may be retried when its outcome is unknown. */
   public boolean isRepeatable(byte[][] args) {
     return !changesData() || repeatable.test(args);
   }

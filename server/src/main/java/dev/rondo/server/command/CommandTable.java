@@ -25,15 +25,15 @@ public final class CommandTable {
   private final int longestName;
   private final CommandTable ofScripts;
 
-  /** One where each command has its own name. */
+  /** Creates a table without renamed commands. */
   public CommandTable(List<CommandSpec> rows) {
     this(rows, Map.of());
   }
 
   /**
-   * One where some commands have other names for clients: {@code rename-command}.
+   * Creates a table with renamed commands: {@code rename-command}.
    *
-   * @param renamed new names by old ones, applied in order; empty ones remove a command
+   * @param renamed new names by old ones, applied in order; empty ones disable a command
    * @throws ConfigException when there is no such command, or the new name is taken
    */
   public CommandTable(List<CommandSpec> rows, Map<String, String> renamed) {
@@ -86,14 +86,14 @@ public final class CommandTable {
   }
 
   /**
-   * The same commands by their own names, which nodes use among themselves. Scripts that come from
-   * other nodes keep to the names of this table.
+   * The same commands by their original names, which nodes use among themselves. Scripts that come
+   * from other nodes still use the names of this table.
    */
   public CommandTable withOwnNames() {
     return new CommandTable(rows, Map.of(), this);
   }
 
-  /** The names that rules for users are written with: the commands' own, not new ones. */
+  /** The names used in ACL rules: the original ones, even for renamed commands. */
   public CommandNames namesForRules() {
     CommandTable own = withOwnNames();
     return name -> {
@@ -117,7 +117,7 @@ public final class CommandTable {
     return byName.values();
   }
 
-  /** The row of a command, or null. A subcommand's row is found by {@link #resolve}. */
+  /** The declaration of a command, or null. Subcommands are found by {@link #resolve}. */
   public @Nullable CommandSpec find(byte[] name) {
     if (name.length > longestName) {
       return null;
@@ -132,7 +132,7 @@ public final class CommandTable {
     return null;
   }
 
-  /** The row of {@code name} or {@code container|subcommand}, or null. */
+  /** The declaration of {@code name} or {@code container|subcommand}, or null. */
   public @Nullable CommandSpec findFullName(String name) {
     int bar = name.indexOf('|');
     String lower = name.toLowerCase(Locale.ROOT);
@@ -144,7 +144,7 @@ public final class CommandTable {
   }
 
   /**
-   * The row that runs a call: the command's, or its subcommand's.
+   * The declaration that runs a call: the command's, or its subcommand's.
    *
    * @return null when there is no such command or subcommand
    */

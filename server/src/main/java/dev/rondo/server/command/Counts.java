@@ -18,7 +18,7 @@ public final class Counts {
   /**
    * A count from {@code least}.
    *
-   * @param error what is said when it is none, without the error code
+   * @param error the message for an invalid count, without the error code
    * @throws CommandException with that error
    */
   public static long atLeast(long least, byte[] text, String error) {

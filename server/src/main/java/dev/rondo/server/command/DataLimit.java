@@ -4,7 +4,7 @@ import dev.rondo.storage.key.Key;
 
 /** The limit of the stored data for commands: {@code maxmemory}. Thread-safe. */
 public interface DataLimit {
-  /** What a command is answered that is refused. */
+  /** The reply to a refused command. */
   String REFUSAL = "OOM command not allowed when used memory > 'maxmemory'.";
 
   /** Where there is no limit. */
@@ -34,7 +34,7 @@ public interface DataLimit {
         public void used(Key key) {}
       };
 
-  /** Whether there is any limit; cheap, for every command asks. */
+  /** Whether there is any limit; cheap, because every command calls it. */
   boolean isSet();
 
   /**
@@ -49,6 +49,6 @@ public interface DataLimit {
   /** Whether {@link #used} has an effect; cheap. */
   boolean countsUses();
 
-  /** A client has used what a key holds. */
+  /** Records an access to a key, for eviction. */
   void used(Key key);
 }

@@ -32,11 +32,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a client's request through the gates and runs it. One for all connections; each request is
- * dispatched on its connection's event loop.
+ * Checks a client's request (command, arity, authentication, permissions and limits) and runs it.
+ * All connections share one instance; each request is dispatched on its connection's event loop.
  */
 public final class Dispatcher {
-  /** What became of a request. */
+  /** The outcome of a request. */
   public enum Verdict {
     /**
      * It runs, was queued or was refused: its reply was or will be delivered, or the client is
@@ -65,7 +65,8 @@ public final class Dispatcher {
   private final AccessControl access;
 
   /**
-   * One that runs everything here without a limit of data, and answers blocking commands at once.
+   * Creates a dispatcher that runs all commands locally, has no data limit, and never blocks a
+   * client.
    */
   public Dispatcher(
       CommandTable table,
@@ -92,13 +93,13 @@ public final class Dispatcher {
   }
 
   /**
-   * One that has commands run where they belong.
+   * Creates a dispatcher with routing.
    *
-   * @param policy decides on the consistency of requests that do not say it themselves; may change
-   * @param routing takes over what other nodes have to run; null when there are none
-   * @param blocking has clients wait; null when all are answered at once
+   * @param policy the consistency of requests that specify none; may change
+   * @param routing forwards commands to other nodes; null on a single node
+   * @param blocking blocks clients; null if all are answered at once
    * @param dataLimit refuses commands that add data
-   * @param access notes what users may not do
+   * @param access checks permissions and logs denials
    */
   public Dispatcher(
       CommandTable table,
@@ -173,15 +174,15 @@ public final class Dispatcher {
     return nanoClock.getAsLong();
   }
 
-  /** Takes a request that says nothing about consistency itself. */
+  /** Dispatches a request that specifies no consistency. */
   public Verdict dispatch(Session session, byte[][] arguments, ReplyTarget target) {
     return dispatch(session, arguments, ConsistencyChoice.NONE, target);
   }
 
   /**
-   * Takes a request through the gates, and runs or queues it.
+   * Checks a request, and runs or queues it.
    *
-   * @param asked what the request itself says about consistency
+   * @param asked the consistency that the request specifies
    */
   public Verdict dispatch(
       Session session, byte[][] arguments, ConsistencyChoice asked, ReplyTarget target) {
@@ -223,8 +224,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Notes what a client with client-side caching is about to read. Of a script that is all keys it
-   * declares: what it reads is known when it is too late to be noted.
+   * Tracks the keys that a client with client-side caching is about to read. For a script these are
+   * all declared keys, because its actual reads are known too late.
    */
   private void track(Session session, CommandSpec spec, byte[][] arguments) {
     TrackingOptions options = session.tracking();
@@ -254,7 +255,7 @@ public final class Dispatcher {
     }
   }
 
-  /** Runs a command that has passed all checks, on the node that it belongs to. */
+  /** Runs a checked command here, or forwards it. */
   void route(
       CommandSpec spec,
       byte[][] arguments,
@@ -287,13 +288,14 @@ public final class Dispatcher {
   }
 
   /**
-   * Whether what adds data to a client's database is refused now, with {@link DataLimit#REFUSAL}.
+   * Whether commands that add data to a client's database are refused now, with {@link
+   * DataLimit#REFUSAL}.
    */
   public boolean refusesData(Session session) {
     return dataLimit.isSet() && dataLimit.refuses(session.database());
   }
 
-  /** Notes what users may not do. */
+  /** Checks permissions and logs denials. */
   public AccessControl access() {
     return access;
   }
@@ -303,7 +305,7 @@ public final class Dispatcher {
     return dataLimit;
   }
 
-  /** Request, connection, user, patterns of keys, server: the nearest that says something wins. */
+  /** The first that sets a level wins: request, connection, user, key pattern, server. */
   private Consistency consistency(
       Session session, ConsistencyChoice asked, CommandSpec spec, byte[][] arguments) {
     ConsistencyPolicy now = policy.get();
@@ -328,12 +330,12 @@ public final class Dispatcher {
     return keys;
   }
 
-  /** The policy that chooses the consistency of requests that name none. */
+  /** The policy for requests that specify no consistency. */
   public ConsistencyPolicy consistencyPolicy() {
     return policy.get();
   }
 
-  /** Answers a command that passed the gates and cannot be run with an error, code first. */
+  /** Replies with an error, code first, to a command that passed the checks but cannot run. */
   public void refuse(CommandSpec spec, String error, ReplyTarget target) {
     byte[] reply = Bytes.of(error);
     observer.rejected(spec, error);
@@ -341,7 +343,7 @@ public final class Dispatcher {
   }
 
   /**
-   * Runs a command that is past the gates, on the keyspace given: EXEC gives its transaction's.
+   * Runs a command that has passed the checks, on the keyspace given: EXEC gives its transaction's.
    * Whatever a handler throws becomes the reply.
    */
   public void run(
@@ -367,12 +369,12 @@ public final class Dispatcher {
     }
   }
 
-  /** Counts a command that a script may not run. */
+  /** Records in the statistics that a script's command was rejected. */
   public void rejected(@Nullable CommandSpec spec, String error) {
     observer.rejected(spec, error);
   }
 
-  /** Counts a command that has run, and shows it to the monitors. */
+  /** Records a finished command in the statistics, and shows it to the monitors. */
   void completed(Invocation call, long elapsedNanos, @Nullable String error) {
     observer.completed(call, elapsedNanos, error);
     CommandSpec spec = call.spec();

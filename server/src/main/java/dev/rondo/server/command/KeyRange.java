@@ -16,7 +16,7 @@ import java.util.List;
 public record KeyRange(int first, int last, int step, boolean isComplete) {
   private static final KeyRange NONE = new KeyRange(0, 0, 0, true);
 
-  /** The range that some specifications make together, as far as they are neighbours. */
+  /** Merges key specifications into one range, as far as they are adjacent. */
   public static KeyRange of(List<KeySpec> specs) {
     if (specs.size() == 1
         && specs.get(0).begin() instanceof Index begin

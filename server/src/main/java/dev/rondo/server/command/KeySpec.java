@@ -53,11 +53,11 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
   }
 
   /**
-   * Behind a word that stands somewhere, in any case.
+   * After a keyword, matched case-insensitively.
    *
    * @param startFrom where the word is looked for first; a negative one counts from the end, and
    *     the search goes backwards from there
-   * @param lastCounts whether of several such words the last one that is met counts, not the first
+   * @param lastCounts whether the last occurrence found counts, instead of the first
    */
   public record Keyword(String word, int startFrom, boolean lastCounts) implements Begin {
     public Keyword(String word, int startFrom) {
@@ -106,7 +106,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
   /**
    * As many as an argument says.
    *
-   * @param countIndex where the count stands, relative to the beginning
+   * @param countIndex the position of the count, relative to the beginning
    * @param first where the first key stands, relative to the beginning
    * @param step the distance between keys
    */
@@ -137,13 +137,13 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
   public KeySpec {
     for (String flag : flags) {
       if (!FLAGS.contains(flag)) {
-        throw new IllegalArgumentException("no flag of Redis: " + flag);
+        throw new IllegalArgumentException("not a Redis flag: " + flag);
       }
     }
     flags = FLAGS.stream().filter(flags::contains).toList();
   }
 
-  /** One whose flags come in any order. */
+  /** Accepts the flags in any order. */
   public KeySpec(Set<String> flags, Begin begin, Find find, @Nullable String notes) {
     this(List.copyOf(flags), begin, find, notes);
   }

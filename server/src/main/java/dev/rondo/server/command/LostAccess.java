@@ -9,8 +9,8 @@ import dev.rondo.server.session.SubscriptionKind;
 import java.util.List;
 
 /**
- * Closes the connections of clients whose user is deleted, or may no longer receive what they
- * receive without asking again: messages of a channel, or all commands with MONITOR.
+ * Closes the connections of clients whose user was deleted, or has lost the permission for a
+ * subscribed channel or a running MONITOR.
  */
 public final class LostAccess implements Users.Listener {
   private static final byte[][] MONITOR = {Bytes.of("monitor")};

@@ -16,18 +16,17 @@ public record NumberedKeys(List<Key> keys, int next) {
   }
 
   /**
-   * Reads the number as the commands do that pop from the first key that has something (LMPOP,
-   * ZMPOP).
+   * Parses numkeys and the keys as LMPOP and ZMPOP do.
    *
-   * @param at where the number stands
-   * @throws CommandException when it is no number above zero, or there are not so many arguments
+   * @param at the position of numkeys
+   * @throws CommandException if it is not a positive number, or there are too few arguments
    */
   public static NumberedKeys ofPop(Invocation call, int at) {
     return of(call, at, Counts.atLeast(1, call.argument(at), "numkeys should be greater than 0"));
   }
 
   /**
-   * Reads so many keys behind a position.
+   * Reads so many keys after a position.
    *
    * @throws CommandException a syntax error when there are not so many arguments
    */

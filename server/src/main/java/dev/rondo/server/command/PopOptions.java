@@ -10,7 +10,7 @@ public record PopOptions(boolean first, long count) {
   /**
    * Reads {@code end [COUNT count]}.
    *
-   * @param at where the end stands
+   * @param at the position of the end
    * @param firstEnd the word for one end
    * @param lastEnd the word for the other
    */

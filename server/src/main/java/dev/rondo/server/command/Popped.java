@@ -10,10 +10,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command took that pops from the first of several keys that holds something: LMPOP, ZMPOP,
- * BLPOP and the like.
+ * The result of a pop from the first non-empty of several keys: LMPOP, ZMPOP, BLPOP and the like.
  *
- * @param key where from
+ * @param key the key that was popped from
  * @param elements at least one, in the order they were taken
  * @param <T> an element of such a collection
  */
@@ -38,7 +37,7 @@ public record Popped<T>(Key key, List<T> elements) {
   /**
    * Runs {@code numkeys key [key ...] end [COUNT count]}, the end of a command.
    *
-   * @param at where numkeys stands: 1, or 2 behind the timeout of a blocking command
+   * @param at the position of numkeys: 1, or 2 after the timeout of a blocking command
    * @param firstEnd the word for one end
    * @param lastEnd the word for the other
    * @param elements writes what was taken
@@ -58,10 +57,7 @@ public record Popped<T>(Key key, List<T> elements) {
     take(call, keys.keys(), pop, options, (popped, out) -> popped.write(elements, out));
   }
 
-  /**
-   * Takes elements from the first of some keys that holds something; answers with the absent array,
-   * or waits, when none does.
-   */
+  /** Pops from the first non-empty key. If all are empty, blocks or replies with a null array. */
   public static <T> void take(
       Invocation call,
       List<Key> keys,

@@ -4,13 +4,13 @@ import dev.rondo.server.text.Numbers;
 import java.util.random.RandomGenerator;
 
 /**
- * Which elements a command draws that answers some at random: a positive count asks for different
- * ones, a negative one for as many with repetition (Redis command page HRANDFIELD).
+ * Selects random elements. A positive count selects distinct ones; a negative count allows
+ * repetition (Redis command page HRANDFIELD).
  */
 public final class RandomElements {
   /**
-   * What is drawn with repetition weighs no more than this, so that one small request cannot fill
-   * the memory.
+   * The size limit of a selection with repetition, so that one small request cannot fill the
+   * memory.
    */
   static final long MAX_REPEATED_BYTES = 64L << 20;
 
@@ -19,7 +19,7 @@ public final class RandomElements {
   /**
    * Reads a count.
    *
-   * @throws CommandException when it has no counterpart of the other sign
+   * @throws CommandException if negating it would overflow
    */
   public static long parseCount(byte[] text) {
     long count = Numbers.parseLong(text);

@@ -9,15 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs transactions that contain what must not run on an event loop, nor while keys are held. The
- * work may run several times; only the last counts.
+ * Runs transactions with commands that must not run on an event loop or while keys are locked. The
+ * work may be retried; only its last run takes effect.
  */
 public interface TransactionRunner {
   /**
-   * Works on keys at once.
+   * Runs a transaction.
    *
-   * @param keys those that are known beforehand; the work may reach further where one node has all
-   *     keys
+   * @param keys the keys known in advance; the work may access others if one node has all keys
    */
   <T extends @Nullable Object> void transact(
       Keyspace keyspace,

@@ -5,7 +5,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import org.jspecify.annotations.Nullable;
 
-/** What an entry holds, as a command on one type sees it. */
+/** Checks that an entry has the type that a command needs. */
 public final class TypeChecks {
   private TypeChecks() {}
 

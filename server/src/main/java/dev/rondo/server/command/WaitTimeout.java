@@ -16,7 +16,7 @@ public final class WaitTimeout {
    * Reads an argument.
    *
    * @return milliseconds; 0 forever
-   * @throws CommandException when it is no number, negative or too large
+   * @throws CommandException when it is not a number, negative or too large
    */
   public static long millis(byte[] argument) {
     LongDouble seconds = LongDouble.parse(argument);

@@ -5,14 +5,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a blocking command waits for: that one of the keys it takes something from holds something
- * of a type. Positions are those of arguments, the command's name being 0.
+ * What a blocking command waits for: a value of a given type in one of its source keys. Positions
+ * are those of arguments, the command's name being 0.
  */
 public interface Waiting {
   /** What the keys have to hold. */
   DataType type();
 
-  /** Whether a call waits at all; one that is not written well does not. */
+  /** Whether a call can block; a malformed one cannot. */
   default boolean waits(byte[][] arguments) {
     return true;
   }
@@ -48,15 +48,15 @@ public interface Waiting {
     return false;
   }
 
-  /** Whether scripts may make a call that waits elsewhere; it then finds nothing at once. */
+  /** Whether scripts may make the blocking form of the call; it then returns at once. */
   default boolean isForScripts() {
     return true;
   }
 
   /**
-   * That of a command which says its timeout in one argument.
+   * For a command whose timeout is one argument.
    *
-   * @param timeoutAt where it stands; -1 for the last
+   * @param timeoutAt its position; -1 for the last
    */
   record ForTimeout(DataType type, int timeoutAt) implements Waiting {
     /** The position of the number of keys in commands that begin with their timeout. */

@@ -131,7 +131,8 @@ public final class ClusterSettings {
           "cluster-max-request-bytes-per-node",
           memory(1 << 10, Long.MAX_VALUE),
           InFlightLimits.DEFAULT.bytesPerNode(),
-          "The same in bytes of requests.");
+          "How many bytes of requests may wait for one other node; beyond that, new ones "
+              + "avoid it.");
 
   public static final Setting<Integer> MAX_REQUESTS =
       fixed(
@@ -145,22 +146,23 @@ public final class ClusterSettings {
           "cluster-max-request-bytes",
           memory(1 << 10, Long.MAX_VALUE),
           InFlightLimits.DEFAULT.bytes(),
-          "The same in bytes of requests.");
+          "How many bytes of requests may wait for one other node; beyond that, new ones "
+              + "avoid it.");
 
   public static final Setting<Integer> CLOCK_MAX_ACTORS =
       fixed(
           "clock-max-actors",
           integer(1, 1000),
           ClockPruning.DEFAULT.maxActors(),
-          "Size of a key's vector clock from which on old nodes are dropped.");
+          "Size of a key's vector clock at which old nodes are pruned from it.");
 
   public static final Setting<Integer> CLOCK_PRUNE_AGE =
       fixed(
           "clock-prune-age",
           integer(60, Integer.MAX_VALUE),
           Math.toIntExact(ClockPruning.DEFAULT.minAgeMillis() / 1000),
-          "Age in seconds at which they count as old: a node that was unreachable for longer"
-              + " must not return with its data.");
+          "Age in seconds at which a node may be pruned from a vector clock: a node that "
+              + "was unreachable for longer must not return with its data.");
 
   public static final Setting<Long> MOVE_BANDWIDTH =
       fixed(
@@ -195,7 +197,7 @@ public final class ClusterSettings {
           "repair-settle-age",
           integer(10, Integer.MAX_VALUE),
           Math.toIntExact(RepairSettings.DEFAULT.settleAgeMillis() / 1000),
-          "Least age in seconds at which a deletion is purged; must be longer than clocks differ.");
+          "Minimum age in seconds at which a tombstone is purged; must exceed the clock skew.");
 
   /** Which subscribers PUBSUB counts. */
   public enum PubSubCounts {

@@ -144,6 +144,6 @@ final class CompatibilitySettings {
   }
 
   private static Setting<String> forTests(String name) {
-    return ignored(name, text(), "", "Redis itself has no use for it in service").fileOnly();
+    return ignored(name, text(), "", "it has no use in production, even in Redis").fileOnly();
   }
 }

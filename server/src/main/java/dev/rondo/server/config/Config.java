@@ -64,8 +64,8 @@ public final class Config {
   }
 
   /**
-   * Adds a listener that receives each new value of a setting, on the thread that changes it and
-   * before that change is acknowledged.
+   * Registers a listener for a setting. It is called on the thread that changes it and before that
+   * change is acknowledged.
    *
    * @param consumer must not block; it may refuse the value with {@link ConfigException#rejected}
    */
@@ -74,9 +74,9 @@ public final class Config {
   }
 
   /**
-   * Lets CONFIG REWRITE write a value that other commands change.
+   * For a setting that other commands change: registers the source of its value for CONFIG REWRITE.
    *
-   * @param now gives the value for the file
+   * @param now returns the value to write to the file
    */
   public <T> void onRewrite(Setting<T> setting, Supplier<T> now) {
     changedElsewhere.add(all -> all.with(setting, now.get()));

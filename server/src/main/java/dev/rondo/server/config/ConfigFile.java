@@ -56,7 +56,7 @@ record ConfigFile(Path path, List<String> lines) {
     return contents;
   }
 
-  /** What this file sets, in order; what it includes stands there by its name. */
+  /** What this file sets, in order; includes are not expanded. */
   List<Assignment> assignments() {
     return contents().stream().flatMap(Optional::stream).toList();
   }

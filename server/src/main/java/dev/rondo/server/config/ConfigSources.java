@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param environment all environment variables; those that begin with {@value #ENVIRONMENT_PREFIX}
  *     count
- * @param flags the command line behind the program's name and subcommand, see {@link Flags}
+ * @param flags the command line after the program's name and subcommand, see {@link Flags}
  */
 public record ConfigSources(Map<String, String> environment, List<String> flags) {
   /** What the names of our environment variables begin with. */

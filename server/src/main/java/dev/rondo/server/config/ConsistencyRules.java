@@ -51,7 +51,7 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
       throw new InvalidSettingException("'%s' names no consistency level".formatted(word));
     }
     if ((read ? choice.read() : choice.write()) != null) {
-      throw new InvalidSettingException("'%s' says it again".formatted(word));
+      throw new InvalidSettingException("'%s' sets a level twice".formatted(word));
     }
     return read ? choice.withRead(level) : choice.withWrite(level);
   }

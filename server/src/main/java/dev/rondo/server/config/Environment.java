@@ -25,8 +25,8 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
       Set.of(PREFIX + "HOME", PREFIX + "LIB", PREFIX + "JAVA_OPTS");
 
   /**
-   * What Kubernetes puts into every container beside a service named rondo or rondo-something: not
-   * meant for us, and one of them, RONDO_PORT, even looks like a setting.
+   * Variables that Kubernetes sets in every container if a service is named rondo or
+   * rondo-something. They are ignored, although one of them, RONDO_PORT, looks like a setting.
    */
   private static final Pattern SERVICE_LINK_NAME =
       Pattern.compile(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What begins with {@code --} names a setting, and everything up to the next one is its value:
  * {@code --save 900 1 --bind 127.0.0.1 ::1}. A value that itself begins with {@code --} is written
- * with an equals sign. A first argument that is no flag, and {@code --config}, name the config
+ * with an equals sign. A first argument that is not a flag, and {@code --config}, name the config
  * file.
  *
  * @param file the config file named, if any

@@ -93,7 +93,9 @@ final class Includes {
     return found;
   }
 
-  /** The entries of a directory that match one part of a pattern; none when it is no directory. */
+  /**
+   * The entries of a directory that match one part of a pattern; none when it is not a directory.
+   */
   private static List<Path> matches(Path parent, String part) throws IOException {
     if (!hasWildcard(part)) {
       Path named = parent.resolve(part);

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** The settings of log, slow log, latency, events and metrics. */
 public final class MonitoringSettings {
-  /** Redis's levels of logging, the most talkative first. */
+  /** Redis's levels of logging, the most verbose first. */
   public enum LogLevel {
     DEBUG,
     VERBOSE,

@@ -13,7 +13,7 @@ import static dev.rondo.server.config.ValueTypes.yesNo;
 import java.util.List;
 import java.util.Map;
 
-/** Where a node listens, which clients it admits, and how much one client may take. */
+/** The settings for listening addresses, authentication, and limits per client. */
 public final class NetworkSettings {
   /** Which clients may use a command that Redis guards. */
   public enum Guard {
@@ -34,7 +34,8 @@ public final class NetworkSettings {
           "bind",
           words(
               MAX_ADDRESSES,
-              "up to 16 addresses; * is all of IPv4, -:: before one: skip it when it is not there"),
+              "up to 16 addresses; * is all of IPv4; a leading -, as in -::1, makes an "
+                  + "address optional"),
           List.of("*", "-::*"),
           "Addresses to listen on. An address with - in front may be missing on this machine.");
 
@@ -72,7 +73,10 @@ public final class NetworkSettings {
 
   public static final Setting<Integer> MAXCLIENTS =
       changeable(
-          "maxclients", integer(1, Integer.MAX_VALUE), 10_000, "Most clients connected at once.");
+          "maxclients",
+          integer(1, Integer.MAX_VALUE),
+          10_000,
+          "Maximum number of connected clients.");
 
   public static final Setting<Long> PROTO_MAX_BULK_LEN =
       changeable(
@@ -86,7 +90,7 @@ public final class NetworkSettings {
           "client-query-buffer-limit",
           memory(MIN_REQUEST_BYTES, Long.MAX_VALUE),
           1L << 30,
-          "Most memory one request may take while it is received, in bytes.");
+          "Maximum memory one request may take while it is received, in bytes.");
 
   public static final Setting<OutputBufferLimits> CLIENT_OUTPUT_BUFFER_LIMIT =
       changeable(
@@ -100,7 +104,7 @@ public final class NetworkSettings {
               "io-threads",
               integer(0, 128),
               0,
-              "Event loops that serve clients; 0 for one a processor, at most 8.")
+              "Event loops that serve clients; 0 for one per processor, at most 8.")
           .alias("event-loops");
 
   public static final Setting<Guard> ENABLE_DEBUG_COMMAND =
@@ -115,7 +119,7 @@ public final class NetworkSettings {
           "tracking-table-max-keys",
           integer(0, Integer.MAX_VALUE),
           1_000_000,
-          "Most keys remembered for client-side caching; 0 for no limit.");
+          "Maximum number of keys tracked for client-side caching; 0 for no limit.");
 
   public static final Setting<String> ACLFILE =
       fixed("aclfile", text(), "", "File of the users; empty for none. Relative to dir.");
@@ -147,14 +151,18 @@ public final class NetworkSettings {
           "Unix socket to listen on as well; with port 0, instead. Empty for none.");
 
   public static final Setting<Integer> UNIXSOCKETPERM =
-      fixed("unixsocketperm", permissions(), 0, "Permissions of the Unix socket; 0 for the usual.");
+      fixed(
+          "unixsocketperm",
+          permissions(),
+          0,
+          "Permissions of the Unix socket; 0 for the system's default.");
 
   public static final Setting<Map<String, String>> RENAME_COMMAND =
       fixed(
               "rename-command",
               RenamedCommands.TYPE,
               Map.of(),
-              "Another name for a command, the old one is gone; \"\" for no command at all.")
+              "Renames a command; the new name \"\" disables it.")
           .secret()
           .fileOnly();
 

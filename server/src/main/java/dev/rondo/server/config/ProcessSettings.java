@@ -49,7 +49,7 @@ public final class ProcessSettings {
 
   private ProcessSettings() {}
 
-  /** The file that a setting names, as in Redis from the data directory on; null for none. */
+  /** The file that a setting names, relative to the data directory as in Redis; null for none. */
   public static @Nullable Path file(Config config, Setting<String> setting) {
     String name = config.get(setting);
     return name.isEmpty()

@@ -27,7 +27,7 @@ final class RefusedSettings {
               .fileOnly(),
           fixed(
                   "sentinel",
-                  none("this is no sentinel; a cluster needs none"),
+                  none("Sentinel is not supported; a cluster does not need it"),
                   List.of(),
                   "Not supported: a cluster needs no sentinels.")
               .fileOnly(),

@@ -54,7 +54,7 @@ final class SettingValues {
     return setting.type().format(get(setting));
   }
 
-  /** The lines that set a value in a config file, each as the words behind the name. */
+  /** The lines that set a value in a config file, each as the words after the name. */
   <T> List<List<String>> fileLines(Setting<T> setting) {
     return setting.type().fileLines(get(setting));
   }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A list of rules as text, each with a subject and its choices: {@code sess:* read=one write=quorum
- * cart:* read=all}. A word that is no choice begins the next rule. Further lines in a file add
+ * cart:* read=all}. A word that is not a choice begins the next rule. Further lines in a file add
  * rules at the end.
  *
  * @param <R> a rule

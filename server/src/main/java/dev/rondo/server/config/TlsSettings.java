@@ -20,7 +20,7 @@ public final class TlsSettings {
     OPTIONAL
   }
 
-  /** What in a client's certificate names the user that the client is. */
+  /** The field of a client's certificate that names its user. */
   public enum CertificateUser {
     OFF,
     /** The common name of the subject. */
@@ -77,7 +77,11 @@ public final class TlsSettings {
           "Certificates of the authorities that sign those of clients and other nodes.");
 
   public static final Setting<String> CA_CERT_DIR =
-      changeable("tls-ca-cert-dir", text(), "", "Directory with such certificates, one a file.");
+      changeable(
+          "tls-ca-cert-dir",
+          text(),
+          "",
+          "Directory with certificates of such authorities, one per file.");
 
   public static final Setting<ClientCertificates> AUTH_CLIENTS =
       changeable(
@@ -91,7 +95,8 @@ public final class TlsSettings {
           "tls-auth-clients-user",
           choice(List.of(CertificateUser.values())),
           CertificateUser.OFF,
-          "CN: a client is the user that its certificate's common name names, without a password.");
+          "CN: a client is logged in, without a password, as the user in its "
+              + "certificate's common name.");
 
   public static final Setting<String> PROTOCOLS =
       changeable(
@@ -130,7 +135,7 @@ public final class TlsSettings {
           "tls-session-cache-size",
           integer(0, Integer.MAX_VALUE),
           20_480,
-          "Most TLS sessions kept; 0 for no limit.");
+          "Maximum number of cached TLS sessions; 0 for no limit.");
 
   public static final Setting<Integer> SESSION_CACHE_TIMEOUT =
       changeable(

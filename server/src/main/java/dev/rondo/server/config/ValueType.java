@@ -31,7 +31,7 @@ public interface ValueType<T> {
   /** The value as CONFIG GET shows it. */
   String format(T value);
 
-  /** The lines that write the value into a config file, each as the words behind the name. */
+  /** The lines that write the value into a config file, each as the words after the name. */
   default List<List<String>> fileLines(T value) {
     return List.of(List.of(format(value)));
   }

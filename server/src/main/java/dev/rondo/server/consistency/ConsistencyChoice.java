@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param write the level of writes; null for no choice
  */
 public record ConsistencyChoice(@Nullable Level read, @Nullable Level write) {
-  /** Says nothing. */
+  /** Sets no level. */
   public static final ConsistencyChoice NONE = new ConsistencyChoice(null, null);
 
-  /** Says everything. */
+  /** Sets both levels. */
   public static ConsistencyChoice of(Consistency consistency) {
     return new ConsistencyChoice(consistency.read(), consistency.write());
   }
@@ -27,12 +27,12 @@ public record ConsistencyChoice(@Nullable Level read, @Nullable Level write) {
     return new ConsistencyChoice(read, level);
   }
 
-  /** Whether nothing is left to others. */
+  /** Whether both levels are set. */
   public boolean isComplete() {
     return read != null && write != null;
   }
 
-  /** This choice, and what another says where this one is silent. */
+  /** This choice, with unset levels taken from another. */
   public ConsistencyChoice orElse(ConsistencyChoice farther) {
     if (isComplete() || farther.equals(NONE)) {
       return this;
@@ -43,7 +43,7 @@ public record ConsistencyChoice(@Nullable Level read, @Nullable Level write) {
             read == null ? farther.read : read, write == null ? farther.write : write);
   }
 
-  /** What a request gets that has this choice in front of a complete one. */
+  /** The effective consistency: this choice, with unset levels taken from the given defaults. */
   public Consistency orElse(Consistency farthest) {
     if (read == null && write == null) {
       return farthest;

@@ -10,13 +10,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What users, patterns of keys and the server say about consistency, nearest first. Immutable.
+ * The consistency levels of users, key patterns and the server, in that order of precedence.
+ * Immutable.
  *
- * <p>A key has the choice of the first pattern it matches; a command with several keys takes the
- * strictest of what its keys have, for reads and for writes apart.
+ * <p>A key uses the first pattern that it matches. A command with several keys uses the strictest
+ * level among them, separately for reads and writes.
  *
- * <p>{@link Level.Named#SERIAL} is different if a pattern sets it: no nearer choice can lower it,
- * because a lock that some requests treat less strictly is no lock.
+ * <p>If a pattern sets {@link Level.Named#SERIAL}, nothing can lower it, because a lock is only
+ * safe if all requests use that level.
  */
 public final class ConsistencyPolicy {
   /** The source when there is no other choice. */
@@ -64,12 +65,12 @@ public final class ConsistencyPolicy {
             .anyMatch(choice -> isSerial(choice.read()) || isSerial(choice.write()));
   }
 
-  /** One in which the server alone has a say. */
+  /** A policy with only the server's defaults. */
   public static ConsistencyPolicy of(Consistency server) {
     return new ConsistencyPolicy(server, List.of(), List.of(), 1);
   }
 
-  /** What a user says. */
+  /** The levels that are set for a user. */
   public ConsistencyChoice ofUser(String name) {
     for (ConsistencyRule rule : users) {
       if (rule.subject().equals(name)) {
@@ -79,16 +80,16 @@ public final class ConsistencyPolicy {
     return ConsistencyChoice.NONE;
   }
 
-  /** Whether the keys matter for a request about which this is said. */
+  /** Whether key patterns can affect a request with this choice. */
   public boolean dependsOnKeys(ConsistencyChoice said) {
     return hasSerialKeys || (!patterns.isEmpty() && !said.isComplete());
   }
 
   /**
-   * What a request gets.
+   * The effective consistency of a request.
    *
-   * @param said what request, connection and user say
-   * @param keys the keys it names
+   * @param said the choice of request, connection and user
+   * @param keys the request's keys
    */
   public Consistency decide(ConsistencyChoice said, List<byte[]> keys) {
     if (!dependsOnKeys(said) || keys.isEmpty()) {

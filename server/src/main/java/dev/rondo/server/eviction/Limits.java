@@ -66,7 +66,7 @@ public final class Limits {
             .toArray();
   }
 
-  /** The scopes that have a limit, that of all databases last; not to be changed. */
+  /** The scopes that have a limit, that of all databases last; must not be changed. */
   int[] scopes() {
     return scopes;
   }

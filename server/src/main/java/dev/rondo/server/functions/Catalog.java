@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All libraries, and which names were deleted: an immutable value. {@link #merge} is commutative,
+ * All libraries, and tombstones of deleted ones: an immutable value. {@link #merge} is commutative,
  * associative and idempotent.
  *
  * <p>When two nodes load libraries with the same function at once, the function is the later
@@ -27,7 +27,7 @@ public final class Catalog {
   static final Catalog EMPTY = new Catalog(Stamp.NEVER, new TreeMap<>());
 
   /**
-   * What is known of a name.
+   * The latest change of a library.
    *
    * @param library null when it was deleted
    */
@@ -59,7 +59,7 @@ public final class Catalog {
     return functions;
   }
 
-  /** A catalog of these; what is not after the flush is left out. */
+  /** Creates a catalog, omitting entries that are not newer than the flush. */
   static Catalog of(Stamp flushed, Map<String, Held> all) {
     SortedMap<String, Held> kept = new TreeMap<>();
     all.forEach(
@@ -109,19 +109,21 @@ public final class Catalog {
     return functions.get(name.toLowerCase(Locale.ROOT));
   }
 
-  /** With this said of a name. */
+  /** A copy with this entry for a name. */
   Catalog with(String name, Held held) {
     Map<String, Held> all = new HashMap<>(byName);
     all.put(name, held);
     return of(flushed, all);
   }
 
-  /** Without anything from before. */
+  /** A copy without the entries that are older than a flush. */
   Catalog flushedAt(Stamp stamp) {
     return of(stamp, Map.of());
   }
 
-  /** What both know: of each name what was said of it last, and nothing from before a flush. */
+  /**
+   * Merges two catalogs: the latest change of each name wins, and a flush removes older entries.
+   */
   Catalog merge(Catalog other) {
     Map<String, Held> all = new HashMap<>(byName);
     other.byName.forEach(

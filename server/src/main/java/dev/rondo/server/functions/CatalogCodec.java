@@ -94,7 +94,7 @@ final class CatalogCodec {
   /**
    * Reads a catalog.
    *
-   * @throws IllegalArgumentException when the bytes are none
+   * @throws IllegalArgumentException if the bytes cannot be decoded
    */
   static Catalog decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -112,11 +112,11 @@ final class CatalogCodec {
         all.put(name, new Held(stamp, library(name, in)));
       }
       if (in.hasRemaining()) {
-        throw new IllegalArgumentException("more than a catalog");
+        throw new IllegalArgumentException("trailing bytes after a catalog");
       }
       return Catalog.of(flushed, all);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("a catalog without its end", e);
+      throw new IllegalArgumentException("a truncated catalog", e);
     }
   }
 
@@ -126,7 +126,7 @@ final class CatalogCodec {
 
   private static byte[] bytes(ByteBuffer in, int length) {
     if (length < 0 || length > in.remaining()) {
-      throw new IllegalArgumentException("%d bytes are not there".formatted(length));
+      throw new IllegalArgumentException("%d bytes are missing".formatted(length));
     }
     byte[] bytes = new byte[length];
     in.get(bytes);

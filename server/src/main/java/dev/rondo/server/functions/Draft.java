@@ -5,8 +5,8 @@ import dev.rondo.server.shared.Stamp;
 import java.util.function.Supplier;
 
 /**
- * The libraries with changes that only one transaction sees, until {@link Libraries#take}. Not safe
- * for threads.
+ * A private copy of the libraries with uncommitted changes; {@link Libraries#take} commits them.
+ * Not thread-safe.
  */
 public final class Draft {
   private final Supplier<Stamp> stamps;

@@ -18,15 +18,15 @@ public final class Edit {
 
   /** What RESTORE does with the libraries that exist (Redis command page FUNCTION RESTORE). */
   public enum Policy {
-    /** They go. */
+    /** They are deleted. */
     FLUSH,
     /** They stay, and none of the new ones may have the name of one. */
     APPEND,
-    /** They stay, but for those whose names new ones have. */
+    /** They stay, unless a new one has the same name. */
     REPLACE
   }
 
-  /** What it makes of a node's catalog; each stamp is later than the one before. */
+  /** Transforms a node's catalog; each stamp is later than the one before. */
   private interface Effect {
     Catalog on(Known known, Supplier<Stamp> stamps);
   }
@@ -62,7 +62,7 @@ public final class Edit {
   }
 
   /**
-   * Looks whether a library can be added.
+   * Checks whether a library can be added.
    *
    * @throws CommandException when there is one of that name
    */
@@ -129,7 +129,7 @@ public final class Edit {
     long bytes = all.stream().mapToLong(library -> library.body().length).sum();
     if (all.size() > MAX_LIBRARIES || bytes > MAX_BYTES) {
       throw new CommandException(
-          "ERR too many libraries: %d libraries of %d bytes together are the most"
+          "ERR too many libraries: the limit is %d libraries of %d bytes in total"
               .formatted(MAX_LIBRARIES, MAX_BYTES));
     }
     return catalog;

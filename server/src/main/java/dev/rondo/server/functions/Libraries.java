@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * The libraries that this node knows. What changes them is on disk when it returns, so no event
- * loop may change them; the rest any thread may use at any time.
+ * This node's libraries of functions. A change returns when it is on disk, so it must not be made
+ * on an event loop. Reading is allowed on any thread.
  */
 public final class Libraries implements SharedCatalog {
   private final CatalogStore store;
@@ -56,7 +56,7 @@ public final class Libraries implements SharedCatalog {
   }
 
   /**
-   * Looks whether a library can be loaded without REPLACE, before its code is run.
+   * Checks whether a library can be loaded without REPLACE, before its code is run.
    *
    * @throws CommandException when there is one of that name
    */
@@ -67,7 +67,7 @@ public final class Libraries implements SharedCatalog {
   /**
    * Makes a change.
    *
-   * @return all libraries as they are to be shown to other nodes
+   * @return all libraries encoded for other nodes
    * @throws CommandException when it cannot be made
    */
   public synchronized byte[] make(Edit edit) {
@@ -81,10 +81,10 @@ public final class Libraries implements SharedCatalog {
   }
 
   /**
-   * Makes the changes of a draft. What others changed since it was begun is merged with them, as
-   * what another node did at the same time.
+   * Commits a draft. Changes made since it began are merged with it, like concurrent changes of
+   * another node.
    *
-   * @return all libraries as they are to be shown to other nodes
+   * @return all libraries, encoded for other nodes
    */
   public synchronized byte[] take(Draft draft) {
     keep(merged(draft.catalog()));

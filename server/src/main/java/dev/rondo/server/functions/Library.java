@@ -19,7 +19,7 @@ public record Library(String name, String sha, byte[] body, List<Function> funct
   /**
    * A function.
    *
-   * @param flags what it says about itself
+   * @param flags the flags that it declares
    */
   public record Function(String name, @Nullable String description, Set<Script.Flag> flags) {
     public Function {

@@ -24,7 +24,7 @@ public record LibrarySource(String name, byte[] body, byte[] code) {
   /**
    * Reads a text.
    *
-   * @throws CommandException when its first line is none that is understood
+   * @throws CommandException when its first line is invalid
    */
   public static LibrarySource of(byte[] body) {
     if (body.length < 2 || body[0] != '#' || body[1] != '!') {

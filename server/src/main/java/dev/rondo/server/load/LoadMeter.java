@@ -147,7 +147,7 @@ public final class LoadMeter {
     period = (int) Math.max(1, Math.min(MAX_PERIOD, wanted));
   }
 
-  /** What a weight that fades has to be multiplied with to be a rate. */
+  /** The factor that converts a decaying weight to a rate. */
   private double perSecond() {
     double ageSeconds = Math.max(1, (fadedNanos - startedNanos) / NANOS_A_SECOND);
     return 1 / (MEMORY_SECONDS * (1 - Math.exp(-ageSeconds / MEMORY_SECONDS)));

@@ -21,7 +21,7 @@ public record Arguments(String function, List<LuaData> values) {
     return values.size();
   }
 
-  /** An argument; nil behind the last. Positions count from 0. */
+  /** An argument; nil after the last. Positions count from 0. */
   public LuaData at(int i) {
     return i < values.size() ? values.get(i) : LuaData.NIL;
   }

@@ -120,7 +120,7 @@ final class CjsonLibrary {
     return List.of(LuaData.of(decodeInvalid));
   }
 
-  /** A truth value, or "on" or "off". */
+  /** A boolean, or "on" or "off". */
   private static boolean flag(Arguments arguments, boolean otherwise) {
     if (!arguments.has(0)) {
       return otherwise;

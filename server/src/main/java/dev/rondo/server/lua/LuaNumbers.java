@@ -62,7 +62,7 @@ public final class LuaNumbers {
     return text.append(Math.abs(exponent)).toString();
   }
 
-  /** The number that a text is in Lua's eyes, null when it is none. */
+  /** Parses a text as Lua does; null if it is not a number. */
   static @Nullable Double parse(String text) {
     String trimmed = text.strip();
     if (DECIMAL.matcher(trimmed).matches()) {

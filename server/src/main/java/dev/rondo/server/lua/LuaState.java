@@ -27,9 +27,8 @@ import party.iroiro.luajava.LuaNatives;
  * An interpreter with the sandbox in it. One thread at a time. When {@link #isUnusable} it has to
  * be closed and another one made: a script was stopped in it, or has left things behind.
  *
- * <p>Each function in Java is called through one that catches everything. What is to be raised in
- * the script is raised by the binding when Java has returned, so that no error of Lua ever jumps
- * over a frame of Java.
+ * <p>Each Java function is called through a wrapper that catches everything. The binding raises the
+ * error in the script after Java has returned, so a Lua error never unwinds a Java frame.
  */
 public final class LuaState implements AutoCloseable {
   /** The field by which Redis marks the error of a command, which the statistics know already. */
@@ -141,7 +140,7 @@ public final class LuaState implements AutoCloseable {
     return null;
   }
 
-  /** Leaves a chunk on the stack, or answers why it is none. Chunks are text, never compiled. */
+  /** Leaves a chunk on the stack, or returns the compile error. Chunks are text, never compiled. */
   private @Nullable String load(byte[] source, String name) {
     boolean isBinary = source.length > 0 && source[0] == '\033';
     int length = source.length + (isBinary ? 1 : 0);
@@ -246,7 +245,7 @@ public final class LuaState implements AutoCloseable {
     }
   }
 
-  /** The script was stopped, or the memory is at its end. */
+  /** The script was stopped, or ran out of memory. */
   private LuaOutcome unexpected(LuaStack stack) {
     unusable = true;
     LuaOutcome.Failed why = stopped;
@@ -353,7 +352,7 @@ public final class LuaState implements AutoCloseable {
     }
   }
 
-  /** Lets the binding raise what is pushed here, once no frame of Java is left. */
+  /** Pushes an error, which the binding raises once no Java frame is left. */
   private static int fail(LuaStack stack, LuaFailure failure) {
     LuaData error =
         failure.isReply()

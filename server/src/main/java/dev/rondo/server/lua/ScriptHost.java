@@ -34,7 +34,7 @@ public interface ScriptHost {
   void log(int level, String message);
 
   /**
-   * Why the script has to stop now, null when it may go on; asked again and again.
+   * Why the script has to stop now, null when it may continue; asked repeatedly.
    *
    * @param usedBytes what the state of Lua takes
    */

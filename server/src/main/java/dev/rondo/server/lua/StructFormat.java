@@ -89,7 +89,7 @@ final class StructFormat {
     return bytes;
   }
 
-  /** The digits behind an option, or a default. */
+  /** The digits after an option, or a default. */
   private int number(int otherwise) {
     int start = at;
     long value = 0;

@@ -33,7 +33,7 @@ public final class AdminServer implements AutoCloseable {
   private static final int UNAVAILABLE = 503;
 
   /**
-   * How a node is.
+   * A node's health.
    *
    * @param healthy whether it serves reads and writes
    * @param text one line that says so, or why not

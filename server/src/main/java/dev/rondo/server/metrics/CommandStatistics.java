@@ -56,7 +56,7 @@ public final class CommandStatistics {
     return figures;
   }
 
-  /** Starts from nothing, as CONFIG RESETSTAT does. */
+  /** Resets the counters, as CONFIG RESETSTAT does. */
   public void reset() {
     cells.clear();
   }

@@ -8,8 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Error replies by their first word. Scripts can make up words, so beyond {@value #MAX_PREFIXES}
- * different ones the rest is counted under {@value #OVERFLOW}, as in Redis. Any thread may call any
- * method.
+ * different ones the rest is counted under {@value #OVERFLOW}, as in Redis. Thread-safe.
  */
 public final class ErrorStatistics {
   static final int MAX_PREFIXES = 128;
@@ -48,7 +47,7 @@ public final class ErrorStatistics {
     return figures;
   }
 
-  /** Starts from nothing, as CONFIG RESETSTAT does. */
+  /** Resets the counters, as CONFIG RESETSTAT does. */
   public void reset() {
     counts.clear();
   }

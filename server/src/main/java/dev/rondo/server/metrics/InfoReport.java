@@ -7,8 +7,7 @@ import java.util.stream.Collectors;
 
 /**
  * INFO's text: Redis 7.2's sections with its fields in its order, so that exporters and dashboards
- * read them. Fields of machinery that this server does not have carry the value that says so,
- * mostly 0. Pure.
+ * read them. Fields of features that Rondo does not have get a neutral value, mostly 0. Pure.
  */
 public final class InfoReport {
   private record Section(

@@ -5,8 +5,8 @@ import dev.rondo.server.tls.TlsReport;
 import java.util.stream.Collectors;
 
 /**
- * The sections of INFO that say what a node is and what it takes: server, clients, memory,
- * replication, cpu.
+ * The sections of INFO on a node's identity and resources: server, clients, memory, replication,
+ * cpu.
  */
 final class InfoSections {
   private static final long MICROS_A_SECOND = 1_000_000L;

@@ -106,8 +106,8 @@ public final class LatencyDistribution {
   }
 
   /**
-   * Redis names a bin by the longest duration that its histogram cannot distinguish from 2^exponent
-   * ns.
+   * Redis labels a bin by the longest duration that its histogram cannot distinguish from
+   * 2^exponent ns.
    */
   private static long label(int exponent) {
     long nanos = 1L << exponent;

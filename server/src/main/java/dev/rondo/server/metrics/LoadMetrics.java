@@ -10,10 +10,10 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The meters from which one sees hot spots, and from which an autoscaler decides. */
+/** The meters for finding hot spots and for autoscaling. */
 public final class LoadMetrics {
   private static final String USED = "rondo.capacity.used.ratio";
-  private static final String USED_HELP = "How much of this node is used, 0 to 1, by what is used.";
+  private static final String USED_HELP = "Utilization of this node by resource, 0 to 1.";
 
   private LoadMetrics() {}
 
@@ -21,7 +21,7 @@ public final class LoadMetrics {
    * Where the figures come from.
    *
    * @param capacity how much of the node is used now
-   * @param liveNodes how many nodes the cluster has that can be asked; 1 for a node alone
+   * @param liveNodes how many nodes the cluster has that can be reached; 1 for a node alone
    * @param replicas N
    * @param target how much of a node is to be used, 0 to 1
    */
@@ -47,7 +47,7 @@ public final class LoadMetrics {
         () -> sources.load().load(1).bytes());
     gauge(
         "rondo.load.hottest.slot.operations",
-        "The same operations, of the busiest slot.",
+        "Operations a second on the busiest slot.",
         registry,
         () ->
             sources.load().load(1).slots().stream()
@@ -55,7 +55,7 @@ public final class LoadMetrics {
                 .sum());
     gauge(
         "rondo.load.hottest.key.operations",
-        "The same operations, of the hottest key, at most.",
+        "Upper bound of the operations a second on the hottest key.",
         registry,
         () ->
             sources.load().load(1).keys().stream()
@@ -71,12 +71,12 @@ public final class LoadMetrics {
     used("operations", Capacity::operations, sources, registry);
     gauge(
         "rondo.capacity.scarcest.ratio",
-        "How much is used of what is used most, 0 to 1: what to scale by.",
+        "Utilization of the most used resource, 0 to 1; the signal for autoscaling.",
         registry,
         () -> sources.capacity().get().used());
     gauge(
         "rondo.capacity.suggested.nodes",
-        "How many nodes the cluster should have, as far as this node can tell.",
+        "Suggested number of nodes, as estimated by this node.",
         registry,
         () ->
             sources
@@ -88,7 +88,7 @@ public final class LoadMetrics {
                     sources.target().getAsDouble()));
     gauge(
         "rondo.cluster.live.nodes",
-        "Nodes of the cluster that can be asked, as this node sees it.",
+        "Nodes of the cluster that this node can reach.",
         registry,
         () -> sources.liveNodes().getAsInt());
   }

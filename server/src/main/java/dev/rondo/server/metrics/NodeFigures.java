@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node which node this is
  * @param nowMicros the time, microseconds since 1970
- * @param clients the numbers of clients
+ * @param clients who is connected
  * @param limits settings that INFO repeats
  * @param data what is stored, and its limit
  * @param process what the process takes from the machine
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param saves the copies of the data that SAVE and BGSAVE wrote
  * @param commands by command
  * @param errors by the first word of the error
- * @param refusals what users may not do and tried, by kind
+ * @param refusals ACL denials, by kind
  * @param percentiles which percentiles of latency to show; null when latencies are not tracked
  * @param databases those that hold keys, ordered by number
  * @param certificates for TLS; null when it is not used

@@ -105,7 +105,7 @@ public final class NodeMetrics implements AutoCloseable {
         statistics,
         ServerFigures::evictedKeys);
     Gauge.builder("rondo.memory.peak.bytes", statistics, s -> s.figures().peakMemoryBytes())
-        .description("The most memory found in use.")
+        .description("Peak memory usage.")
         .register(registry);
   }
 
@@ -132,8 +132,7 @@ public final class NodeMetrics implements AutoCloseable {
     storeCounter(
         "cache.hits", "Reads answered from the cache of entries.", StoreStatistics::cacheHits);
     storeCounter("cache.misses", "Reads that went to RocksDB.", StoreStatistics::cacheMisses);
-    storeCounter(
-        "expired", "Rows removed because their time had passed.", StoreStatistics::expiredRows);
+    storeCounter("expired", "Rows removed because they had expired.", StoreStatistics::expiredRows);
     storeCounter("commits", "Batches written.", StoreStatistics::commits);
     storeCounter("commits.rows", "Row changes written.", StoreStatistics::committedRows);
     storeCounter(

@@ -22,12 +22,13 @@ public final class RepairMeters {
     RepairMeters meters = new RepairMeters(registry, status);
     meters.counter(
         "differences", "Keys of which a replica had another version.", RepairStatus::differences);
-    meters.counter("mended", "Those of them that are equal now.", RepairStatus::repaired);
+    meters.counter("mended", "Differing keys that were repaired.", RepairStatus::repaired);
     meters.counter("failures", "Comparisons that were not answered.", RepairStatus::failures);
     meters.counter(
         "bytes", "Bytes that comparing and repairing replicas moved.", RepairStatus::bytes);
-    meters.counter("purged", "Tombstones that all replicas had.", RepairStatus::purged);
-    meters.counter("passes", "How often everything was compared.", RepairStatus::passes);
+    meters.counter(
+        "purged", "Tombstones purged after all replicas had them.", RepairStatus::purged);
+    meters.counter("passes", "Completed anti-entropy passes.", RepairStatus::passes);
     meters.gauge("slots.done", "Slots compared in this pass.", RepairStatus::slotsDone);
     meters.gauge("slots", "Slots of this pass; 0 between passes.", RepairStatus::slots);
     meters.gauge(

@@ -89,7 +89,7 @@ public final class SlowLog {
     return entries.size();
   }
 
-  /** Drops all entries; ids go on counting. */
+  /** Drops all entries; ids continue counting. */
   public synchronized void clear() {
     entries.clear();
   }

@@ -12,7 +12,7 @@ public final class StoredDataMeters {
   /** Registers the meters. */
   public static void bind(MeterRegistry registry, Supplier<StoredData> figures) {
     Gauge.builder("rondo.data.bytes", () -> figures.get().bytes())
-        .description("What all keys and their contents weigh: the size that maxmemory limits.")
+        .description("Size of all keys and their contents, which maxmemory limits.")
         .strongReference(true)
         .register(registry);
     Gauge.builder("rondo.maxmemory.bytes", () -> figures.get().maxmemory())

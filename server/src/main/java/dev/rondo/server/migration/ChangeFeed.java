@@ -4,7 +4,7 @@ import java.io.Closeable;
 
 /** Adds the keys that clients change in a server to {@link ChangedKeys}, from its own thread. */
 interface ChangeFeed extends Closeable {
-  /** Begins. Adds everything when it is certain that later changes will be noticed. */
+  /** Starts the feed. Marks all keys as changed once later changes are certain to be noticed. */
   void start();
 
   /** Why the server does not allow this; empty while it does. */
@@ -14,9 +14,9 @@ interface ChangeFeed extends Closeable {
   boolean isComplete();
 
   /**
-   * Whether all changes were added that the server had made.
+   * Whether all changes up to a given moment were added.
    *
-   * @param then what the server said of itself at that moment
+   * @param then the server's INFO at that moment
    */
   boolean hasReached(ServerInfo then);
 

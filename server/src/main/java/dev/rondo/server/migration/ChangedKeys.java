@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Keys that may have changed since they were copied, each once, in the order of their first change.
- * More of them than fit the memory are remembered as "everything". For any thread.
+ * More of them than fit the memory are remembered as "everything". Thread-safe.
  */
 final class ChangedKeys {
   /** What a key takes in memory besides its bytes. */

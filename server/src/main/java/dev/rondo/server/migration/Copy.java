@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Copies the keys of one server, or of a file. It runs in one thread; any may ask and finish it.
+ * Copies the keys of one server, or of a file. It runs in one thread; any thread may read its
+ * progress or finish it.
  */
 interface Copy {
   /**
@@ -19,7 +20,7 @@ interface Copy {
   /** Lets it end as soon as the target has everything. */
   void finish();
 
-  /** How far it is. */
+  /** The current progress. */
   Progress progress();
 
   /** What the user should know while it runs; empty if there is nothing. */

@@ -3,7 +3,7 @@ package dev.rondo.server.migration;
 import dev.rondo.server.migration.Progress.Phase;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what a copy does: one thread counts, any may look. */
+/** The progress counters of a copy. One thread writes them; any thread may read them. */
 final class Counts {
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong total = new AtomicLong();
@@ -46,7 +46,7 @@ final class Counts {
     bytes.addAndGet(more);
   }
 
-  /** Why it cannot go on just now; empty if it can. */
+  /** Why the copy is stalled; empty if it is not. */
   void trouble(String reason) {
     trouble = reason;
   }

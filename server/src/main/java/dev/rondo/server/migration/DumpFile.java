@@ -86,7 +86,7 @@ final class DumpFile {
   /**
    * Opens a file.
    *
-   * @throws IOException when it is none, or damaged
+   * @throws IOException if it is not a dump file, or is damaged
    */
   static DumpFile open(Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
@@ -155,7 +155,7 @@ final class DumpFile {
   /**
    * Reads the whole file.
    *
-   * @param progress receives each time how many more bytes were read
+   * @param progress receives the number of newly read bytes
    * @throws IOException when the receiver throws it, or the file cannot be understood
    */
   void read(Receiver receiver, LongConsumer progress) throws IOException {
@@ -178,7 +178,7 @@ final class DumpFile {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (RuntimeException | AssertionError e) {
-      // the library's ways to say that bytes have no meaning
+      // the library reports undecodable data with these exceptions
       throw new IOException(path + " cannot be read: " + e.getMessage(), e);
     }
     Throwable thrown = failure[0];

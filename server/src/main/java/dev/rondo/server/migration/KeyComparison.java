@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds keys whose type, value or expiry differs between source and target. For one thread. */
+/** Finds keys whose type, value or expiry differs between source and target. Not thread-safe. */
 final class KeyComparison {
   /** How far apart expiries may be where a server only reports the time left. */
   private static final long INEXACT_MILLIS = 1_000;

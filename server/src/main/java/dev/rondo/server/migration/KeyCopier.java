@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Copies and compares single keys between two open servers. For one thread. */
+/** Copies and compares single keys between two open servers. Not thread-safe. */
 final class KeyCopier {
   private static final byte[] EXISTS = "EXISTS".getBytes(UTF_8);
 
@@ -63,7 +63,7 @@ final class KeyCopier {
     return writer.delay();
   }
 
-  /** Those keys that are not the same in both servers, but for known problems. */
+  /** Those keys that are not the same in both servers, except for known problems. */
   List<Key> differing(List<Key> keys) throws IOException, InterruptedException {
     Map<Key, @Nullable Seen> seen = new HashMap<>();
     long read =

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Goes through all keys of a server. Its place stays valid when the connections are replaced. */
+/** Scans all keys of a server. Its cursor stays valid when the connections are replaced. */
 final class KeyScan {
   private static final byte[] SCAN = "SCAN".getBytes(UTF_8);
   private static final byte[] COUNT = "COUNT".getBytes(UTF_8);
@@ -53,7 +53,7 @@ final class KeyScan {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Page(List<Key> keys, byte[] next) {}
 
-  /** Goes on behind a page. */
+  /** Moves the cursor past a page. */
   void advance(Page page) {
     cursor = page.next();
     if (cursor.length == 1 && cursor[0] == '0') {

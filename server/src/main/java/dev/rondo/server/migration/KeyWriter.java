@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes values into the target, replacing existing keys. Many requests are on their way at once.
- * Keys that the target refuses are noted; any other failure is an exception. For one thread.
+ * Writes values into the target, replacing what is there. Requests are pipelined. Keys that the
+ * target refuses are noted; any other failure is an exception. Not thread-safe.
  */
 final class KeyWriter {
   private static final int MAX_UNANSWERED = 250;
@@ -118,7 +118,7 @@ final class KeyWriter {
     try {
       RestoredValue value = new RdbPayload().restore(payload);
       if (value instanceof HashValue hash && hash.hasExpiries() && !takesFieldExpiries()) {
-        problems.reduced(key, "its fields do not expire: the target does not know that");
+        problems.reduced(key, "the target does not support the expiry of hash fields");
       }
       return new RdbPayload(rdbVersion).dump(value);
     } catch (BadPayloadException | UnsupportedRdbTypeException e) {

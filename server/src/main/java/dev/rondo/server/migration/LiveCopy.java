@@ -14,14 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the keys of one running server, and goes on with those that change, until it is asked to
- * finish.
+ * Copies the keys of one running server, then follows its changes until {@link #finish} is called.
  *
- * <p>"Everything has changed" is what it begins with, and what follows a FLUSHALL or a lost
- * connection: then all keys are gone through. Into an empty target they are copied, and then
- * compared; otherwise they are compared, and copied if they differ. Between two pages of keys those
- * are copied that have changed meanwhile. All of this happens in one thread, so an older value
- * never overtakes a newer one.
+ * <p>All keys are scanned at the start, after a FLUSHALL and after a lost connection. If the target
+ * is empty they are copied and then compared; otherwise they are compared, and copied if they
+ * differ. Keys that change meanwhile are copied between two pages of the scan. One thread does all
+ * of this, so an older value never overtakes a newer one.
  */
 final class LiveCopy implements Copy {
   private static final int MAX_CHANGED_KEYS = 1_000;
@@ -47,7 +45,7 @@ final class LiveCopy implements Copy {
   private volatile ChangeFeed feed;
   private List<Key> inHand = List.of();
 
-  /** Keys that were in hand when a connection was lost: one of them may be the reason. */
+  /** Keys that were in flight when a connection was lost: one of them may be the reason. */
   private final Deque<Key> suspects = new ArrayDeque<>();
 
   private int failuresOfSuspect;

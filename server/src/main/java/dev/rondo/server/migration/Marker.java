@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A key that the target has while a copy is not complete: it shows the next attempt that the other
- * keys there come from the same source, and may be deleted if that has lost them.
+ * A key that marks an incomplete copy in the target. From it, the next attempt knows that the
+ * target's keys came from the same source, and may be deleted if the source no longer has them.
  */
 final class Marker {
   private static final String NAME = "rondo:import";

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * Copies everything from one server, cluster or dump file to another server or cluster. Make one
- * with {@link #between} or {@link #ofFile}, {@link #start} it, and {@link #await} its end. For one
- * thread.
+ * with {@link #between} or {@link #ofFile}, {@link #start} it, and {@link #await} its end. Not
+ * thread-safe.
  */
 public final class Migration {
   private static final String KEEP = " --replace";
@@ -246,7 +246,7 @@ public final class Migration {
   private static IOException failure(ExecutionException e) {
     Throwable cause = e.getCause() == null ? e : e.getCause();
     String reason = cause instanceof IOException ? cause.getMessage() : cause.toString();
-    return new IOException(reason + ". When that is repaired, the same command goes on", cause);
+    return new IOException(reason + ". When that is repaired, the same command resumes", cause);
   }
 
   /**

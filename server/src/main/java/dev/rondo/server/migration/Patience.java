@@ -5,7 +5,7 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Decides whether to try again after a failure, and waits a moment before. For one thread. */
+/** Decides whether to try again after a failure, and waits a moment before. Not thread-safe. */
 final class Patience {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -15,7 +15,7 @@ final class Patience {
   private long copiedThen;
 
   /**
-   * @param limitMillis how long everything may fail
+   * @param limitMillis how long to keep retrying
    */
   Patience(long limitMillis, InstantSource clock) {
     this.limitMillis = limitMillis;
@@ -25,7 +25,7 @@ final class Patience {
   /**
    * Returns when it is time for another attempt.
    *
-   * @throws IOException the failure, if it stays or has lasted too long
+   * @throws IOException the failure, if it is permanent or has lasted too long
    */
   void afterFailure(IOException failure, Counts counts) throws IOException {
     long nowMillis = clock.millis();

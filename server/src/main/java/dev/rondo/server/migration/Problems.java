@@ -4,7 +4,7 @@ import dev.rondo.storage.key.Key;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Keys that are not in the target as they are in the source, with reasons. For any thread. */
+/** Keys that are not in the target as they are in the source, with reasons. Thread-safe. */
 public final class Problems {
   /** How many are named; the others are only counted. */
   private static final int MAX_NAMED = 10_000;
@@ -23,7 +23,7 @@ public final class Problems {
     add(reduced, key.toString(), missing);
   }
 
-  /** Something that is no key was not copied. */
+  /** Something that is not a key was not copied. */
   synchronized void refused(String name, String reason) {
     add(refused, name, reason);
   }

@@ -1,7 +1,7 @@
 package dev.rondo.server.migration;
 
 /**
- * How far a copy is.
+ * The progress of a copy.
  *
  * @param phase what is done now
  * @param done keys that this phase has dealt with; bytes of a dump file
@@ -9,7 +9,7 @@ package dev.rondo.server.migration;
  * @param copied keys that were written to the target, repeatedly changed ones each time
  * @param bytes that were read from the source
  * @param waiting changed keys that are not copied yet
- * @param trouble why it cannot go on just now; empty if it can
+ * @param trouble why the copy is stalled; empty if it is not
  */
 public record Progress(
     Phase phase, long done, long total, long copied, long bytes, long waiting, String trouble) {

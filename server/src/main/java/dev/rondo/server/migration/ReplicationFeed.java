@@ -68,7 +68,7 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
     Configuration configuration =
         Configuration.defaultSetting()
             .setConnectionTimeout(server.timeoutMillis())
-            .setRetries(0) // again and again
+            .setRetries(0) // repeatedly
             .setRetryTimeInterval(RETRY_MILLIS)
             .setUseDefaultExceptionListener(false)
             // since Redis 7.0: a snapshot without keys

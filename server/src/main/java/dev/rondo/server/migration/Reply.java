@@ -33,7 +33,7 @@ sealed interface Reply {
   record Nil() implements Reply {}
 
   /**
-   * This, if it is no error.
+   * This, if it is not an error.
    *
    * @throws ServerErrorException with the error
    */

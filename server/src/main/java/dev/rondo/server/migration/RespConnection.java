@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that sends many requests before it reads their answers, one after the other: so a
- * large value is in memory only once. For one thread, which waits for the server.
+ * A blocking, pipelined connection. Replies are read one at a time, so a large value is in memory
+ * only once. Not thread-safe.
  */
 final class RespConnection implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(RespConnection.class);

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An open server: one, or all masters of a Redis Cluster, where each key has a connection of its
- * own. Any node of Rondo serves any key. For one thread.
+ * Connections to one server, or to all masters of a Redis Cluster, where the key selects the
+ * connection. Any node of Rondo serves any key. Not thread-safe.
  */
 final class Server implements Closeable {
   /** Keys are named with a byte for the database. */
@@ -74,7 +74,7 @@ final class Server implements Closeable {
     return connections;
   }
 
-  /** Leads to the server that has a key. */
+  /** The connection to the server that has a key. */
   RespConnection of(Key key) {
     if (connections.size() == 1) {
       return connections.get(0);

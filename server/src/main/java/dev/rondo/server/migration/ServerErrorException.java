@@ -7,7 +7,7 @@ import java.util.Set;
 final class ServerErrorException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Code words of errors that stay. Others, such as LOADING, OOM and TIMEOUT, pass. */
+  /** Codes of permanent errors. Others, such as LOADING, OOM and TIMEOUT, are transient. */
   private static final Set<String> STAYING =
       Set.of(
           "ERR",

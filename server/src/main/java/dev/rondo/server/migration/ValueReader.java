@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the present values of keys with their expiries. Many requests are on their way at once, but
- * only one value is in memory here. For one thread.
+ * Reads the present values of keys with their expiries. Requests are pipelined, but only one value
+ * is in memory here. Not thread-safe.
  */
 final class ValueReader {
   private static final int MAX_ASKED_KEYS = 250;

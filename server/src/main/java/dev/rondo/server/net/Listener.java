@@ -91,7 +91,7 @@ public final class Listener implements AutoCloseable {
    * @param addresses at least one of them is listened on; port 0 takes a free one, the same for all
    * @param tls encrypts the connections; null for none
    * @return the first address, with the port
-   * @throws BindException when a required address is not available, or none is
+   * @throws BindException if a required address is unavailable, or all are
    */
   public InetSocketAddress listen(
       List<BindAddress> addresses, int port, int backlog, @Nullable Tls tls) throws BindException {

@@ -18,7 +18,7 @@ public final class NetworkMemory {
     this.maxBytes = maxBytes;
   }
 
-  /** Notes that a connection holds so much more, or less, than it did. */
+  /** Records that a connection holds so much more, or less, than it did. */
   void changed(long byBytes) {
     heldBytes.addAndGet(byBytes);
   }

@@ -21,7 +21,7 @@ public final class WaitingMemory implements HeapUse {
   private final AtomicLong heldBytes = new AtomicLong();
   private final Map<Identity, Integer> arrays = new ConcurrentHashMap<>();
 
-  /** An array as a key: itself, whatever is in it. */
+  /** An array as a map key, compared by identity. */
   private static final class Identity {
     private final byte[] array;
 
@@ -69,14 +69,14 @@ public final class WaitingMemory implements HeapUse {
     }
   }
 
-  /** Notes that requests which wait occupy so much more, or less, than they did. */
+  /** Records that requests which wait occupy so much more, or less, than they did. */
   void changed(long byBytes) {
     heldBytes.addAndGet(byBytes);
   }
 
   /**
-   * Holds so many bytes more for commands that wait for EXEC or that a script changes data with; or
-   * fewer, if that is negative.
+   * Reserves memory for commands that wait for EXEC or for a script's changes; a negative number
+   * releases it.
    *
    * @return false, and nothing more is held, if there is no room
    */

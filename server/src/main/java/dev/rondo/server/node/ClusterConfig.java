@@ -15,7 +15,7 @@ import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.routing.RoutingSettings;
 import java.util.List;
 
-/** Turns the settings into what the parts of a cluster's member take. */
+/** Converts the settings to the parameters of the cluster's components. */
 final class ClusterConfig {
   private ClusterConfig() {}
 

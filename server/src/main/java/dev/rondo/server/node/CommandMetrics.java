@@ -50,7 +50,7 @@ record CommandMetrics(
         clock);
   }
 
-  /** Starts the counters from nothing: CONFIG RESETSTAT. */
+  /** Resets the counters: CONFIG RESETSTAT. */
   void reset() {
     server.reset();
     commands.reset();

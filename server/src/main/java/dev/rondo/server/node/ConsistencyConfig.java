@@ -7,7 +7,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import java.util.List;
 
-/** The consistency policy that follows from the current settings. Safe on any thread. */
+/** Keeps the consistency policy up to date with the settings. Thread-safe. */
 final class ConsistencyConfig {
   private static final List<Setting<?>> PARTS =
       List.of(

@@ -3,7 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.server.metrics.ServerStatistics;
 import dev.rondo.server.net.Traffic;
 
-/** The network's bytes and connections as the statistics count them. */
+/** Reports network bytes and connections to the statistics. */
 record CountedTraffic(ServerStatistics statistics) implements Traffic {
   @Override
   public void received(long bytes) {

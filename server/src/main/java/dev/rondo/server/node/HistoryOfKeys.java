@@ -5,7 +5,7 @@ import dev.rondo.server.eviction.MaxMemory;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 
-/** What the store and the eviction policies remember of a key. */
+/** A key's access history, from the store and the eviction counters. */
 record HistoryOfKeys(Store store, MaxMemory maxMemory) implements KeyHistory {
   @Override
   public long idleMillis(Key key) {

@@ -23,12 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has {@link MaxMemory} follow the settings, once they are in force for the store.
+ * Applies the settings to {@link MaxMemory}, once they are in force for the store.
  *
- * <p>The first version accepted {@code maxmemory} without effect, so a store of its may hold far
- * more. Such a store must not lose keys by an upgrade: its limits are in force only after CONFIG
- * SET has named one. That is remembered by the file {@code MAXMEMORY} of the data directory, which
- * every other store gets at its first start; its text only explains that to operators.
+ * <p>The first version ignored {@code maxmemory}, so its stores may hold far more. An upgrade must
+ * not evict their keys, so their limits apply only after CONFIG SET has confirmed one. The file
+ * {@code MAXMEMORY} in the data directory records that; every other store gets it at its first
+ * start. Only its existence matters.
  */
 final class MaxMemoryConfig {
   private static final Logger LOG = LoggerFactory.getLogger(MaxMemoryConfig.class);
@@ -165,7 +165,8 @@ final class MaxMemoryConfig {
       activate();
       LOG.info("event=maxmemory-in-force the limits of stored data were confirmed");
     } catch (RuntimeException e) {
-      LOG.error("that the limits of stored data were confirmed is forgotten at the next start", e);
+      LOG.error(
+          "cannot save the confirmation of the data limits; it will be lost at the next start", e);
       isActive = true;
     }
     enforceLimits();

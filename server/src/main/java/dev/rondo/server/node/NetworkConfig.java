@@ -7,7 +7,7 @@ import dev.rondo.server.config.OutputBufferLimits.ClientClass;
 import dev.rondo.server.net.PushLimit;
 import dev.rondo.server.session.Session;
 
-/** The limits of clients and threads as the settings make them at the moment. Thread-safe. */
+/** The limits of clients and threads, from the current settings. Thread-safe. */
 final class NetworkConfig {
   private static final long MIN_PUSH_BYTES = 32L << 20;
   private static final int MAX_LOOPS = 8;
@@ -33,7 +33,7 @@ final class NetworkConfig {
         .withMaxRequestBytes(config.get(NetworkSettings.CLIENT_QUERY_BUFFER_LIMIT));
   }
 
-  /** How much may wait for a client that did not ask for it. */
+  /** The output buffer limit for pushed messages. */
   PushLimit pushLimit(Session session) {
     ClientClass kind = session.subscriptions().any() ? ClientClass.PUBSUB : ClientClass.NORMAL;
     long configured = config.get(NetworkSettings.CLIENT_OUTPUT_BUFFER_LIMIT).of(kind).hardBytes();

@@ -49,7 +49,7 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
   private static final String ANYWHERE = "00000000";
 
   /**
-   * What the config says, and where it says nothing what this machine has.
+   * The configured addresses, or else those of this machine.
    *
    * @throws BindException when there is no port for other nodes
    */
@@ -132,7 +132,7 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
         && !address.isLinkLocalAddress();
   }
 
-  /** The address that packets to another one leave with; sends none. */
+  /** The local address of the route to another address; sends no packet. */
   private static @Nullable InetAddress towards(InetAddress other) {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(other, ANY_PORT);

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers the figures of a node at one moment, for INFO. Safe for use by many threads. */
+/** Gathers the figures of a node at one moment, for INFO. Thread-safe. */
 final class NodeReport {
   /** How often background work runs, as the field {@code hz} says. */
   private static final int HZ = 10;

@@ -20,7 +20,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The users as the settings want them. */
+/** Loads the ACL users from the settings or from the ACL file. */
 final class UsersConfig {
   /** Settings are text; names and rules are bytes, each one a character. */
   private static final Charset BYTES = StandardCharsets.ISO_8859_1;
@@ -72,7 +72,8 @@ final class UsersConfig {
   }
 
   /**
-   * Reads the users from the config file or from the ACL file, and lets CONFIG REWRITE write them.
+   * Reads the users from the config file or from the ACL file, and registers them for CONFIG
+   * REWRITE.
    *
    * @throws ConfigException when they cannot be read
    */

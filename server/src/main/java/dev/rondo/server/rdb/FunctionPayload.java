@@ -30,7 +30,7 @@ public final class FunctionPayload {
   /**
    * The texts of the libraries in a payload.
    *
-   * @throws BadPayloadException when it is none
+   * @throws BadPayloadException if it is invalid
    */
   public static List<byte[]> restore(byte[] payload) {
     RdbReader reader = RdbPayload.checked(payload);

@@ -57,7 +57,7 @@ final class Lzf {
    * Restores what was compressed.
    *
    * @param from first compressed byte
-   * @param to index behind the last one
+   * @param to index after the last one
    * @param length of the result, which must come out exactly
    * @return null when the input is not the compression of {@code length} bytes. Nothing is
    *     allocated for a length that {@code to - from} bytes can never give
@@ -106,7 +106,7 @@ final class Lzf {
     }
   }
 
-  /** By hash of three bytes, where they were seen last. For one thread. */
+  /** By hash of three bytes, where they were seen last. Not thread-safe. */
   private static final class Positions {
     private final int[] lastSeen = new int[1 << HASH_BITS];
 

@@ -115,7 +115,7 @@ final class PackedReader {
     return elements;
   }
 
-  /** Checks the header and answers the number of elements in it. */
+  /** Checks the header and returns the number of elements in it. */
   private int header(int headerBytes, int countAt) {
     if (bytes.length <= headerBytes || littleEndian(Integer.BYTES) != bytes.length) {
       throw BadPayloadException.dataFormat();

@@ -4,7 +4,7 @@ import dev.rondo.server.text.Numbers;
 
 /**
  * Writes a listpack; {@link PackedReader} has its format. Strings that spell an integer are written
- * as integers, and each takes the shortest form, as in Redis. For one thread.
+ * as integers, and each takes the shortest form, as in Redis. Not thread-safe.
  */
 final class PackedWriter {
   private static final int HEADER_BYTES = 6;

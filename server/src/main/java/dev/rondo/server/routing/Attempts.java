@@ -10,10 +10,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request to the node it belongs to, and repeats that while it can help and there is
- * time. A request that was certainly not run is always repeated; if that is not known, only if it
- * may run twice, and within a common budget. The first attempt starts at once; no thread waits
- * between attempts.
+ * Sends one request to the responsible node, and retries until the deadline while that can help. A
+ * request that certainly did not run is always retried. If its outcome is unknown, it is retried
+ * only if it is idempotent, and within a shared budget. The first attempt starts at once; no thread
+ * blocks between attempts.
  */
 final class Attempts {
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -30,10 +30,10 @@ public final class CatalogExchange implements Exchange {
   private static final byte[] NOTHING = {};
 
   /**
-   * What a catalog is of.
+   * A kind of catalog.
    *
    * @param level the message level of nodes that understand the requests
-   * @param shown the request that shows a catalog
+   * @param shown the request that sends a catalog
    * @param missed the request that asks for one by the digest of the node's own
    */
   private record Kind(
@@ -65,7 +65,7 @@ public final class CatalogExchange implements Exchange {
   private int turn;
 
   /**
-   * @param background takes over what others know, which writes to the disk
+   * @param background merges other nodes' catalogs, which writes to the disk
    */
   private CatalogExchange(
       Kind kind,
@@ -147,7 +147,7 @@ public final class CatalogExchange implements Exchange {
 
               @Override
               public void failure(Throwable cause) {
-                LOG.warn("the {} of node {} could not be taken over", kind.name(), node, cause);
+                LOG.warn("the {} of node {} could not be merged", kind.name(), node, cause);
                 askAfter(PAUSE_MILLIS);
               }
             };
@@ -198,7 +198,7 @@ public final class CatalogExchange implements Exchange {
     }
   }
 
-  /** Takes over what another node has shown. */
+  /** Merges another node's catalog. */
   void merge(byte[] theirs, Completion<byte[]> done) {
     try {
       background.execute(

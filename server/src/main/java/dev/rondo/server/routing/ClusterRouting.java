@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The sending side: forwards commands of this node's clients to the nodes they belong to. Safe for
- * use by many threads, each session by its event loop.
+ * The sending side: forwards the commands of this node's clients to the responsible nodes.
+ * Thread-safe, each session by its event loop.
  */
 public final class ClusterRouting implements CommandRouting {
   private static final String TOO_OLD =
@@ -114,7 +114,7 @@ public final class ClusterRouting implements CommandRouting {
     return caller.user().isEmpty() || state.messageLevelOf(forward.to()) >= Caller.USER_LEVEL;
   }
 
-  /** Keys of several slots are written to a majority at least, be it of one data centre. */
+  /** Keys of several slots are written to a majority at least, possibly that of one data centre. */
   private static Level writeLevel(List<Key> keys, Consistency consistency) {
     for (int i = 1; i < keys.size(); i++) {
       if (keys.get(i).slot() != keys.get(0).slot()) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * next node needs to know, see {@link OtherAttempt}.
  */
 final class EarlierAttempts {
-  /** By about so much do the times of the nodes differ; see {@code ClusterClock}. */
+  /** The approximate clock skew between nodes; see {@code ClusterClock}. */
   private static final long CLOCKS_DIFFER_MILLIS = 5;
 
   private final ClusterState state;

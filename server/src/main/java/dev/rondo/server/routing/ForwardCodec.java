@@ -221,7 +221,7 @@ final class ForwardCodec {
    * Reads a request.
    *
    * @param limits hold for each command as if a client of this node had sent it
-   * @throws MalformedForwardException when the bytes are none
+   * @throws MalformedForwardException if the bytes cannot be decoded
    */
   static ForwardRequest decode(byte[] bytes, RequestLimits limits) {
     FieldReader in = new FieldReader(bytes);

@@ -11,7 +11,7 @@ import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
 import java.util.List;
 
-/** What one front end asks of another. */
+/** A request from one node's command layer to another's. */
 sealed interface ForwardRequest {
   /** Longer names are cut: they are only displayed. */
   int MAX_TEXT_CHARACTERS = 255;
@@ -103,7 +103,7 @@ sealed interface ForwardRequest {
   /**
    * Deletes everything in some databases; answered with nothing.
    *
-   * @param upTo a hybrid time; copies that have seen nothing later are never taken back
+   * @param upTo a hybrid time; copies without a later write are refused from then on
    */
   record Flush(List<Integer> databases, long upTo) implements ForwardRequest {
     public Flush {
@@ -130,8 +130,8 @@ sealed interface ForwardRequest {
   }
 
   /**
-   * What {@code notify-keyspace-events} is from now on, unless the node has heard something later;
-   * no answer.
+   * What {@code notify-keyspace-events} is from now on, unless the node has a later value; no
+   * answer.
    *
    * @param setting as CONFIG GET shows it
    * @param time when it was set, a hybrid time
@@ -139,13 +139,12 @@ sealed interface ForwardRequest {
   record EventSetting(String setting, long time) implements ForwardRequest {}
 
   /**
-   * A node has clients with client-side caching and wants to be notified of changes of keys that it
-   * has no copy of, for some seconds; answered with a number: 1 when it has been notified of all
-   * since it asked the last time, else 0.
+   * Subscribes a node with caching clients, for some seconds, to changes of keys that it has no
+   * copy of. Answered with 1 if it was notified of all changes since its last request, otherwise 0.
    */
   record Watch(NodeId watcher) implements ForwardRequest {}
 
-  /** Keys that hold something else than before, whatever their database; no answer. */
+  /** Keys that have changed, whatever their database; no answer. */
   record Changed(List<byte[]> keys) implements ForwardRequest {
     public Changed {
       keys = List.copyOf(keys);

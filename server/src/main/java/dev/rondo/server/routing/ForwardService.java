@@ -38,11 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs what front ends of other nodes hand to this one. Safe on any thread; the transport commits
- * before it sends the answer.
+ * Runs the requests that other nodes forward to this one. Thread-safe. The transport commits before
+ * it sends the reply.
  *
- * <p>What is run here is never forwarded: neither dispatcher has a routing. Only what a router
- * forwards is accepted, so that a node can neither reconfigure nor stop another this way.
+ * <p>A request is never forwarded again: neither dispatcher has a routing. Only commands that a
+ * router would forward are accepted, so one node cannot reconfigure or stop another.
  */
 public final class ForwardService implements ForwardHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardService.class);
@@ -123,8 +123,8 @@ public final class ForwardService implements ForwardHandler {
     try {
       run(ForwardCodec.decode(command, limits.get()), timeoutMillis, lateMillis, done);
     } catch (MalformedForwardException e) {
-      LOG.warn("another node sent what cannot be run: {}", e.getMessage());
-      done.failure(unavailable("a node does not understand what it was handed"));
+      LOG.warn("another node sent an invalid request: {}", e.getMessage());
+      done.failure(unavailable("a node cannot decode the forwarded request"));
     }
   }
 
@@ -231,7 +231,7 @@ public final class ForwardService implements ForwardHandler {
     }
   }
 
-  /** Goes on when CLIENT PAUSE is over, unless the sender's deadline has passed. */
+  /** Continues when CLIENT PAUSE ends, unless the request has timed out. */
   private void afterPause(long deadlineMillis, Runnable goOn, Completion<byte[]> done) {
     pause.whenOver(
         () -> {
@@ -244,7 +244,7 @@ public final class ForwardService implements ForwardHandler {
   }
 
   /**
-   * Encodes the reply; a failure without effect is reported as one, so that it can be tried again.
+   * Encodes the reply; a failure without effect is reported as such, so that the sender can retry.
    */
   private ReplyTarget target(Session session, Completion<byte[]> done) {
     return new ReplyTarget() {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An EXEC on its way to the node that orders its keys' writes. Commands with keys run there. Those
- * about the connection or this node (PING, CLIENT, TIME) run here, once the other part has run, and
- * the replies are put together in the order of the queue.
+ * An EXEC that is forwarded to the coordinator of its keys. Commands with keys run there. Commands
+ * about the connection or this node (PING, CLIENT, TIME) run here afterwards. The replies are
+ * combined in the order of the queue.
  */
 final class ForwardedTransaction implements Attempts.Task {
   private final RoutedCall call;
@@ -90,7 +90,7 @@ final class ForwardedTransaction implements Attempts.Task {
     try {
       reply = ForwardReplyCodec.decodeTransaction(bytes);
     } catch (MalformedForwardException e) {
-      call.refuse("TIMEOUT another node answered what cannot be read: " + e.getMessage());
+      call.refuse("TIMEOUT the reply of another node cannot be decoded: " + e.getMessage());
       return;
     }
     if (reply instanceof TransactionReply.Touched) {

@@ -1,6 +1,6 @@
 package dev.rondo.server.routing;
 
-/** Bytes of another node that are not what {@code server/FORWARD.md} says, or beyond a limit. */
+/** A message from another node violates {@code server/FORWARD.md} or exceeds a limit. */
 final class MalformedForwardException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -108,7 +108,7 @@ public final class Lanes implements AutoCloseable {
         : null;
   }
 
-  /** Has a thread for what can run now. */
+  /** Wakes or starts a thread for the tasks that can run now. */
   private void useThreads() {
     if (!queue.hasNext()) {
       return;

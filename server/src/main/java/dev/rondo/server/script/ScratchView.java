@@ -105,7 +105,7 @@ final class ScratchView implements Transaction.View, AutoCloseable {
     return copy;
   }
 
-  /** Has contents that were only read take no more than a part of the memory. */
+  /** Limits the memory taken by contents that were only read. */
   private void noteRead(ScratchKey copy) {
     read.add(copy);
     readBytes += copy.weightBytes();

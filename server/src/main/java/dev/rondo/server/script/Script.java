@@ -19,7 +19,7 @@ import java.util.Set;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Script(String sha, byte[] body, byte[] code, boolean declaresFlags, Set<Flag> flags) {
-  /** What a script says about itself. */
+  /** A flag that a script declares. */
   public enum Flag {
     NO_WRITES("no-writes"),
     ALLOW_OOM("allow-oom"),
@@ -54,7 +54,7 @@ public record Script(String sha, byte[] body, byte[] code, boolean declaresFlags
   /**
    * Reads a script.
    *
-   * @throws CommandException when its first line is none that is understood
+   * @throws CommandException when its first line is invalid
    */
   public static Script of(byte[] body) {
     String sha = LuaState.sha1(body);

@@ -105,7 +105,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
     }
   }
 
-  /** The last step, whatever has come of it: other writes to the keys may go on. */
+  /** The last step, whatever the outcome: other writes to the keys may continue. */
   private void end(Runnable answer) {
     lanes.ended(execution);
     try {
@@ -198,7 +198,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
     if (attempts == MAX_ATTEMPTS) {
       refuse(
           new CommandException(
-              "BUSY the script's keys were changed whenever it had run, nothing was done"));
+              "BUSY the script's keys were changed during every attempt, nothing was done"));
       return;
     }
     if (claim == null) {

@@ -25,8 +25,8 @@ public interface ClientConnection {
   void push(Consumer<ReplyWriter> message);
 
   /**
-   * As {@link #push}, behind the answers to all requests that came before, those included that are
-   * not answered yet; but not behind that of a command which waits for other clients.
+   * As {@link #push}, but after the replies to all earlier requests, including pending ones. Does
+   * not wait for the reply to a blocking command.
    */
   default void pushBehindReplies(Consumer<ReplyWriter> message) {
     push(message);
@@ -79,7 +79,7 @@ public interface ClientConnection {
   }
 
   /**
-   * Holds so many bytes more for commands that wait for EXEC; or fewer, if that is negative.
+   * Reserves memory for commands that wait for EXEC; a negative number releases it.
    *
    * @return false, and nothing more is held, if {@code node-memory} has no room for them
    */
@@ -87,7 +87,7 @@ public interface ClientConnection {
     return true;
   }
 
-  /** Bytes received that are no request yet, or behind one that waits. */
+  /** Received bytes of incomplete or waiting requests. */
   long queryBufferBytes();
 
   /** Bytes of answers that the client has not taken yet. */

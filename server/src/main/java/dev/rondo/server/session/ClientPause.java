@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * CLIENT PAUSE: holds commands back until a moment. Also wakes those that wait for eviction to
- * catch up. Safe for use by many threads.
+ * CLIENT PAUSE: holds commands back until a deadline. Also wakes those that wait for eviction to
+ * catch up. Thread-safe.
  */
 public final class ClientPause {
   /** Which commands are held back. */
@@ -75,7 +75,7 @@ public final class ClientPause {
     task.run();
   }
 
-  /** To be called now and then: lets those go on whose pause is over. */
+  /** Called periodically: resumes the clients whose pause has ended. */
   public void tick() {
     if (mode() == Mode.NONE && !awaitsEviction) {
       resumeWaiting();

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a client's last command that changes data named, for WAIT to ask about.
+ * A client's last write, for WAIT.
  *
  * @param keys its keys, the first ones when there are very many
  * @param level how many replicas had to have it before it was answered

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The clients that see every command: MONITOR. Safe for use by many threads.
+ * The clients that see every command: MONITOR. Thread-safe.
  *
  * <p>A line looks like {@code 1339518083.107412 [0 127.0.0.1:60866] "get" "x"} (Redis command page
  * MONITOR); of a script's commands {@code [0 lua]}.

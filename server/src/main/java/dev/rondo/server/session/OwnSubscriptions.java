@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * What one client is subscribed to, in the order in which it asked. Used on its event loop only,
- * but for the counts.
+ * except for the counts.
  */
 public final class OwnSubscriptions {
   private final Map<SubscriptionKind, Set<String>> names = new EnumMap<>(SubscriptionKind.class);

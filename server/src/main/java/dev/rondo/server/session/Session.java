@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client's state. Changed on its event loop only; volatile fields may be read on any thread.
- * The plain counters may be, too: they are only displayed, and one that is a little old does no
- * harm.
+ * The plain counters may be, too: they are statistics, so a stale value is harmless.
  *
  * <p>The names follow {@code CLIENT LIST} (Redis command page CLIENT LIST).
  */
@@ -21,7 +20,7 @@ public final class Session {
   public enum ReplyMode {
     ON,
     OFF,
-    /** The next command's answer is left out, then answers go on. */
+    /** The next command's answer is left out, then answers continue. */
     SKIP_NEXT,
     /** The answer of the command that runs now is left out. */
     SKIP_THIS
@@ -102,14 +101,14 @@ public final class Session {
     return lastInteractionMillis;
   }
 
-  /** Notes that a command came. */
+  /** Records that a command came. */
   public void touched(long nowMillis, String commandName) {
     lastInteractionMillis = nowMillis;
     lastCommand = commandName;
     commands++;
   }
 
-  /** Notes that bytes are on their way from or to the client, though no command came. */
+  /** Records that bytes are on their way from or to the client, though no command came. */
   public void active(long nowMillis) {
     lastInteractionMillis = nowMillis;
   }
@@ -160,8 +159,8 @@ public final class Session {
   }
 
   /**
-   * Whether it sent a password, or connected while none was needed. What it may do is another
-   * question, see {@link #mustAuthenticate}.
+   * Whether the client has logged in, or connected while no password was needed. For what it may
+   * run, see {@link #mustAuthenticate}.
    */
   public boolean authenticated() {
     return authenticated;
@@ -284,12 +283,12 @@ public final class Session {
     return account.name();
   }
 
-  /** What this client's requests ask for: what CONSISTENCY said, and READONLY where it did not. */
+  /** The connection's consistency: that of CONSISTENCY, or else that of READONLY. */
   public ConsistencyChoice consistency() {
     return consistency;
   }
 
-  /** What CONSISTENCY said. */
+  /** The levels set by CONSISTENCY. */
   public ConsistencyChoice ownConsistency() {
     return ownConsistency;
   }
@@ -311,7 +310,7 @@ public final class Session {
     ownConsistency(ownConsistency);
   }
 
-  /** What it wrote last, as far as other nodes have to have it too. */
+  /** The client's last write, for WAIT. */
   public LastWrite lastWrite() {
     return lastWrite;
   }
@@ -353,7 +352,7 @@ public final class Session {
     redirectionBroken = value;
   }
 
-  /** Whether CLIENT CACHING spoke about the next command. */
+  /** Whether CLIENT CACHING applies to the next command. */
   public boolean cachingGiven() {
     return cachingGiven;
   }
@@ -443,10 +442,7 @@ public final class Session {
     return subscriptions;
   }
 
-  /**
-   * Whether it gets messages where a client of RESP2 would expect replies, so that it may only send
-   * what belongs to that.
-   */
+  /** Whether the client is in RESP2's subscriber mode, which allows only a few commands. */
   public boolean isSubscriber() {
     return subscriptions.any() && respVersion == RespVersion.RESP2;
   }
@@ -464,7 +460,7 @@ public final class Session {
     return watched.size();
   }
 
-  /** Whether the client asked for scripts to be run in a debugger, which there is not. */
+  /** Whether the client asked for scripts to be run in a debugger, which Rondo does not have. */
   public boolean wantsDebugger() {
     return wantsDebugger;
   }
@@ -476,7 +472,7 @@ public final class Session {
   /**
    * To be called for the session that a script has for itself.
    *
-   * @param whenDone runs something when the attempt to run the script is known to count
+   * @param whenDone defers an action until the script's attempt is final
    */
   public void ofScript(Consumer<Runnable> whenDone) {
     whenScriptIsDone = whenDone;
@@ -487,7 +483,7 @@ public final class Session {
     return whenScriptIsDone != null;
   }
 
-  /** Runs something once what the client just did counts: a script may have to run again. */
+  /** Runs an action once the client's last command is final; a script may still be retried. */
   void whenItCounts(Runnable task) {
     Consumer<Runnable> later = whenScriptIsDone;
     if (later == null) {
@@ -497,7 +493,7 @@ public final class Session {
     }
   }
 
-  /** Back to how a new connection starts, but for its id, addresses and counters: RESET. */
+  /** Back to how a new connection starts, except for its id, addresses and counters: RESET. */
   public void reset() {
     wantsDebugger = false;
     transaction(null);

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** All connected clients. Safe for use by many threads. */
+/** All connected clients. Thread-safe. */
 public final class Sessions {
   private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
@@ -19,9 +19,9 @@ public final class Sessions {
   }
 
   /**
-   * Takes a place for a client that connects.
+   * Counts a new client.
    *
-   * @return false when so many are connected already; then no place was taken
+   * @return false, without counting it, if the limit is reached
    */
   public boolean tryConnect(int maxClients) {
     if (connected.incrementAndGet() <= maxClients) {
@@ -31,7 +31,7 @@ public final class Sessions {
     return false;
   }
 
-  /** Gives back the place of a client that disconnected. */
+  /** Stops counting a client that disconnected. */
   public void disconnected() {
     connected.decrementAndGet();
   }

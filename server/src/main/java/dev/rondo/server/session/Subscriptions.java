@@ -137,7 +137,7 @@ public final class Subscriptions {
     return receivers;
   }
 
-  /** Sends a message of these parts, behind the word for it; answers to how many. */
+  /** Sends a message of these parts, after its type, and returns the number of receivers. */
   private static int send(Set<Session> to, SubscriptionKind kind, byte[]... parts) {
     int receivers = 0;
     for (Session session : to) {

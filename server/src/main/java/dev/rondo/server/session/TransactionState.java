@@ -15,7 +15,8 @@ public final class TransactionState {
   private boolean writes;
 
   /**
-   * Adds a command that passed the gates; not when one was refused already, since none will run.
+   * Adds a command that passed the dispatcher's checks; not when one was refused already, since
+   * none will run.
    *
    * @param mayWrite whether the command can change data
    */
@@ -63,7 +64,7 @@ public final class TransactionState {
     return writes;
   }
 
-  /** Notes that a command was refused, so that EXEC has to refuse all. */
+  /** Records that a command was refused, so that EXEC has to refuse all. */
   public void rejectOne() {
     rejectedOne = true;
   }

@@ -1,15 +1,15 @@
 package dev.rondo.server.shared;
 
-/** Takes a node's catalog to the other nodes. */
+/** Sends a node's catalog to the other nodes. */
 @FunctionalInterface
 public interface Exchange {
   /** There are no other nodes. */
   Exchange ALONE = (catalog, done) -> done.run();
 
   /**
-   * Shows the node's catalog to all other nodes that are live.
+   * Sends the node's catalog to all other live nodes.
    *
-   * @param done is run once, when each has taken it or has failed to; on any thread
+   * @param done runs once, on any thread, when each has merged it or failed
    */
   void show(byte[] catalog, Runnable done);
 }

@@ -2,16 +2,16 @@ package dev.rondo.server.shared;
 
 /** A catalog that all nodes of a cluster keep the same. Any thread may use it. */
 public interface SharedCatalog {
-  /** Distinguishes one state of the catalog from another. */
+  /** A hash that identifies the catalog's state. */
   String digest();
 
-  /** The catalog as it is to be shown to other nodes. */
+  /** The catalog, encoded for other nodes. */
   byte[] bytes();
 
   /**
-   * Takes over what another node knows and this one does not; on disk when this returns.
+   * Merges another node's catalog; the result is on disk when this returns.
    *
-   * @throws IllegalArgumentException when the bytes are no catalog
+   * @throws IllegalArgumentException if the bytes cannot be decoded
    */
   void merge(byte[] theirs);
 }

@@ -1,7 +1,7 @@
 package dev.rondo.server.shared;
 
 /**
- * When something was done, and by which node; all of them are in one order.
+ * The time and node of a change. Stamps are totally ordered.
  *
  * @param time hybrid time
  * @param node the node's number

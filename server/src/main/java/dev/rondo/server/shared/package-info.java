@@ -1,8 +1,7 @@
 /**
- * What the catalogs have in common that all nodes of a cluster keep the same: the libraries of
- * functions, and the users. Each change has a {@link dev.rondo.server.shared.Stamp}, of two changes
- * the later one counts, and a node shows its catalog to the others through an {@link
- * dev.rondo.server.shared.Exchange}.
+ * The common parts of the catalogs that are replicated to all nodes: libraries of functions, and
+ * users. Each change has a {@link dev.rondo.server.shared.Stamp}, and the later change wins. A node
+ * sends its catalog to the others through an {@link dev.rondo.server.shared.Exchange}.
  */
 @NullMarked
 package dev.rondo.server.shared;

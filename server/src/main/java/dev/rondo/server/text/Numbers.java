@@ -114,7 +114,7 @@ public final class Numbers {
    * but leading space is skipped, nothing at all is 0, a zero byte ends the text, and what is too
    * large or too small becomes infinity or zero.
    *
-   * @return the double, or nothing when the text is none
+   * @return the double, or nothing if the text is not a number
    */
   public static OptionalDouble parseDoubleLeniently(byte[] text) {
     return parseCString(text, true);
@@ -122,9 +122,9 @@ public final class Numbers {
 
   /**
    * A double as SORT reads what it sorts by: as {@link #parseDoubleLeniently}, but what is too
-   * large or too small is no number.
+   * large or too small is not a number.
    *
-   * @return the double, or nothing when the text is none
+   * @return the double, or nothing if the text is not a number
    */
   public static OptionalDouble parseWeight(byte[] text) {
     return parseCString(text, false);

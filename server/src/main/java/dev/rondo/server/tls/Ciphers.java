@@ -75,7 +75,7 @@ final class Ciphers {
         .orElseThrow(
             () ->
                 new IOException(
-                    "'%s' is no cipher that can be used; there are %s"
+                    "'%s' is not a supported cipher; there are %s"
                         .formatted(
                             word,
                             String.join(" ", known.stream().map(Ciphers::openSslName).toList()))));

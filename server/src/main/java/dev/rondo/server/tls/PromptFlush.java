@@ -6,8 +6,8 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
 /**
- * Has the TLS handler encrypt and pass on what it was given before it is much. The handler keeps
- * everything until a flush, and meanwhile the channel seems to take any amount.
+ * Flushes the TLS handler before much data accumulates. The handler buffers everything until a
+ * flush, and meanwhile the channel appears writable without limit.
  */
 final class PromptFlush extends ChannelOutboundHandlerAdapter {
   private static final int MAX_BYTES = 64 << 10;

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What connections are encrypted with, made of the settings and files of one moment.
+ * The TLS contexts, built from one snapshot of the settings and files.
  *
  * @param forClients for connections that clients open
  * @param fromNodes for connections that other nodes open

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of client-side caching: a push where RESP3 is spoken, else, through another client
- * that has subscriptions, a message of the channel {@code __redis__:invalidate}. They come behind
- * the answers to all requests that the client sent before.
+ * The invalidation messages of client-side caching: a push with RESP3, otherwise a message on the
+ * channel {@code __redis__:invalidate} to another, subscribed client. They follow the replies to
+ * all of the client's earlier requests.
  */
 final class Invalidations {
   private static final String CHANNEL = "__redis__:invalidate";

@@ -22,23 +22,22 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Which clients of this node have to be notified when which keys change. Keys are known by their
- * names alone: databases do not matter (Redis documentation, "Client-side caching").
+ * Records which clients of this node must be notified when a key changes. Keys are tracked by name,
+ * regardless of their database (Redis documentation, "Client-side caching").
  *
- * <p>A key is remembered before it is read, so that a change is either seen by the read or causes
- * an invalidation. A change forgets the key: a client that reads it again is remembered again.
- * Clients are remembered by their ids, and forgotten with the key, later than they disconnect. Safe
- * on any thread.
+ * <p>A key is recorded before it is read, so every change is either seen by the read or causes an
+ * invalidation. A change removes the record, and the next read adds it again. Clients are recorded
+ * by id, so a disconnected client stays until its key is removed. Thread-safe.
  */
 public final class TrackedKeys implements PutListener, ReadTracker {
   private static final int MAX_KEYS_A_MESSAGE = 1000;
 
-  /** When which client read a key the last time. */
+  /** For each key, its readers and the time of their last read. */
   private final Map<Key, Map<Long, Long>> readers = new ConcurrentHashMap<>();
 
   private final LongAdder items = new LongAdder();
 
-  /** The clients that track at all, with what those of BCAST want. */
+  /** The clients with tracking enabled, and their BCAST prefixes. */
   private final Map<Session, TrackingOptions> clients = new ConcurrentHashMap<>();
 
   private final Sessions sessions;
@@ -50,15 +49,15 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   private volatile boolean broadcasting;
   private volatile Consumer<Runnable> others = Runnable::run;
 
-  /** One for a node that is alone. */
+  /** For a single node. */
   public TrackedKeys(Sessions sessions, IntSupplier maxKeys) {
     this(sessions, maxKeys, () -> 0, 0);
   }
 
   /**
    * @param maxKeys how many keys are remembered at most, 0 for no limit
-   * @param lateNanos how long after a read a change may be reported that the read has seen already;
-   *     a client stays remembered then. 0 where changes are reported at once
+   * @param lateNanos how late a change may be reported after a read has already seen it; such a
+   *     reader stays recorded. 0 if changes are reported at once
    */
   public TrackedKeys(
       Sessions sessions, IntSupplier maxKeys, LongSupplier nanoClock, long lateNanos) {
@@ -146,8 +145,8 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   }
 
   /**
-   * Forgets keys beyond the limit, to be called when that has changed: as Redis does, by
-   * invalidating keys that did not change.
+   * Drops keys beyond the limit, by sending invalidations for them as Redis does. Call it when the
+   * limit has changed.
    */
   public void makeRoom() {
     int most = maxKeys.getAsInt();
@@ -188,8 +187,8 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   }
 
   /**
-   * It is unknown what has changed: clients forget all they read. They are notified key by key,
-   * because not every client understands the message that everything is gone.
+   * Invalidates all tracked keys, because changes may have been missed. Keys are sent individually,
+   * since not every client understands the flush message.
    */
   public void forgetAll() {
     Map<Long, List<byte[]>> read = new HashMap<>();
@@ -241,7 +240,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     }
   }
 
-  /** The clients that read a key; forgets those that did so before a given time. */
+  /** Returns a key's readers, and removes those whose read is older than a given time. */
   private List<Long> take(Key name, long keptNanos) {
     List<Long> ids = new ArrayList<>();
     readers.computeIfPresent(

@@ -70,11 +70,11 @@ final class ManifestTest {
 
   @ParameterizedTest
   @CsvSource({
-    "db/000012.sst, ../x, that is no file",
-    "db/000012.sst, db/../../x, that is no file",
-    "db/000012.sst, /etc/passwd, that is no file",
+    "db/000012.sst, ../x, invalid file entry",
+    "db/000012.sst, db/../../x, invalid file entry",
+    "db/000012.sst, /etc/passwd, invalid file entry",
     "file 10, file ten, damaged",
-    "epoch, epoche, misses the line 'epoch'"
+    "epoch, epoche, is missing the line 'epoch'"
   })
   void nonsenseUnderARightChecksumIsRefused(String from, String to, String message) {
     assertThatThrownBy(() -> Manifest.decode(signed(LINES.replace(from, to)), "M"))

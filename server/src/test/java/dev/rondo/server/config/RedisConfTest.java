@@ -92,7 +92,7 @@ class RedisConfTest {
         "replicaof 10.0.0.1 6379 | wrong number of arguments",
         "loadmodule /path/to/my_module.so | modules are not supported",
         "search.timeout 5 | it belongs to a module, and modules are not supported",
-        "sentinel monitor m 127.0.0.1 6379 2 | this is no sentinel",
+        "sentinel monitor m 127.0.0.1 6379 2 | Sentinel is not supported",
         "unixsocketperm 888 | argument must be between 0 and 777 inclusive",
         "rename-command CONFIG | wrong number of arguments"
       })

@@ -108,7 +108,7 @@ class ValueTypeTest {
         "consistency-pattern | a | 'a' needs read=<level>, write=<level> or both",
         "consistency-pattern | a read=one b | 'b' needs read=<level>, write=<level> or both",
         "consistency-pattern | a read=most | 'read=most' names no consistency level",
-        "consistency-pattern | a read=one read=two | 'read=two' says it again",
+        "consistency-pattern | a read=one read=two | 'read=two' sets a level twice",
         "consistency-user | write=one | a rule begins with a user without blanks",
         "consistency-read | 0 | argument must be a consistency level",
         "maxmemory-database | cache limit=1mb | 'cache' is not a database number",

@@ -57,7 +57,7 @@ class CiphersTest {
   @Test
   void namesTheUnknownCipher() {
     assertThatThrownBy(() -> Ciphers.choose("RC4-MD5", "", KNOWN))
-        .hasMessageStartingWith("'RC4-MD5' is no cipher that can be used; there are ECDHE-RSA");
+        .hasMessageStartingWith("'RC4-MD5' is not a supported cipher; there are ECDHE-RSA");
   }
 
   @Test

@@ -159,7 +159,7 @@ public final class EditedElements extends MapElements {
                 .anyMatch(value -> HashFields.expireAtMillis(value) != Entry.NO_EXPIRY));
   }
 
-  /** An element with an edited value. The write that it names is none, because it is not stored. */
+  /** An element with an edited value. Its dot is a placeholder, because it is not stored. */
   private static SingleElement element(Optional<byte[]> edited) {
     return edited.map(value -> SingleElement.of(NO_WRITE, value)).orElse(SingleElement.NOTHING);
   }

@@ -57,7 +57,7 @@ public final class HashFields {
   /**
    * Where the value begins.
    *
-   * @throws StoreException when these are no bytes of a field
+   * @throws StoreException if the bytes cannot be decoded
    */
   public static int offset(byte[] stored) {
     if (stored.length >= 1 && stored[0] == STAYS) {

@@ -51,7 +51,7 @@ final class StoredElement {
   /**
    * Reads an element.
    *
-   * @throws StoreException CORRUPT when these are no bytes of one
+   * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
   static SingleElement decode(byte[] bytes) {
     ByteBuffer from = ByteBuffer.wrap(bytes);

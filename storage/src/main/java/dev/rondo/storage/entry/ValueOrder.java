@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The order of a collection's elements by value, and among equal values by key, as places: what a
- * sorted set is read in.
+ * Sorts the indexes of a collection's elements by value, and then by key: the order of a sorted
+ * set.
  */
 final class ValueOrder {
   private ValueOrder() {}
 
-  /** The order from nothing, in O(n log n). */
+  /** Computes the order from scratch, in O(n log n). */
   static int[] of(ArrayElements elements) {
     return sorted(IntStream.range(0, elements.size()), elements);
   }
@@ -40,7 +40,7 @@ final class ValueOrder {
     return merged(kept, sorted(put.stream(), after), after);
   }
 
-  /** Where each element stands afterwards; of those that are gone it says nothing. */
+  /** The new index of each element; undefined for removed ones. */
   private static int[] newPlaces(int size, BitSet gone, BitSet put) {
     int[] places = new int[size];
     int next = 0;

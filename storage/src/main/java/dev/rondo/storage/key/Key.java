@@ -40,7 +40,7 @@ public final class Key {
     return database;
   }
 
-  /** The key's bytes; not to be changed. */
+  /** The key's bytes; must not be changed. */
   public byte[] bytes() {
     return bytes;
   }

@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A buffer in which one frame of the log is built, used again and again: room for the header, the
- * contents, room for the checksum. For one thread at a time.
+ * A reusable buffer in which one frame of the log is built: header, contents and checksum. For one
+ * thread at a time.
  */
 public sealed class Frame permits PartedFrame {
-  /** "RLFR": by it frames are found again behind a damaged one. */
+  /** "RLFR": lets a reader find the next frame after a damaged one. */
   static final int MARKER = 0x524C4652;
 
   /** Marker, length of the contents, and up to where the log was on the disk. */

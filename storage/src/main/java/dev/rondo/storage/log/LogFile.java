@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
-/** A file that the log appends to; tests put in its place one that fails. */
+/** A file that the log appends to; tests substitute a failing one. */
 public interface LogFile extends AutoCloseable {
   /** Appends bytes. After an exception any part of them may be in the file. */
   void append(byte[] bytes, int from, int length) throws IOException;

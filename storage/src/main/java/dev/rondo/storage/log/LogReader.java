@@ -70,7 +70,7 @@ public final class LogReader {
       boolean isComplete = end == files.get(i) + Files.size(path(i));
       if (!isComplete) {
         if (wasForced(i, end)) {
-          throw damaged(end, "what is here cannot be read, and later changes can");
+          throw damaged(end, "this frame cannot be read, but later changes can");
         }
         cut(i, end);
         return end;

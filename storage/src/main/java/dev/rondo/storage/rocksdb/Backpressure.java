@@ -9,10 +9,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to changes when the disk does not keep up. While the memory for the log's next batch
- * or for changed rows is full, changes are parked without blocking a thread, and continue in order
- * when there is room. They fail if too many are parked, or if the table cannot be written: then
- * nothing says when there will be room.
+ * Delays changes when the disk cannot keep up. While the memory for the log's next batch or for
+ * changed rows is full, changes are parked without blocking a thread, and continue in order when
+ * there is room. They fail if too many are parked, or if the table cannot be written: then the wait
+ * would be unbounded.
  */
 final class Backpressure {
   private static final int MAX_PARKED = 65_536;
@@ -34,7 +34,7 @@ final class Backpressure {
     this.threads = threads;
   }
 
-  /** Parks a change if it has to wait; false when it may go on. */
+  /** Parks a change if it has to wait; false when it may continue. */
   boolean park(Task change) {
     if (!isFull.getAsBoolean()) {
       return false;

@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * has to be forced to disk, the one commit thread writes it, and whatever piles up meanwhile
  * becomes its next batch. There is never more than one batch being written.
  *
- * <p>When a write fails, what was not written is lost, every thread's next commit throws once, and
- * no changes are accepted until {@link #tryAgain} finds that the log can be written. After the log
- * could not be forced to disk its content is unknown, and no changes are accepted until the store
- * is opened again.
+ * <p>When a write fails, the unwritten changes are lost, every thread's next commit throws once,
+ * and no changes are accepted until {@link #tryAgain} finds that the log can be written. After the
+ * log could not be forced to disk its content is unknown, and no changes are accepted until the
+ * store is opened again.
  */
 final class CommitQueue implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);
@@ -160,7 +160,7 @@ final class CommitQueue implements AutoCloseable {
     if (known != 0 && toldOfFailures.get() != known) {
       toldOfFailures.set(known);
       StoreException cause = Objects.requireNonNull(latest);
-      throw StoreException.io("what was not committed is lost: " + cause.getMessage(), cause);
+      throw StoreException.io("uncommitted changes are lost: " + cause.getMessage(), cause);
     }
   }
 
@@ -262,7 +262,7 @@ final class CommitQueue implements AutoCloseable {
     }
   }
 
-  /** A mistake in our own code leaves a batch half done just as a broken disk does. */
+  /** A bug leaves a batch half written, just as a disk failure does. */
   private static StoreException asFailure(Throwable e) {
     return e instanceof StoreException known
         ? known
@@ -274,7 +274,7 @@ final class CommitQueue implements AutoCloseable {
     try {
       listener.committed(failed);
     } catch (RuntimeException | Error e) {
-      LOG.error("a listener failed when told of a commit", e);
+      LOG.error("a commit listener failed", e);
     }
   }
 
@@ -286,7 +286,7 @@ final class CommitQueue implements AutoCloseable {
     LOG.error("the log cannot be written; no changes are accepted until it can", cause);
     failure = cause;
     OpenBatch.Taken later =
-        open.refuse(StoreException.io("no writes now: " + cause.getMessage(), cause));
+        open.refuse(StoreException.io("writes are refused: " + cause.getMessage(), cause));
     latest = cause;
     int known = failures + 1;
     failures = known;
@@ -303,13 +303,13 @@ final class CommitQueue implements AutoCloseable {
     outcomes.madeRoom();
   }
 
-  /** The log cannot be forced to disk: ends the life of the queue. */
+  /** The log cannot be forced to disk: stops the queue permanently. */
   void failed(StoreException cause) {
     isLost = true;
     failed(cause, NOTHING);
   }
 
-  /** Accepts changes again if the log can be written again; called now and then. */
+  /** Accepts changes again if the log can be written again; called periodically. */
   void tryAgain() {
     if (failure == null || isLost) {
       return;

@@ -28,7 +28,7 @@ final class DiskGuard {
     this.reserve = reserve;
   }
 
-  /** Looks at the disk. */
+  /** Checks the free disk space. */
   void check() {
     long free = freeBytes.getAsLong();
     if (reserve.isMissing() && free >= minFreeBytes + reserve.bytes()) {
@@ -46,7 +46,7 @@ final class DiskGuard {
     full = isFull;
   }
 
-  /** With how many free bytes the disk takes new data. */
+  /** The free bytes that the disk needs to accept new data. */
   private long neededBytes() {
     return minFreeBytes + (reserve.isMissing() ? reserve.bytes() : 0);
   }

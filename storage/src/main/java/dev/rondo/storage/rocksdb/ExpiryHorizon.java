@@ -3,8 +3,8 @@ package dev.rondo.storage.rocksdb;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Up to where in time the sweeper has looked, so that a row which comes into the table's expiry
- * index behind it is not overlooked: whoever adds one there says so.
+ * The time up to which the sweeper has scanned the table's expiry index. Writers report each row
+ * that they add before that time, so that the sweeper does not miss it.
  */
 final class ExpiryHorizon {
   private static final long NONE = Long.MAX_VALUE;
@@ -12,23 +12,22 @@ final class ExpiryHorizon {
   private final AtomicLong earliestBehind = new AtomicLong(NONE);
   private volatile long lookedUntilMillis = Long.MIN_VALUE;
 
-  /** A row came into the index; called when it can be read there. */
+  /** Reports a row that was added to the index, once it is readable there. */
   void added(long indexMillis) {
     if (indexMillis < lookedUntilMillis) {
       earliestBehind.accumulateAndGet(indexMillis, Math::min);
     }
   }
 
-  /** Whether a row was added since the last look, at a time that the sweeper had looked at. */
+  /** Whether a row was added to the already scanned range since the last scan. */
   boolean isAnyBehind() {
     return earliestBehind.get() != NONE;
   }
 
   /**
-   * The sweeper is about to look at everything before a time: a row is either there then, or is
-   * reported after this call.
+   * Starts a scan up to a time. Each row is either found by that scan or reported after this call.
    *
-   * @return the earliest time added behind the sweeper since last time, or a later time when there
+   * @return the earliest time added to the scanned range since the last call; a later time if there
    *     is none
    */
   long lookUntil(long millis) {

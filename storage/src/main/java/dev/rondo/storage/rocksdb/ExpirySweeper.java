@@ -14,15 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes away what has expired: first rows that changed lately, from their {@link ExpiryQueue}, then
- * those that the table has, by walking along the due part of its expiry index in batches. Each row
- * is looked at again under its own lock: one that has expired is purged if the policy allows it,
- * and becomes a tombstone of the same version otherwise; one whose expiry was moved takes its new
- * place in the index; one that is gone leaves its index row behind, which is removed.
+ * Removes expired entries: first among the changed rows, from their {@link ExpiryQueue}, then in
+ * the table, by scanning the due part of its expiry index in batches.
  *
- * <p>A tick ends when nothing is due any more or after a number of rows that grows with the
- * backlog. The walk goes on where the last tick ended, for in front of it stand the traces of
- * purged rows; from time to time it begins again, so that nothing is overlooked forever.
+ * <p>Each row is checked again under its lock. An expired row is purged if the policy allows it,
+ * and otherwise becomes a tombstone of the same version. A row with a later expiry is indexed
+ * again. If the row is gone, its stale index row is removed.
+ *
+ * <p>A tick ends when nothing is due, or after a number of rows that grows with the backlog. The
+ * next scan resumes there, to skip RocksDB's deletion markers of purged rows. Periodically it
+ * restarts from the beginning, so that no row is missed for ever.
  */
 final class ExpirySweeper {
   /** Rows a batch: as many as are committed together. */
@@ -33,7 +34,7 @@ final class ExpirySweeper {
   private static final long MAX_TICK_MILLIS = 250;
   private static final long RESTART_MILLIS = 60_000;
 
-  /** So far into the future it looks for what will be due next: no need to look again before. */
+  /** How far ahead the sweeper looks for the next due row; it need not scan again before then. */
   private static final long LOOK_AHEAD_MILLIS = 1000;
 
   private static final byte[] BEGINNING = new byte[0];
@@ -52,7 +53,7 @@ final class ExpirySweeper {
   private int tickRows = MIN_TICK_ROWS;
   private volatile boolean paused;
 
-  /** A key that was taken away with what it held. */
+  /** A removed key with its expired entry. */
   private record Expired(Key key, Entry entry) {}
 
   ExpirySweeper(RocksParts parts, RocksExtras extras) {
@@ -65,7 +66,7 @@ final class ExpirySweeper {
     paused = stop;
   }
 
-  /** How many rows were taken away since start. */
+  /** How many rows were removed since start. */
   long purgedRows() {
     return purgedRows.sum();
   }
@@ -145,18 +146,18 @@ final class ExpirySweeper {
     return due;
   }
 
-  /** Nothing is due up to where the rows stand: notes when to look again, and from where on. */
+  /** Nothing is due before the iterator's position: records when and where to scan next. */
   private void lookBeyond(RocksIterator rows, long now) {
     long end = now + LOOK_AHEAD_MILLIS;
     if (!rows.isValid() && Damage.stops(rows)) {
-      // what is due there stays on the disk, where nobody sees it
+      // the expired rows there stay on the disk, invisible to clients
       long from = position.length == 0 ? 0 : ExpiryIndex.millis(position) + 1;
       long to = new Damage(rows, ExpiryIndex::before, end).passOver(from);
       position = ExpiryIndex.before(to);
-      LOG.error("a file is damaged: what expired from {} to {} stays on the disk", from, to);
+      LOG.error("a file is damaged: rows that expired from {} to {} stay on the disk", from, to);
     } else {
       quietUntilMillis = rows.isValid() ? ExpiryIndex.millis(rows.key()) : end;
-      // nothing earlier exists but traces, which are not to be passed over again
+      // only deletion markers precede this position, so they need not be scanned again
       position = ExpiryIndex.before(now);
     }
   }
@@ -230,8 +231,8 @@ final class ExpirySweeper {
   }
 
   /**
-   * Removes an index row that belongs to no row. One whose row has changed goes when the table gets
-   * that.
+   * Removes a stale index row. If its row has changed, it is removed when that change reaches the
+   * table.
    */
   private void removeTrace(Key physical, long indexedAt) {
     if (parts.changed().get(physical, false) == null) {

@@ -4,7 +4,7 @@ package dev.rondo.storage.rocksdb;
  * Decides whether an event loop searches the table's part in memory before a thread searches all of
  * it. If most rows are on the disk, the first search is in vain and costs as much as the second.
  *
- * <p>Threads overwrite each other's updates now and then: this is an estimate.
+ * <p>Threads overwrite each other's updates periodically: this is an estimate.
  */
 final class MemorySearches {
   /** The estimate follows about so many searches. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leaves of all slots that were requested, updated with each change that is appended to the
  * open batch. Other slots are unknown, and their changes cost nothing. {@link LeafCounter} computes
- * unknown ones while changes go on.
+ * unknown ones while changes continue.
  *
  * <p>Thread-safe.
  */

@@ -71,7 +71,7 @@ final class PageScanner {
       return databaseOf.applyAsInt(id) >= 0;
     }
 
-    /** The place from which to go on. */
+    /** The place from which to continue. */
     private long from(long cursor) {
       return Math.max(cursor, ScanPage.cursorAt(firstSlot, 0));
     }

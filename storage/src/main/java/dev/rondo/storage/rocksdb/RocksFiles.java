@@ -29,11 +29,11 @@ import org.rocksdb.WriteOptions;
 
 /**
  * The open RocksDB with its column families: {@code default} holds the entries, {@code expiry} the
- * expiry index, {@code meta} what is said once, {@code hints} what other nodes miss, {@code pages}
- * the trees of large collections. Turns RocksDB's exceptions into ours, and keeps calls on a closed
- * database from reaching native code.
+ * expiry index, {@code meta} store-wide metadata, {@code hints} the writes that other nodes miss,
+ * {@code pages} the trees of large collections. Turns RocksDB's exceptions into ours, and keeps
+ * calls on a closed database from reaching native code.
  *
- * <p>Safe for use by many threads. Reads go on while the disk refuses writes.
+ * <p>Thread-safe. Reads continue while the disk refuses writes.
  */
 final class RocksFiles implements AutoCloseable {
   private static final byte[] EXPIRY = "expiry".getBytes(StandardCharsets.US_ASCII);
@@ -102,7 +102,7 @@ final class RocksFiles implements AutoCloseable {
       return new RocksFiles(options, database, handles);
     } catch (IOException e) {
       options.close();
-      throw StoreException.io("cannot make " + directory.database(), e);
+      throw StoreException.io("cannot create " + directory.database(), e);
     } catch (RocksDBException e) {
       options.close();
       throw openFailure(directory.path(), e);
@@ -203,9 +203,7 @@ final class RocksFiles implements AutoCloseable {
     return call("read", () -> database.multiGetAsList(notToBeReadAgain, families, keys));
   }
 
-  /**
-   * An entry's value if it can be obtained from memory; the found value is given to the receiver.
-   */
+  /** An entry's value if it is in memory; the found value is given to the receiver. */
   InMemory getEntryFromMemory(byte[] key, Consumer<byte[]> receiver) {
     return call(
         "read",
@@ -243,7 +241,7 @@ final class RocksFiles implements AutoCloseable {
         });
   }
 
-  /** As {@link #write}, of one row that goes. */
+  /** As {@link #write}, for the deletion of one row. */
   void delete(ColumnFamilyHandle family, byte[] key) {
     call(
         "write",
@@ -253,7 +251,7 @@ final class RocksFiles implements AutoCloseable {
         });
   }
 
-  /** Brings everything that was written to the disk, all of it or nothing. */
+  /** Flushes all writes to the disk, atomically. */
   void flush() {
     call(
         "flush",
@@ -263,7 +261,7 @@ final class RocksFiles implements AutoCloseable {
         });
   }
 
-  /** What walks over rows; sees the database as it is now. */
+  /** An iteration over the current rows. */
   interface Walk<T> {
     T over(RocksIterator rows);
   }
@@ -273,12 +271,12 @@ final class RocksFiles implements AutoCloseable {
     return walk(family, fromAnywhere, walk);
   }
 
-  /** Walks over what nobody will soon read again: it does not push anything out of the cache. */
+  /** Iterates without filling the block cache, for rows that will not be read again soon. */
   <T> T walkOnce(ColumnFamilyHandle family, Walk<T> walk) {
     return walk(family, notToBeReadAgain, walk);
   }
 
-  /** Walks over a column family up to a key, and does not look at what stands behind it. */
+  /** Iterates over a column family with an upper bound. */
   <T> T walkUntil(ColumnFamilyHandle family, byte[] end, Walk<T> walk) {
     try (Slice bound = new Slice(end);
         ReadOptions how = new ReadOptions().setIterateUpperBound(bound)) {
@@ -308,7 +306,7 @@ final class RocksFiles implements AutoCloseable {
     return call("property", () -> database.getLongProperty(entries, name));
   }
 
-  /** What keys and values of a column family weigh on the disk before they are compressed. */
+  /** The uncompressed size of a column family's keys and values on the disk. */
   long rawBytes(ColumnFamilyHandle family) {
     return call(
         "table properties",

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 /**
  * For each physical database: how many rows it has, how many of those have elements, how many of
  * those have an expiry, and how many bytes keys and contents weigh. Changed together with the open
- * batch, so that a batch carries the counts as they are after it to the log. Exact, but for the
+ * batch, so that a batch carries the counts as they are after it to the log. Exact, except for the
  * weight of rows that format 1 wrote.
  *
  * <p>As bytes, in the row {@code count} + id (1) of the column family {@code meta}: the four

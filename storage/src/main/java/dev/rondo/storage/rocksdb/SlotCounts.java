@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How many rows with elements each physical database has in each slot, so that scans can skip slots
- * of which only deleted rows are left: RocksDB passes over the traces of deleted rows one by one,
- * and in a cluster they stay as tombstones.
+ * of which only deleted rows are left: RocksDB steps over the deletion markers ("traces") of
+ * deleted rows one by one, and in a cluster they stay as tombstones.
  *
  * <p>Changed together with the open batch. The numbers of a database that had rows when the store
  * opened are unknown at first. {@link SlotCounter} counts the slots that a scan found empty. Until
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotCounts {
   /**
-   * Skipping some slots costs about as much as passing over so many traces: for fewer, a scan goes
-   * on.
+   * Skipping some slots costs about as much as passing over so many traces: for fewer, a scan
+   * continues.
    */
   static final int MIN_TRACES = 64;
 
@@ -82,7 +82,7 @@ final class SlotCounts {
       return slot;
     }
 
-    /** The next slot after one at which a scan should not go on, but skip to another. */
+    /** The next slot after one at which a scan should not continue, but skip to another. */
     int endOfRun(int from) {
       int end = from;
       while (end < Slots.COUNT) {

@@ -59,7 +59,7 @@ public final class RowKey {
   /**
    * Reads all that is left in the buffer as a row key.
    *
-   * @throws StoreException when it is none
+   * @throws StoreException if it is invalid
    */
   public static Key decode(ByteBuffer from) {
     if (from.remaining() < PREFIX_BYTES) {
@@ -72,7 +72,7 @@ public final class RowKey {
     from.get(bytes);
     Key key = new Key(database, bytes);
     if (key.hash() != hash || key.slot() != slot) {
-      throw StoreException.corrupt("row key does not stand where its key belongs");
+      throw StoreException.corrupt("row key does not match its key's slot and hash");
     }
     return key;
   }

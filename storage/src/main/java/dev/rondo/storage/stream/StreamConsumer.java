@@ -4,7 +4,7 @@ import dev.rondo.storage.StoreException;
 import java.nio.ByteBuffer;
 
 /**
- * When a consumer of a group was there: the value of an element {@link StreamKeys#consumer}.
+ * The activity times of a group's consumer: the value of an element {@link StreamKeys#consumer}.
  *
  * <pre>
  * seenMillis(8) activeMillis(8, signed)
@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * @param activeMillis when it last got something, or {@link #NEVER}
  */
 public record StreamConsumer(long seenMillis, long activeMillis) {
-  /** The time at which it last got something when it never did. */
+  /** The active time of a consumer that never received an entry. */
   public static final long NEVER = -1;
 
   private static final int BYTES = 2 * Long.BYTES;
@@ -22,7 +22,7 @@ public record StreamConsumer(long seenMillis, long activeMillis) {
   /**
    * Reads it.
    *
-   * @throws StoreException when these are no bytes of a consumer
+   * @throws StoreException if the bytes cannot be decoded
    */
   public static StreamConsumer decode(byte[] stored) {
     if (stored.length != BYTES) {
@@ -36,7 +36,7 @@ public record StreamConsumer(long seenMillis, long activeMillis) {
     return ByteBuffer.allocate(BYTES).putLong(seenMillis).putLong(activeMillis).array();
   }
 
-  /** What two nodes saw at once: the later times. */
+  /** Merges concurrent values: the later times win. */
   public StreamConsumer merge(StreamConsumer other) {
     return new StreamConsumer(
         Math.max(seenMillis, other.seenMillis), Math.max(activeMillis, other.activeMillis));

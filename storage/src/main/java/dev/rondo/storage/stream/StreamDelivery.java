@@ -21,7 +21,7 @@ public record StreamDelivery(long deliveredMillis, long deliveries, byte[] consu
   /**
    * Reads it.
    *
-   * @throws StoreException when these are no bytes of a pending entry
+   * @throws StoreException if the bytes cannot be decoded
    */
   public static StreamDelivery decode(byte[] stored) {
     ByteBuffer from = ByteBuffer.wrap(stored);

@@ -40,7 +40,7 @@ public final class StreamFields {
     return into.array();
   }
 
-  /** Takes where a field or a value stands. */
+  /** Receives the position of a field or value. */
   @FunctionalInterface
   public interface Part {
     void at(int offset, int length);

@@ -4,7 +4,7 @@ import dev.rondo.storage.StoreException;
 import java.nio.ByteBuffer;
 
 /**
- * What is true of a whole stream: the value of its element {@link StreamKeys#figures}.
+ * A stream's metadata: the value of its element {@link StreamKeys#figures}.
  *
  * <pre>
  * lastId(16) entriesAdded(8) maxDeletedId(16)
@@ -23,7 +23,7 @@ public record StreamFigures(StreamId lastId, long entriesAdded, StreamId maxDele
   /**
    * Reads them.
    *
-   * @throws StoreException when these are no bytes of figures
+   * @throws StoreException if the bytes cannot be decoded
    */
   public static StreamFigures decode(byte[] stored) {
     if (stored.length != BYTES) {
@@ -41,7 +41,7 @@ public record StreamFigures(StreamId lastId, long entriesAdded, StreamId maxDele
     return into.array();
   }
 
-  /** What two nodes came to at once: the higher one of each, so that nothing falls back. */
+  /** Merges concurrent values: the maximum of each, so that none decreases. */
   public StreamFigures merge(StreamFigures other) {
     return new StreamFigures(
         StreamId.max(lastId, other.lastId),

@@ -4,7 +4,7 @@ import dev.rondo.storage.StoreException;
 import java.nio.ByteBuffer;
 
 /**
- * How far a consumer group of a stream has come: the value of an element {@link StreamKeys#group}.
+ * The position of a consumer group in its stream: the value of an element {@link StreamKeys#group}.
  *
  * <pre>
  * lastDeliveredId(16) entriesRead(8, signed)
@@ -22,7 +22,7 @@ public record StreamGroup(StreamId lastDeliveredId, long entriesRead) {
   /**
    * Reads it.
    *
-   * @throws StoreException when these are no bytes of a group
+   * @throws StoreException if the bytes cannot be decoded
    */
   public static StreamGroup decode(byte[] stored) {
     if (stored.length != BYTES) {
@@ -38,7 +38,7 @@ public record StreamGroup(StreamId lastDeliveredId, long entriesRead) {
     return into.putLong(entriesRead).array();
   }
 
-  /** What two nodes came to at once: the one that came further. */
+  /** Merges concurrent values: the further position wins. */
   public StreamGroup merge(StreamGroup other) {
     int order = lastDeliveredId.compareTo(other.lastDeliveredId);
     if (order == 0) {

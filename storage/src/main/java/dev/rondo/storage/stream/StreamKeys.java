@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * The element keys of a stream: see {@code storage/FORMAT.md}, "Streams". The first byte says what
- * the element is; what belongs together stands together, in the order in which it is listed.
+ * the element is; related elements are adjacent, in the order in which it is listed.
  *
  * <pre>
  * c group consumer      a consumer, see {@link StreamConsumer}
@@ -15,7 +15,7 @@ import java.util.Arrays;
  * g name                a group, see {@link StreamGroup}
  * o group owner id(16)  that the pending entry is this consumer's; no value
  * p group id(16)        a pending entry, see {@link StreamDelivery}
- * s                     what is true of the whole stream, see {@link StreamFigures}
+ * s                     the stream's metadata, see {@link StreamFigures}
  * </pre>
  *
  * <p>Groups in {@code c}, {@code o} and {@code p}, and the owner in {@code o}, have their length
@@ -31,7 +31,7 @@ public final class StreamKeys {
 
   private StreamKeys() {}
 
-  /** The one element that says what is true of the whole stream. */
+  /** The element with the stream's metadata. */
   public static byte[] figures() {
     return new byte[] {FIGURES};
   }
@@ -41,7 +41,7 @@ public final class StreamKeys {
     return withId(new byte[] {ENTRY}, id);
   }
 
-  /** What the keys of all entries begin with. */
+  /** The key prefix of all entries. */
   public static byte[] entries() {
     return new byte[] {ENTRY};
   }
@@ -51,7 +51,7 @@ public final class StreamKeys {
     return ByteBuffer.allocate(1 + name.length).put(GROUP).put(name).array();
   }
 
-  /** What the keys of all groups begin with. */
+  /** The key prefix of all groups. */
   public static byte[] groups() {
     return new byte[] {GROUP};
   }
@@ -66,7 +66,7 @@ public final class StreamKeys {
     return concatenated(consumers(group), name);
   }
 
-  /** What the keys of all consumers of a group begin with. */
+  /** The key prefix of all consumers of a group. */
   public static byte[] consumers(byte[] group) {
     return prefix(CONSUMER, group);
   }
@@ -81,17 +81,17 @@ public final class StreamKeys {
     return withId(pending(group), id);
   }
 
-  /** What the keys of all pending entries of a group begin with. */
+  /** The key prefix of all pending entries of a group. */
   public static byte[] pending(byte[] group) {
     return prefix(PENDING, group);
   }
 
-  /** That a pending entry is a consumer's. */
+  /** The element that assigns a pending entry to a consumer. */
   public static byte[] owned(byte[] group, byte[] consumer, StreamId id) {
     return withId(owned(group, consumer), id);
   }
 
-  /** What the keys of all pending entries of a consumer begin with. */
+  /** The key prefix of all pending entries of a consumer. */
   public static byte[] owned(byte[] group, byte[] consumer) {
     byte[] ofGroup = owned(group);
     ByteBuffer key = ByteBuffer.allocate(ofGroup.length + sizeOf(consumer)).put(ofGroup);
@@ -99,7 +99,7 @@ public final class StreamKeys {
     return key.array();
   }
 
-  /** What the keys of all pending entries of all consumers of a group begin with. */
+  /** The key prefix of all pending entries of all consumers of a group. */
   public static byte[] owned(byte[] group) {
     return prefix(OWNED, group);
   }

@@ -59,7 +59,7 @@ public final class PageCodec {
   /**
    * Reads a page.
    *
-   * @throws StoreException CORRUPT when these are no bytes of one
+   * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
   public static Page decode(byte[] bytes) {
     ByteBuffer from = ByteBuffer.wrap(bytes);

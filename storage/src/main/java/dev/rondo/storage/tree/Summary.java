@@ -31,7 +31,7 @@ public record Summary(
   /** Precedes a digest. Without one the count comes first, which is never 0. */
   private static final byte HAS_DIGEST = 0;
 
-  /** The end of what stays. */
+  /** The expiry of an element that never expires. */
   public static final long NO_END = Long.MAX_VALUE;
 
   /** Of no elements. */

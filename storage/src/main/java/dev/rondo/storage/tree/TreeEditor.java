@@ -114,7 +114,7 @@ final class TreeEditor {
     return innerPages(joined(after, inner.overLeaves()), inner.overLeaves());
   }
 
-  /** Where the edits from one on end that stand below a key. */
+  /** The end of the run of edits, from a given one on, whose keys are below a key. */
   private static int endOf(List<PageTree.Edit> edits, int from, byte[] key) {
     int end = from;
     while (end < edits.size() && Arrays.compareUnsigned(edits.get(end).key(), key) < 0) {

@@ -10,7 +10,9 @@ import java.util.Set;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Lets each address try to log in, and to register, a few times a minute. */
+/**
+ * Limits each address to a few logins and registrations per minute.
+ */
 final class LimitFilter extends OncePerRequestFilter {
   private static final Set<String> LIMITED = Set.of("/login", "/register");
   private static final int ATTEMPTS_A_MINUTE = 10;

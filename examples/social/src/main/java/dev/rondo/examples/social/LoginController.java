@@ -6,7 +6,9 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/** The page to log in on; Spring Security answers its form. Gives all pages the name of the logged-in user. */
+/**
+ * The login page; Spring Security handles its form. Provides the logged-in user to all pages.
+ */
 @Controller
 @ControllerAdvice
 class LoginController {

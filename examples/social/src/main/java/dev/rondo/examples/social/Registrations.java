@@ -13,7 +13,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** Registrations that wait for the code from an e-mail, and expire. */
 @Service
 class Registrations {
-  /** What became of a code. */
+  /**
+   * The outcome of a code.
+   */
   enum Result {
     DONE,
     WRONG_CODE,

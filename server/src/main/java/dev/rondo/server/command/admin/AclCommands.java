@@ -37,7 +37,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The row of ACL: shows and changes the users. */
+/** Declares ACL: shows and changes the users. */
 public final class AclCommands {
   private static final int SUBJECT = 2;
   private static final int DEFAULT_LOG_ENTRIES = 10;
@@ -90,7 +90,7 @@ public final class AclCommands {
   private final SecureRandom random = new SecureRandom();
 
   /**
-   * @param sharing has changes reach other nodes
+   * @param sharing propagates changes to other nodes
    * @param file the one that {@code aclfile} names; null for none
    * @param background reads and writes the file
    */
@@ -109,7 +109,7 @@ public final class AclCommands {
     this.clock = clock;
   }
 
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container("acl", SERVER)
@@ -124,14 +124,14 @@ public final class AclCommands {
   private CommandSpec[] forEverybody() {
     return new CommandSpec[] {
       of("cat", -2, AclCommands::categories)
-          .summary("Names the categories, or the commands of one."),
-      of("genpass", -2, this::password).summary("Makes up a password."),
+          .summary("Lists the categories, or the commands of one."),
+      of("genpass", -2, this::password).summary("Generates a password."),
       CommandSpec.named("acl|help", 2, SERVER, HELP)
           .flags(LOADING, STALE)
           .since("6.0.0")
           .summary("Explains the subcommands."),
       of("whoami", 2, call -> call.reply(out -> out.bulk(Bytes.of(call.session().user()))))
-          .summary("Names the connection's user.")
+          .summary("Returns the connection's user.")
     };
   }
 
@@ -153,11 +153,11 @@ public final class AclCommands {
       of("log", -2, this::refusals)
           .flags(ADMIN)
           .complexity("O(N) with N entries shown")
-          .summary("Shows what was refused to users."),
+          .summary("Shows denied commands and failed logins."),
       of("users", 2, call -> bulks(users.all().stream().map(User::name).toList(), call))
           .flags(ADMIN)
           .complexity(EVERY_USER)
-          .summary("Names all users.")
+          .summary("Lists all users.")
     };
   }
 
@@ -232,7 +232,7 @@ public final class AclCommands {
     call.reply(out -> out.bulk(password));
   }
 
-  // What shows users.
+  // Showing users.
 
   private void tryOut(Invocation call) {
     Account account = users.find(call.text(SUBJECT));
@@ -337,7 +337,7 @@ public final class AclCommands {
     out.integer(entry.updatedMillis());
   }
 
-  // What changes users.
+  // Changing users.
 
   private void change(Invocation call) {
     String name = call.text(SUBJECT);
@@ -366,7 +366,7 @@ public final class AclCommands {
     answerWhenShared(call, out -> out.integer(deleted));
   }
 
-  /** Inside EXEC, which has to have all answers when it ends, the other nodes follow later. */
+  /** Inside EXEC, which cannot wait, the reply is sent before the other nodes have the change. */
   private void answerWhenShared(Invocation call, Reply reply) {
     if (call.mayWait()) {
       sharing.publish(call.answering((done, out) -> reply.writeTo(out)));

@@ -33,8 +33,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * BACKUP, a command of Rondo's own: WRITE has this node write its part of a backup, PUT takes a key
- * of a backup as an ordinary write, so that a backup can be restored into any cluster. Meant for
+ * BACKUP, a command of Rondo's own: WRITE writes this node's part of a backup, PUT stores a key of
+ * a backup as an ordinary write, so that a backup can be restored into any cluster. Meant for
  * {@code rondo backup} and {@code rondo restore}.
  */
 public final class BackupCommands {
@@ -58,15 +58,15 @@ public final class BackupCommands {
                     .withoutGroupCategory()
                     .complexity("O(N) with N bytes of data that the last backup misses")
                     .summary(
-                        "Writes this node's part of a backup to its disk, and answers when it is"
-                            + " there."),
+                        "Writes this node's part of a backup to its disk, and replies "
+                            + "when it is complete."),
                 CommandSpec.named("backup|put", -4, RONDO, BackupCommands::put)
                     .flags(WRITE, DENYOOM, ADMIN, NOSCRIPT)
                     .withoutGroupCategory()
                     .repeatable()
                     .keys(KeySpec.at(2, "OW", "update"))
                     .complexity("O(N) with N bytes in the value")
-                    .summary("Restores a key from a backup, unless it was written since."),
+                    .summary("Restores a key from a backup, unless it has a newer write."),
                 CommandSpec.named("backup|help", 2, RONDO, help())
                     .flags(LOADING, STALE)
                     .withoutGroupCategory()
@@ -80,9 +80,9 @@ public final class BackupCommands {
         "BACKUP",
         "WRITE <name> [DIRECTORY <path>] [KEEP <count>] [FULL]",
         "    Write this node's part of a backup, below the directory that backup-dir names.",
-        "    KEEP deletes older ones of this node; FULL copies what the last one has already.",
+        "    KEEP deletes this node's older backups; FULL copies files instead of linking them.",
         "PUT <key> <row> [REPLACE]",
-        "    Restore a key from a backup. Without REPLACE what was written later stays.");
+        "    Restore a key from a backup. Without REPLACE a newer write is kept.");
   }
 
   private void write(Invocation call) {
@@ -170,7 +170,7 @@ public final class BackupCommands {
     }
   }
 
-  /** Later is decided by hybrid time: clocks of another cluster say nothing here. */
+  /** Hybrid time decides which is newer: another cluster's vector clocks are not comparable. */
   private static Change<Boolean> put(
       Entry saved, @Nullable Entry current, boolean replace, long nowMillis) {
     boolean isLater = current != null && current.latestHybridTime() >= saved.latestHybridTime();

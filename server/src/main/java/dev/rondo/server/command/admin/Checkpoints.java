@@ -23,10 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies of the data in a directory of their own, each named after its time in UTC ({@code
  * 20240131T235959999Z}); a node can be started on a copy of one. The newest {@value #KEPT} are
- * kept. One that is being written has the ending {@value #UNFINISHED}, so what is without it is
- * complete.
+ * kept. One that is being written has the ending {@value #UNFINISHED}, so all others are complete.
  *
- * <p>One at a time is written, on the executor. Any thread may call any method.
+ * <p>One at a time is written, on the executor. Thread-safe.
  */
 public final class Checkpoints {
   static final int KEPT = 2;
@@ -115,11 +114,11 @@ public final class Checkpoints {
   }
 
   /**
-   * Begins to shorten the log on disk, as BGREWRITEAOF does. A checkpoint has everything in table
-   * files, after which the log begins anew; the checkpoint itself is deleted. When one is being
-   * written this comes after it.
+   * Starts to truncate the commit log, for BGREWRITEAOF. Writing a checkpoint flushes all data to
+   * table files and starts a new log; the checkpoint is then deleted. Waits for a checkpoint in
+   * progress.
    *
-   * @return false when that is under way already
+   * @return false if a rewrite is already running
    */
   public boolean startLogRewrite() {
     if (!rewritingLog.compareAndSet(false, true)) {
@@ -143,9 +142,9 @@ public final class Checkpoints {
       }
       copier.accept(scratch);
       delete(scratch);
-      LOG.info("the log begins anew");
+      LOG.info("the commit log was truncated");
     } catch (IOException | RuntimeException e) {
-      LOG.error("the log could not be shortened", e);
+      LOG.error("the commit log could not be truncated", e);
     } finally {
       rewritingLog.set(false);
     }

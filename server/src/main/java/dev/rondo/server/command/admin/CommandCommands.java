@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The row of COMMAND with its subcommands: what the table says of the commands. */
+/** COMMAND and its subcommands, which describe the commands in the table. */
 public final class CommandCommands {
   private static final int FIRST_NAME = 2;
   private static final int FILTERED_LIST_ARGUMENTS = 5;
@@ -41,13 +41,13 @@ public final class CommandCommands {
           "GETKEYS <full-command>",
           "    Find the keys in a command.",
           "GETKEYSANDFLAGS <full-command>",
-          "    Find the keys in a command and return what it does to them.",
+          "    Find the keys in a command, with their access flags.",
           "INFO [<command-name> ...]",
           "    Describe these commands, or all.",
           "LIST [FILTERBY (MODULE <name> | ACLCAT <category> | PATTERN <pattern>)]",
-          "    Name all commands, or those that a filter lets through.");
+          "    List all commands, or those that match a filter.");
 
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         of("command", -1, CommandCommands::all)
@@ -71,7 +71,7 @@ public final class CommandCommands {
                 of("command|getkeysandflags", -3, CommandKeys::keysAndFlags)
                     .since("7.0.0")
                     .complexity(EACH_ARGUMENT)
-                    .summary("Finds the keys in a command and returns what it does to them."),
+                    .summary("Finds the keys in a command, with their access flags."),
                 of("command|help", 2, HELP).since("5.0.0").summary("Explains the subcommands."),
                 of("command|info", -2, CommandCommands::info)
                     .tips(ANY_ORDER)
@@ -82,7 +82,7 @@ public final class CommandCommands {
                     .tips(ANY_ORDER)
                     .since("7.0.0")
                     .complexity(EACH_COMMAND)
-                    .summary("Names the commands.")));
+                    .summary("Lists the commands.")));
   }
 
   private static CommandSpec of(String name, int arity, Handler handler) {
@@ -137,7 +137,7 @@ public final class CommandCommands {
     call.reply(out -> CommandDocs.write(specs, out));
   }
 
-  /** The rows of the names given, null for a name that is none. */
+  /** The declarations of the given commands; null for an unknown name. */
   private static List<@Nullable CommandSpec> named(Invocation call) {
     CommandTable table = call.dispatcher().table();
     List<@Nullable CommandSpec> found = new ArrayList<>();

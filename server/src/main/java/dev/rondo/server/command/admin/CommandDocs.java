@@ -5,7 +5,7 @@ import dev.rondo.server.command.CommandSpec;
 import java.util.Collection;
 import java.util.List;
 
-/** Rows as COMMAND DOCS shows them: a map from each name to what is documented of it. */
+/** Writes the reply of COMMAND DOCS: a map from each command's name to its documentation. */
 final class CommandDocs {
   private CommandDocs() {}
 

@@ -13,11 +13,11 @@ import dev.rondo.server.command.KeySpec.Range;
 import dev.rondo.server.command.KeySpec.Unknown;
 import java.util.List;
 
-/** A row as COMMAND INFO shows it: ten elements (Redis command page COMMAND). */
+/** A declaration as COMMAND INFO shows it: ten elements (Redis command page COMMAND). */
 final class CommandInfo {
   private CommandInfo() {}
 
-  /** Writes a row with those of its subcommands. */
+  /** Writes a declaration with those of its subcommands. */
   static void write(CommandSpec spec, ReplyWriter out) {
     KeyRange range = KeyRange.of(spec.keys());
     out.array(10);
@@ -92,7 +92,7 @@ final class CommandInfo {
     }
   }
 
-  /** A way to find keys, whose description of so many pairs follows. */
+  /** Writes the type of a key search, and the header of the map that describes it. */
   private static void type(String name, int pairs, ReplyWriter out) {
     out.map(2);
     out.bulk("type");

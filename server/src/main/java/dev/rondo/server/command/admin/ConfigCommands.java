@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The row of CONFIG. Names and values are text in UTF-8, as in the file. */
+/** Declares CONFIG. Names and values are text in UTF-8, as in the file. */
 public final class ConfigCommands {
   private static final Handler HELP =
       HelpReply.of(
@@ -32,7 +32,7 @@ public final class ConfigCommands {
           "SET <setting> <value> [<setting> <value> ...]",
           "    Change settings: all of them, or none when one is refused.",
           "RESETSTAT",
-          "    Let the statistics that INFO shows begin at zero.",
+          "    Reset the statistics that INFO shows.",
           "REWRITE",
           "    Write the current settings into the config file.");
 
@@ -67,8 +67,7 @@ public final class ConfigCommands {
                     .flags(LOADING, STALE)
                     .since("5.0.0")
                     .summary("Explains the subcommands."),
-                of("resetstat", 2, this::resetStatistics)
-                    .summary("Lets the statistics begin at zero."),
+                of("resetstat", 2, this::resetStatistics).summary("Resets the statistics."),
                 of("rewrite", 2, this::rewrite)
                     .since("2.8.0")
                     .summary("Writes the current settings into the config file."),

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * DEBUG: what test suites of clients use of it. It is refused unless the setting
- * enable-debug-command allows it. SLEEP makes only the client wait that sent it: the server's
- * threads serve others meanwhile.
+ * DEBUG: the subset that test suites of client libraries use. It is refused unless the setting
+ * enable-debug-command allows it. SLEEP blocks only the client that sent it: the server's threads
+ * serve others meanwhile.
  */
 public final class DebugCommand {
   private static final String REFUSAL =
@@ -42,7 +42,7 @@ public final class DebugCommand {
           "    Answer with a value of this type: string, integer, double, bignum, null, array,",
           "    set, map, attrib, push, verbatim, true, false.",
           "SET-ACTIVE-EXPIRE <0|1>",
-          "    Stop to delete keys whose time is over, or go on. They stay invisible.",
+          "    Pause or resume the removal of expired keys. They stay invisible.",
           "SLEEP <seconds>",
           "    Answer later, at most an hour. Other clients are served meanwhile.");
 
@@ -53,7 +53,7 @@ public final class DebugCommand {
   /**
    * @param guard the setting enable-debug-command
    * @param timer ends SLEEP
-   * @param pauseExpiry stops the sweeper when given true, and lets it go on when given false
+   * @param pauseExpiry stops the sweeper when given true, and lets it continue when given false
    */
   public DebugCommand(Supplier<Guard> guard, Timer timer, Consumer<Boolean> pauseExpiry) {
     this.guard = guard;
@@ -123,7 +123,7 @@ public final class DebugCommand {
     }
   }
 
-  /** Seconds as milliseconds; what is no number is 0, as in Redis. */
+  /** Seconds as milliseconds; an invalid number is 0, as in Redis. */
   private static long millis(String seconds) {
     if (!seconds.matches("\\d{1,9}(\\.\\d{0,9})?|\\.\\d{1,9}")) {
       return 0;

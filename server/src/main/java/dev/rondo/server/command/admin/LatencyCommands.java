@@ -28,24 +28,24 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
-/** The row of LATENCY. */
+/** Declares LATENCY. */
 public final class LatencyCommands {
   private static final Handler HELP =
       HelpReply.of(
           "LATENCY",
           "DOCTOR",
-          "    Explain in words what was slow.",
+          "    Show a human-readable latency report.",
           "GRAPH <event>",
-          "    Draw how long an event took over time.",
+          "    Draw a latency graph for an event.",
           "HISTOGRAM [<command> ...]",
-          "    Show for each of these commands how many calls took how long.",
+          "    Show a latency histogram for each of these commands.",
           "    (default: all commands that were called)",
           "HISTORY <event>",
-          "    Show when an event took how long.",
+          "    Show the latency samples of an event.",
           "LATEST",
-          "    Show for each event when it was slow last, and how slow it ever was.",
+          "    Show the latest and the highest latency of each event.",
           "RESET [<event> ...]",
-          "    Forget what is known of these events.",
+          "    Delete the samples of these events.",
           "    (default: of all events)");
 
   private final LatencyMonitor monitor;
@@ -73,8 +73,9 @@ public final class LatencyCommands {
         CommandSpec.container(
                 "latency",
                 SERVER,
-                showing("doctor", 2, this::doctor).summary("Explains in words what was slow."),
-                showing("graph", 3, this::graph).summary("Draws how long an event took over time."),
+                showing("doctor", 2, this::doctor)
+                    .summary("Returns a human-readable latency report."),
+                showing("graph", 3, this::graph).summary("Draws a latency graph for an event."),
                 CommandSpec.named("latency|help", 2, SERVER, HELP)
                     .flags(LOADING, STALE)
                     .since("2.8.13")
@@ -82,13 +83,14 @@ public final class LatencyCommands {
                 showing("histogram", -2, this::histogram)
                     .since("7.0.0")
                     .complexity("O(N) with N commands shown")
-                    .summary("Shows how many calls of commands took how long."),
-                showing("history", 3, this::history).summary("Shows when an event took how long."),
+                    .summary("Returns latency histograms of commands."),
+                showing("history", 3, this::history)
+                    .summary("Returns the latency samples of an event."),
                 showing("latest", 2, this::latest)
-                    .summary("Shows for each event when it was slow last."),
+                    .summary("Returns the latest latency sample of each event."),
                 of("reset", -2, this::reset)
                     .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                    .summary("Forgets what is known of events."))
+                    .summary("Deletes the latency samples of events."))
             .since("2.8.13")
             .complexity("Depends on the subcommand")
             .summary("Reports latency spikes."));

@@ -17,7 +17,7 @@ import dev.rondo.server.text.Numbers;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The row of MEMORY. */
+/** Declares MEMORY. */
 public final class MemoryCommands {
   private static final int SAMPLES_AT = 3;
 
@@ -25,13 +25,13 @@ public final class MemoryCommands {
       HelpReply.of(
           "MEMORY",
           "DOCTOR",
-          "    Return what is wrong with the memory, if anything is.",
+          "    Report memory problems.",
           "MALLOC-STATS",
           "    Show which part of the program holds how much memory.",
           "PURGE",
-          "    Collect garbage and give back what is free.",
+          "    Collect garbage and release free memory.",
           "STATS",
-          "    Show the memory's figures.",
+          "    Show memory statistics.",
           "USAGE <key> [SAMPLES <count>]",
           "    Show about how many bytes a key and its value take in memory. All elements are",
           "    counted, whatever the count.");
@@ -58,8 +58,7 @@ public final class MemoryCommands {
         CommandSpec.container(
                 "memory",
                 SERVER,
-                showing("doctor", this::doctor)
-                    .summary("Returns what is wrong with the memory, if anything is."),
+                showing("doctor", this::doctor).summary("Reports memory problems."),
                 CommandSpec.named("memory|help", 2, SERVER, HELP)
                     .flags(LOADING, STALE)
                     .since("4.0.0")
@@ -70,13 +69,13 @@ public final class MemoryCommands {
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .since("4.0.0")
                     .complexity("O(N) with N objects in memory")
-                    .summary("Collects garbage and gives back what is free."),
-                showing("stats", this::stats).summary("Shows the memory's figures."),
+                    .summary("Collects garbage and releases free memory."),
+                showing("stats", this::stats).summary("Returns memory statistics."),
                 CommandSpec.named("memory|usage", -3, SERVER, MemoryCommands::usage)
                     .flags(READONLY)
                     .keys(KeySpec.at(2, "RO"))
                     .since("4.0.0")
-                    .summary("Estimates how many bytes a key takes in memory."))
+                    .summary("Estimates the memory usage of a key, in bytes."))
             .since("4.0.0")
             .complexity("Depends on the subcommand")
             .summary("Describes the node's memory."));

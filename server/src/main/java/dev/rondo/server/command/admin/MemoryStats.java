@@ -107,7 +107,7 @@ record MemoryStats(Map<String, Object> figures) {
           } else if (value instanceof Map<?, ?> nested) {
             write(nested, out);
           } else {
-            throw new IllegalStateException(name + " is no figure: " + value);
+            throw new IllegalStateException(name + " is not a statistic: " + value);
           }
         });
   }

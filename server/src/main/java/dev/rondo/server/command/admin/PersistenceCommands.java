@@ -38,12 +38,12 @@ public final class PersistenceCommands {
             .summary("Begins to write a checkpoint."),
         CommandSpec.named("bgrewriteaof", 1, SERVER, this::rewriteLog)
             .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-            .summary("Begins to shorten the log on disk to what no table file has."),
+            .summary("Starts to truncate the commit log, by flushing its data to table files."),
         CommandSpec.named("lastsave", 1, SERVER, this::lastSave)
             .flags(LOADING, STALE, FAST)
             .categories("admin", "dangerous")
             .tips("nondeterministic_output")
-            .summary("Returns when the last checkpoint was completed, in seconds since 1970."));
+            .summary("Returns the Unix time of the last completed checkpoint."));
   }
 
   private void save(Invocation call) {

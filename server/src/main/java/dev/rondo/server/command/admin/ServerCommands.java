@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 
-/** TIME, and what a node says of its place among others: ROLE, REPLICAOF, MODULE LIST. */
+/** TIME, and Redis's commands about replication and modules: ROLE, REPLICAOF, MODULE LIST. */
 public final class ServerCommands {
   private static final int MAX_PORT = 65_535;
   private static final int NANOS_A_MICRO = 1000;
@@ -49,11 +49,11 @@ public final class ServerCommands {
             .flags(NOSCRIPT, LOADING, STALE, FAST)
             .categories("admin", "dangerous")
             .since("2.8.12")
-            .summary("Returns whether the node is a master, and its replicas."),
+            .summary("Returns the node's replication role."),
         CommandSpec.named("failover", -1, SERVER, this::failover)
             .flags(ADMIN, NOSCRIPT, STALE)
             .since("6.2.0")
-            .summary("Refuses to hand a master's place to a replica, of which there are none."),
+            .summary("Always refused: there are no Redis replicas to fail over to."),
         replicaOf("replicaof", "5.0.0"),
         replicaOf("slaveof", "1.0.0").deprecated("5.0.0", "`REPLICAOF`"),
         CommandSpec.container(
@@ -77,7 +77,7 @@ public final class ServerCommands {
     return CommandSpec.named(name, 3, SERVER, ServerCommands::replicaOf)
         .flags(ADMIN, NOSCRIPT, STALE, NO_ASYNC_LOADING)
         .since(since)
-        .summary("Makes the node a replica of another, or a master, which it always is.");
+        .summary("Accepts only NO ONE: a node is always a master.");
   }
 
   private void time(Invocation call) {

@@ -14,8 +14,8 @@ import dev.rondo.server.command.Invocation;
 import java.util.List;
 
 /**
- * SHUTDOWN. A node never waits for replicas and never loses what it has answered for, so NOW,
- * FORCE, SAVE and NOSAVE change nothing, and there is never a shutdown to ABORT.
+ * SHUTDOWN. A node never waits for replicas and never loses an acknowledged write, so NOW, FORCE,
+ * SAVE and NOSAVE change nothing, and there is never a shutdown to ABORT.
  */
 public final class ShutdownCommand {
   private final Runnable shutdown;

@@ -15,7 +15,7 @@ import dev.rondo.server.metrics.SlowLog;
 import dev.rondo.server.text.Numbers;
 import java.util.List;
 
-/** The row of SLOWLOG. */
+/** Declares SLOWLOG. */
 public final class SlowlogCommands {
   private static final int DEFAULT_COUNT = 10;
   private static final int ALL = -1;

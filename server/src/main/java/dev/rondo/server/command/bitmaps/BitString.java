@@ -22,7 +22,7 @@ final class BitString {
   /**
    * The bits of an entry; null for none.
    *
-   * @throws dev.rondo.server.command.CommandException WRONGTYPE when it is no string
+   * @throws dev.rondo.server.command.CommandException WRONGTYPE when it is not a string
    */
   static @Nullable BitString of(@Nullable Entry entry) {
     return entry == null ? null : new BitString(entry, Strings.lengthOf(entry));

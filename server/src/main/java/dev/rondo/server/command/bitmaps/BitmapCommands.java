@@ -14,7 +14,7 @@ import dev.rondo.server.command.strings.ValueLimit;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** The rows of the commands on bitmaps. */
+/** Declares the commands on bitmaps. */
 public final class BitmapCommands {
   private static final KeySpec READ = KeySpec.one("RO", "access");
 
@@ -30,7 +30,7 @@ public final class BitmapCommands {
     this.fields = new BitfieldCommand(limit);
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         row("bitcount", -2, BitRangeCommands::bitcount)
@@ -80,7 +80,7 @@ public final class BitmapCommands {
             .keys(KeySpec.one("RW", "access", "update"))
             .since("2.2.0")
             .complexity("O(N) for a new value of N bytes")
-            .summary("Sets or clears a bit of a string and answers what it was."));
+            .summary("Sets or clears a bit of a string and returns its old value."));
   }
 
   private static CommandSpec row(String name, int arity, Handler handler) {

@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of CLUSTER, ASKING, READONLY and READWRITE. A node that is not a member of a cluster
- * knows them and refuses them, in the words by which clients recognize such a node.
+ * Declares CLUSTER, ASKING, READONLY and READWRITE. A single node refuses them with Redis's text,
+ * by which clients detect that there is no cluster.
  */
 public final class ClusterCommands {
   private static final String OF_NODES = "O(N) with N ranges of slots";
@@ -40,7 +40,7 @@ public final class ClusterCommands {
           "COUNTKEYSINSLOT <slot>",
           "    Count the keys of a slot, in the selected database.",
           "FORGET <node-id>",
-          "    Say that a node which is down is gone for good; the others share its slots.",
+          "    Permanently remove a node that is down; the others share its slots.",
           "GETKEYSINSLOT <slot> <count>",
           "    Show keys of a slot, in the selected database.",
           "INFO",
@@ -52,7 +52,7 @@ public final class ClusterCommands {
           "LINKS",
           "    Show the connections to other nodes.",
           "MEMBERS",
-          "    Show what each node says of itself and whether it answers. Rondo's own.",
+          "    Show each node's settings, state and reachability. Rondo's own.",
           "MYID",
           "    Return the id of this node.",
           "MYSHARDID",
@@ -63,11 +63,11 @@ public final class ClusterCommands {
           "PLAN",
           "    Show the change of the ring that is under way, and this node's part. Rondo's own.",
           "REPAIR [START|RANGES]",
-          "    Show how comparing replicas goes on, or compare all now. Rondo's own.",
+          "    Show the progress of anti-entropy, or start a full pass. Rondo's own.",
           "REPLACE <lost-node-id> <new-node-id>",
-          "    Begin to put a node that waits to join in a lost one's place. Rondo's own.",
+          "    Begin to replace a lost node with one that waits to join. Rondo's own.",
           "REPLICAS <node-id>",
-          "    Show the nodes that hold slots that a node coordinates.",
+          "    Show the replicas of the slots that a node coordinates.",
           "SHARDS",
           "    Show the sets of slots that the same nodes serve, with those nodes.",
           "SLOTS",
@@ -96,11 +96,9 @@ public final class ClusterCommands {
                 "Lets the next command read a slot that is being moved.")
             .flags(FAST),
         ofConnection(
-                "readonly",
-                ClusterCommands::readOnly,
-                "Lets this connection read what may be stale.")
+                "readonly", ClusterCommands::readOnly, "Allows stale reads on this connection.")
             .flags(FAST, LOADING, STALE),
-        ofConnection("readwrite", ClusterCommands::readWrite, "Ends what READONLY allowed.")
+        ofConnection("readwrite", ClusterCommands::readWrite, "Cancels READONLY.")
             .flags(FAST, LOADING, STALE),
         CommandSpec.container("cluster", CLUSTER)
             .with(telling())
@@ -142,7 +140,7 @@ public final class ClusterCommands {
           .withoutGroupCategory()
           .complexity(OF_NODES)
           .tips("nondeterministic_output")
-          .summary("Shows what each node says of itself and whether it answers."),
+          .summary("Shows each node's settings, state and reachability."),
       of("myid", 2, this::myId, "Returns this node's ID.").flags(STALE),
       varying("myshardid", 2, this::myId, "Returns the ID of this node's shard.").since("7.2.0"),
       varying("nodes", 2, verbatim(it -> new NodesText(it).nodes()), "Shows a line for each node.")
@@ -162,7 +160,7 @@ public final class ClusterCommands {
               "count-failure-reports",
               3,
               ClusterCommands::notHere,
-              "Counts the nodes that call a node failing.")
+              "Counts the failure reports for a node.")
           .flags(ADMIN),
       varying("replicas", 3, this::replicas, "Shows a node's replicas.")
           .flags(ADMIN)
@@ -180,7 +178,7 @@ public final class ClusterCommands {
       admin("delslots", -3, "Takes slots from this node."),
       admin("delslotsrange", -4, "Takes ranges of slots from this node.").since("7.0.0"),
       admin("flushslots", 2, "Takes all slots from this node."),
-      admin("setslot", -4, "Says what happens to a slot.")
+      admin("setslot", -4, "Sets the state of a slot.")
     };
   }
 
@@ -194,7 +192,7 @@ public final class ClusterCommands {
       admin("replicate", 3, "Makes this node a replica."),
       of("reset", -2, ClusterCommands::notHere, "Makes this node forget the cluster.")
           .flags(ADMIN, STALE, NOSCRIPT),
-      admin("saveconfig", 2, "Writes what this node knows of the cluster to disk."),
+      admin("saveconfig", 2, "Saves this node's cluster state to disk."),
       admin("set-config-epoch", 3, "Sets the epoch of a new node.")
     };
   }

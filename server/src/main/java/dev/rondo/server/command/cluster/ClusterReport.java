@@ -36,12 +36,12 @@ public record ClusterReport(
     boolean keepsTogether) {
 
   /**
-   * A member and what this node thinks of it.
+   * A member as this node sees it.
    *
-   * @param member what it says of itself
-   * @param status whether it can be asked
-   * @param clockOffsetMillis by how much its machine's clock is ahead of the time of the cluster;
-   *     null when that is unknown
+   * @param member the state that it gossips
+   * @param status whether it is reachable
+   * @param clockOffsetMillis how far its machine's clock is ahead of the cluster time; null if it
+   *     has not reported that
    */
   public record KnownNode(Member member, Status status, @Nullable Long clockOffsetMillis) {
     NodeId id() {
@@ -56,7 +56,7 @@ public record ClusterReport(
       return status == Status.LIVE;
     }
 
-    /** Whether it may order writes, when it is live. */
+    /** Whether it may coordinate slots while it is live. */
     boolean isCaughtUp() {
       return member.state() == MemberState.UP;
     }
@@ -105,7 +105,7 @@ public record ClusterReport(
         keepsTogether);
   }
 
-  /** The members but those that left for good: those Redis would know. */
+  /** The members that have not left, which are those that Redis would list. */
   List<KnownNode> present() {
     return nodes.stream().filter(node -> !node.member().hasLeft()).toList();
   }
@@ -116,7 +116,7 @@ public record ClusterReport(
     return own == null ? "" : own.dataCentre();
   }
 
-  /** How many nodes can be asked, this one among them. */
+  /** The number of reachable nodes, including this one. */
   public int liveNodes() {
     return (int) present().stream().filter(KnownNode::isLive).count();
   }

@@ -22,7 +22,7 @@ final class NodesText {
     this.served = ServedRange.of(report);
   }
 
-  /** A line for each node: a master with the slots whose writes it orders. */
+  /** A line for each node: a master with the slots that it coordinates. */
   String nodes() {
     Map<String, List<int[]>> slots = new TreeMap<>();
     for (ServedRange range : served) {
@@ -39,7 +39,7 @@ final class NodesText {
     return text.toString();
   }
 
-  /** Ranges that touch become one. */
+  /** Merges adjacent ranges. */
   private static void append(List<int[]> runs, ServedRange range) {
     int[] before = runs.isEmpty() ? null : runs.get(runs.size() - 1);
     if (before != null && before[1] == range.first() - 1) {
@@ -49,7 +49,7 @@ final class NodesText {
     }
   }
 
-  /** A line for each node that holds slots whose writes the given one orders. */
+  /** A line for each replica of the slots that the given node coordinates. */
   List<String> replicasOf(KnownNode master) {
     return served.stream()
         .filter(range -> range.master().equals(master))

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The subcommands of CLUSTER that change the ring, Rondo's own: LEAVE, REPLACE, WEIGH, CANCEL and
- * PLAN. A change goes on after the answer.
+ * PLAN. A change continues after the answer.
  */
 final class PlanCommands {
   private final Supplier<RingChanges> changes;
@@ -55,7 +55,7 @@ final class PlanCommands {
           "replace",
           4,
           call -> changes.get().replace(node(call, 2), node(call, 3)),
-          "Puts a new node in a lost one's place."),
+          "Replaces a lost node with a new one."),
       changing(
           "weigh",
           4,
@@ -124,7 +124,10 @@ final class PlanCommands {
     call.reply(out -> write(fields, out));
   }
 
-  /** This node's part; it is known before it begins, so that a whole is shown from the start. */
+  /**
+   * The slots that this node must fetch; known in advance, so that progress has a total from the
+   * start.
+   */
   private long slotsToTake(@Nullable Topology topology, MoveProgress progress) {
     if (progress.slotsInAll() > 0 || topology == null || topology.plan() == null) {
       return progress.slotsInAll();

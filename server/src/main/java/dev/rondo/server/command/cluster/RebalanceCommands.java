@@ -36,7 +36,7 @@ public final class RebalanceCommands {
   /**
    * @param ring the ring now; null when there is none
    * @param diskBytes what this node's data takes on disk
-   * @param background makes the ring that would be
+   * @param background computes the hypothetical ring
    */
   public RebalanceCommands(
       NodeId self, Supplier<@Nullable Ring> ring, LongSupplier diskBytes, Background background) {
@@ -56,7 +56,7 @@ public final class RebalanceCommands {
                     .flags(ADMIN, NOSCRIPT)
                     .withoutGroupCategory()
                     .complexity("O(N) with N slots")
-                    .summary("Returns what other weights of nodes would move, and moves nothing."),
+                    .summary("Previews what other node weights would move."),
                 CommandSpec.named(
                         "rebalance|help",
                         2,

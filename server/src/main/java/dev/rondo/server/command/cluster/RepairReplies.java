@@ -9,7 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * CLUSTER REPAIR, which is Rondo's own: what anti-entropy of this node does, and having it begin.
+ * CLUSTER REPAIR, which is Rondo's own: shows the state of this node's anti-entropy, or starts a
+ * pass.
  */
 final class RepairReplies {
   private static final int BARE = 2;

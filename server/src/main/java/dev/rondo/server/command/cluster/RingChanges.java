@@ -7,7 +7,7 @@ import dev.rondo.cluster.node.PlanRefusedException;
 import dev.rondo.cluster.ring.Topology;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator can do to the ring, and what becomes of it. Safe on any thread. */
+/** The ring changes that an operator can start, and their progress. Thread-safe. */
 public interface RingChanges {
   /** Declares that a node is gone for good. */
   ForgetResult forget(NodeId gone);
@@ -19,7 +19,7 @@ public interface RingChanges {
    */
   void leave(NodeId node);
 
-  /** Begins to put a node that waits to join in the place of a lost one. */
+  /** Begins to replace a lost node with one that waits to join. */
   void replace(NodeId lost, NodeId fresh);
 
   /** Begins to give a node another weight. */
@@ -31,12 +31,12 @@ public interface RingChanges {
   /** The ring with the plan that changes it; null when this node knows none. */
   @Nullable Topology topology();
 
-  /** How far this node is with what it has to take. */
+  /** The progress of this node's incoming transfers. */
   MoveProgress progress();
 
   /** This node. */
   NodeId self();
 
-  /** Whether a node answers and has all that it is to have. */
+  /** Whether a node is reachable and has all its data. */
   boolean isServing(NodeId node);
 }

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /**
  * CLUSTER KEYSLOT, COUNTKEYSINSLOT and GETKEYSINSLOT. The latter two scan the rows of a slot in the
  * client's database. Redis uses the keys of the asked node; here the keyspace reads them from
- * another node if this one is no replica of the slot.
+ * another node if this one is not a replica of the slot.
  */
 final class SlotKeys {
   private static final int PAGE_KEYS = 1000;
@@ -87,7 +87,7 @@ final class SlotKeys {
     return page.nextCursor() >>> Integer.SIZE == slot;
   }
 
-  /** Pages come one after the other, each on its own thread perhaps. */
+  /** Counts keys. Pages arrive in sequence, possibly on different threads. */
   private static final class Counter implements Predicate<ScanPage> {
     private final int slot;
     private long keys;
@@ -103,7 +103,7 @@ final class SlotKeys {
     }
   }
 
-  /** As {@link Counter}, but takes the keys down, up to a limit. */
+  /** As {@link Counter}, but collects the keys, up to a limit. */
   private static final class Collector implements Predicate<ScanPage> {
     private final int slot;
     private final long limit;

@@ -21,8 +21,8 @@ final class TopologyReplies {
   private TopologyReplies() {}
 
   /**
-   * For each range its ends, its master, and its replicas but those that cannot be asked. Clients
-   * ask any node named here for the slots again, so those of other data centres are not named.
+   * For each range its ends, its master, and its reachable replicas. Clients ask any node named
+   * here for the slots again, so those of other data centres are not named.
    */
   static Reply slots(ClusterReport report) {
     List<ServedRange> ranges = ServedRange.of(report);
@@ -103,8 +103,8 @@ final class TopologyReplies {
   }
 
   /**
-   * There is no replication offset. Clients take one of 0 for a replica that never got its data, so
-   * the ring's epoch stands there, the same for all.
+   * There is no replication offset. Clients treat a replica with offset 0 as empty, so every node
+   * reports the ring's epoch instead.
    */
   private static void shardNode(
       KnownNode node, String role, ClusterReport report, ReplyWriter out) {
@@ -134,7 +134,7 @@ final class TopologyReplies {
     return fetches ? "loading" : "online";
   }
 
-  /** Both directions to each node that can be asked: what is known of them. */
+  /** One link in each direction for each reachable node. */
   static Reply links(ClusterReport report) {
     List<KnownNode> peers =
         report.present().stream()

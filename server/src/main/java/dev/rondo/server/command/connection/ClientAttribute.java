@@ -2,7 +2,7 @@ package dev.rondo.server.command.connection;
 
 import dev.rondo.server.command.CommandException;
 
-/** Texts a client gives itself, which CLIENT LIST shows between blanks. */
+/** Validates client names and library attributes, which CLIENT LIST separates by spaces. */
 final class ClientAttribute {
   private static final String REFUSED = " cannot contain spaces, newlines or special characters.";
 

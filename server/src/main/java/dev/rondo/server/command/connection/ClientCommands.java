@@ -17,7 +17,7 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.tracking.TrackedKeys;
 import java.time.InstantSource;
 
-/** The row of CLIENT with those of its subcommands. */
+/** Declares CLIENT with those of its subcommands. */
 final class ClientCommands {
   private static final String EACH_CLIENT = "O(N) with N connected clients";
 
@@ -38,11 +38,11 @@ final class ClientCommands {
           "    Close the connection that comes from <ip:port>.",
           "KILL <option> <value> [<option> <value> [...]]",
           "    Close all connections for which every option holds:",
-          "    * ADDR <ip:port>: they come from there.",
+          "    * ADDR <ip:port>: they have this remote address.",
           "    * ID <client-id>: they have this ID.",
-          "    * LADDR <ip:port>: they arrived there.",
+          "    * LADDR <ip:port>: they have this local address.",
           "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB): they are of this type.",
-          "    * USER <username>: this user sent them.",
+          "    * USER <username>: they are logged in as this user.",
           "    * SKIPME (YES|NO): whether to spare this connection (default: yes).",
           "LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB) | ID <client-id> [<client-id> ...]]",
           "    Show all connections, or those of a type, or some by their ID.",
@@ -66,7 +66,7 @@ final class ClientCommands {
           "UNBLOCK <client-id> [TIMEOUT|ERROR]",
           "    End the wait of a client that a command blocks.",
           "UNPAUSE",
-          "    Let commands go on that PAUSE holds back.");
+          "    Resume the commands that PAUSE holds back.");
 
   private final ClientList list;
   private final ClientKill kill;
@@ -112,10 +112,10 @@ final class ClientCommands {
       of("no-evict", 3, ClientSettings::noEvict)
           .flags(ADMIN)
           .since("7.0.0")
-          .summary("Spares the connection when clients take too much memory, or not."),
+          .summary("Sets whether the connection is exempt from client eviction."),
       of("no-touch", 3, ClientSettings::noTouch)
           .since("7.2.0")
-          .summary("Keeps the connection's commands from counting as a use of their keys, or not."),
+          .summary("Sets whether the connection's commands count as accesses to their keys."),
       of("reply", 3, ClientSettings::reply)
           .since("3.2.0")
           .summary("Chooses which commands are answered."),
@@ -151,7 +151,7 @@ final class ClientCommands {
           .flags(ADMIN)
           .since("6.2.0")
           .complexity("O(N) with N clients held back")
-          .summary("Lets commands go on that CLIENT PAUSE holds back.")
+          .summary("Resumes the commands that CLIENT PAUSE holds back.")
     };
   }
 

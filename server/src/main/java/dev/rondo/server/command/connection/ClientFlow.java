@@ -7,7 +7,7 @@ import dev.rondo.server.session.ClientPause.Mode;
 import dev.rondo.server.text.Numbers;
 import java.time.InstantSource;
 
-/** What holds clients back and lets them go on: PAUSE, UNPAUSE, UNBLOCK. */
+/** CLIENT PAUSE, UNPAUSE and UNBLOCK. */
 final class ClientFlow {
   private static final int MAX_ARGUMENTS = 4;
 

@@ -10,8 +10,8 @@ import dev.rondo.server.text.Numbers;
 import java.util.function.Predicate;
 
 /**
- * CLIENT KILL: closes the connections that all filters agree on. The old form names one by its
- * address and may be one's own; the new one leaves oneself out unless SKIPME NO says otherwise.
+ * CLIENT KILL: closes the connections that match all filters. The old form takes one address, which
+ * may be the caller's; the new form skips the caller unless SKIPME NO is given.
  */
 final class ClientKill {
   private static final int OLD_FORM_ARGUMENTS = 3;
@@ -95,7 +95,9 @@ final class ClientKill {
     return call.argumentIs(at, "YES");
   }
 
-  /** Closes those chosen, oneself only after the answer; answers how many there were. */
+  /**
+   * Closes the selected connections, the caller's only after the reply, and returns their number.
+   */
   private int closeAll(Predicate<Session> chosen, Invocation call) {
     int closed = 0;
     for (Session session : sessions.all()) {

@@ -13,7 +13,7 @@ public final class ClientLine {
 
   private ClientLine() {}
 
-  /** The line of a client without its end, for what is noted about it. */
+  /** A client's line without the line break, for the ACL log. */
   public static String of(Session session, long nowMillis) {
     StringBuilder line = new StringBuilder();
     append(session, false, nowMillis, line);

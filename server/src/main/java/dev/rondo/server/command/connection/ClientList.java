@@ -88,7 +88,7 @@ final class ClientList {
     }
   }
 
-  /** The clients that watch a key which is no longer what it was. */
+  /** The clients that watch a key which has changed. */
   private static Set<Session> touched(Map<Session, WatchedKeys> watching, Transaction.View view) {
     Set<Session> touched = new HashSet<>();
     watching.forEach(

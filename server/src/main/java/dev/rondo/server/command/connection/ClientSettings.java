@@ -6,7 +6,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
 import java.util.Locale;
 
-/** What a client says of itself, and how it wants to be treated. */
+/** The CLIENT subcommands that set a connection's attributes and modes. */
 final class ClientSettings {
   private ClientSettings() {}
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What CLIENT says of client-side caching. */
+/** The CLIENT subcommands for client-side caching. */
 final class ClientTracking {
   private static final int NO_REDIRECTION = -1;
 

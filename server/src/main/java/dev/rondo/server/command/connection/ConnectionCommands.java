@@ -25,7 +25,7 @@ import dev.rondo.server.tracking.TrackedKeys;
 import java.time.InstantSource;
 import java.util.List;
 
-/** The rows of this package, and the handlers of the short ones. */
+/** The declarations of this package, and the handlers of the short ones. */
 public final class ConnectionCommands {
   private static final byte[] NOTHING = {};
 
@@ -39,9 +39,9 @@ public final class ConnectionCommands {
 
   /**
    * @param serverVersion the version of Redis that HELLO names
-   * @param clusterEnabled whether the node is one of a cluster, as HELLO reports
+   * @param clusterEnabled whether the node is one of a cluster, for HELLO
    * @param databases how many databases there are
-   * @param clock the clock that sessions note their times by
+   * @param clock the clock of the sessions' timestamps
    * @param unblocking ends a client's wait
    */
   public ConnectionCommands(
@@ -65,7 +65,7 @@ public final class ConnectionCommands {
     this.client = new ClientCommands(users, sessions, tracked, pause, unblocking, clock);
   }
 
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("auth", -2, CONNECTION, login::auth)
@@ -96,7 +96,7 @@ public final class ConnectionCommands {
                 CONTROLS_TRANSACTION,
                 FOR_SUBSCRIBERS)
             .deprecated("7.2.0", "just closing the connection")
-            .summary("Closes the connection after the answers that are still owed."),
+            .summary("Closes the connection after its pending replies."),
         CommandSpec.named("reset", 1, CONNECTION, this::reset)
             .flags(
                 NOSCRIPT,
@@ -108,7 +108,7 @@ public final class ConnectionCommands {
                 CONTROLS_TRANSACTION,
                 FOR_SUBSCRIBERS)
             .since("6.2.0")
-            .summary("Brings the connection back to how it started."),
+            .summary("Resets the connection to its initial state."),
         // Inside MULTI it changes which keys the commands after it mean, so EXEC holds all of them.
         CommandSpec.named("select", 2, CONNECTION, this::select)
             .flags(LOADING, STALE, FAST, WHOLE_KEYSPACE)

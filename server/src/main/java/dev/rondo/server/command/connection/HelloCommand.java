@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** HELLO: chooses the protocol, and may log in and name the connection in the same breath. */
+/** HELLO: chooses the protocol, and may log in and name the connection in the same call. */
 final class HelloCommand {
   private static final String MUST_AUTHENTICATE =
       "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH"

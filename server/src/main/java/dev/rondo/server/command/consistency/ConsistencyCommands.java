@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of AT and CONSISTENCY. */
+/** Declares AT and CONSISTENCY. */
 public final class ConsistencyCommands {
   private static final String DEFAULT = "DEFAULT";
   private static final String CONNECTION = "connection";
 
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("at", -3, RONDO, ConsistencyCommands::at)
@@ -42,9 +42,10 @@ public final class ConsistencyCommands {
             .flags(NOSCRIPT, LOADING, STALE, FAST)
             .complexity("O(N) with N keys")
             .summary(
-                "Shows what this connection's requests ask for and what set that: CONSISTENCY"
-                    + " [FOR <key> ...]; or sets it: CONSISTENCY <level> | [READ <level>] [WRITE"
-                    + " <level>]. The level DEFAULT leaves it to user, key patterns and server."));
+                "Shows this connection's consistency levels and their sources: "
+                    + "CONSISTENCY [FOR <key> ...]; or sets it: CONSISTENCY <level> | [READ "
+                    + "<level>] [WRITE <level>]. The level DEFAULT leaves it to user, key "
+                    + "patterns and server."));
   }
 
   private static void at(Invocation call) {
@@ -159,7 +160,7 @@ public final class ConsistencyCommands {
   }
 
   /**
-   * A level this deployment can reach; a connection that asked for more could do nothing at all.
+   * Parses a level, and refuses one that needs more replicas than exist: every request would fail.
    */
   private static Level level(String text, Invocation call) {
     Level level;

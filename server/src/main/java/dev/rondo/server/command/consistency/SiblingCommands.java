@@ -24,11 +24,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of SIBLINGS and RESOLVE: what a client sees and does about writes that were made on two
- * sides of a cut network at once (Dynamo paper, section 4.4: the application reconciles).
+ * SIBLINGS and RESOLVE: a client inspects and reconciles concurrent writes, such as those from both
+ * sides of a network partition (Dynamo paper, section 4.4).
  */
 public final class SiblingCommands {
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("siblings", 2, RONDO, SiblingCommands::siblings)

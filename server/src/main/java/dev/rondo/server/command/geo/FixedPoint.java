@@ -3,7 +3,7 @@ package dev.rondo.server.command.geo;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Numbers with a fixed number of digits behind the point, as C's printf writes them. */
+/** Numbers with a fixed number of digits after the point, as C's printf writes them. */
 final class FixedPoint {
   /** So many digits C's long double shows of degrees. */
   private static final int DEGREE_DIGITS = 17;

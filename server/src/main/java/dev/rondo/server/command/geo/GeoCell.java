@@ -20,7 +20,7 @@ record GeoCell(long x, long y, int step) {
     return new GeoCell(moved(x, east), moved(y, north), step);
   }
 
-  /** What is not moved may be the last degree, which lies behind the last cell. */
+  /** What is not moved may be the last degree, which lies after the last cell. */
   private long moved(long number, int by) {
     return by == 0 ? number : (number + by) & ((1L << step) - 1);
   }

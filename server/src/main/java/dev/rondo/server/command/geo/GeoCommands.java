@@ -18,14 +18,14 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The rows of the commands on places. */
+/** Declares the commands on places. */
 public final class GeoCommands {
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final String PER_PLACE = "O(log(N)) for each place, with N places";
   private static final String PER_SEARCH =
       "O(log(N)+M) with N places, M of them in a rectangle about the shape";
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return Stream.of(places(), searches(), oldSearches()).flatMap(List::stream).toList();
   }
@@ -42,7 +42,7 @@ public final class GeoCommands {
             .flags(READONLY)
             .keys(READ)
             .complexity(PER_PLACE)
-            .summary("Returns how far two places are from each other."),
+            .summary("Returns the distance between two places."),
         row("geohash", -2, PlaceCommands::geohash)
             .flags(READONLY)
             .keys(READ)

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.geo;
 
-/** The commands that search, which differ in where they say what. */
+/** The search commands, which differ in the positions of their arguments. */
 enum GeoForm {
   /** {@code key longitude latitude radius unit [options]}. */
   GEORADIUS(1, 6),

@@ -10,7 +10,7 @@ record GeoPoint(double longitude, double latitude) {
   /** The radius Redis calculates with, in metres. */
   static final double EARTH_RADIUS_METERS = 6372797.560856;
 
-  /** The shortest way over a sphere, in metres (haversine formula). */
+  /** The great-circle distance, in metres (haversine formula). */
   double metersTo(GeoPoint other) {
     double v = Math.sin((Math.toRadians(other.longitude) - Math.toRadians(longitude)) / 2);
     if (v == 0) {
@@ -23,7 +23,7 @@ record GeoPoint(double longitude, double latitude) {
     return 2 * EARTH_RADIUS_METERS * Math.asin(Math.sqrt(a));
   }
 
-  /** The way along a meridian, in metres. */
+  /** The distance along a meridian, in metres. */
   double metersInLatitude(GeoPoint other) {
     return EARTH_RADIUS_METERS
         * Math.abs(Math.toRadians(other.latitude) - Math.toRadians(latitude));

@@ -10,9 +10,9 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a search asks for. It is read with the sorted set at hand, since Redis says what is wrong in
- * the order of the arguments, a member that is missing included. A missing sorted set has no
- * members to complain about.
+ * The parsed arguments of a search. Parsing needs the sorted set, because Redis reports errors in
+ * the order of the arguments, including a missing member. That error does not apply if the key is
+ * missing.
  */
 final class GeoQuery {
   /** The order of the answer. */
@@ -92,7 +92,7 @@ final class GeoQuery {
     return Geohash.point(score.getAsDouble());
   }
 
-  /** Reads one option; answers how many arguments it takes. */
+  /** Reads one option; returns how many arguments it takes. */
   private int readOption(int at) {
     String word = Bytes.text(arguments[at]).toUpperCase(Locale.ROOT);
     int values = arguments.length - at - 1;
@@ -207,7 +207,7 @@ final class GeoQuery {
     return count;
   }
 
-  /** Whether the first ones found do, instead of the nearest. */
+  /** Whether the first matches suffice, instead of the nearest ones. */
   boolean any() {
     return any;
   }

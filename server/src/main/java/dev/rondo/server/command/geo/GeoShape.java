@@ -2,7 +2,7 @@ package dev.rondo.server.command.geo;
 
 import java.util.OptionalDouble;
 
-/** What is searched, around a place. Lengths are in metres. */
+/** The search area around a centre. Lengths are in metres. */
 sealed interface GeoShape {
   /** The distance of a place from the centre, if it lies in the shape. */
   OptionalDouble distance(GeoPoint center, GeoPoint point);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/** Commands about places that are named. */
+/** Commands on individual places, by member name. */
 final class PlaceCommands {
   private PlaceCommands() {}
 

@@ -89,7 +89,7 @@ final class SearchCommands {
         });
   }
 
-  /** What came of a search that might store its matches. */
+  /** The outcome of a search that might store its matches. */
   private record Stored(GeoQuery query, List<Match> matches, boolean isStored) {}
 
   private static List<ScoredMember> scored(GeoQuery query, List<Match> matches) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The arguments of HEXPIRE and its like behind the key: a time, a condition, and {@code FIELDS
+ * The arguments of HEXPIRE and its variants after the key: a time, a condition, and {@code FIELDS
  * count field...} (Redis command page HEXPIRE).
  *
  * @param expireAtMillis the last millisecond since 1970 at which the fields exist

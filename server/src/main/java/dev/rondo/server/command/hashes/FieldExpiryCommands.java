@@ -24,8 +24,8 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of the commands about the expiry of fields (Redis 7.4). Each answers a number a field;
- * the key's type is looked at before the arguments, as Redis does.
+ * Declares the commands about the expiry of fields (Redis 7.4). Each answers a number a field; the
+ * key's type is looked at before the arguments, as Redis does.
  */
 final class FieldExpiryCommands {
   private static final int FIELDS_AT = 2;
@@ -104,7 +104,7 @@ final class FieldExpiryCommands {
       byte[] stored = edits.removes(field) ? null : hash.stored(field);
       int answer = NO_FIELD;
       if (stored != null) {
-        // Named twice, a field has what the first time gave it.
+        // A field that is named twice already has the expiry from its first occurrence.
         long present =
             edits.puts(field) ? asked.expireAtMillis() : HashFields.expireAtMillis(stored);
         answer = expire(field, stored, present, asked, nowMillis, edits);

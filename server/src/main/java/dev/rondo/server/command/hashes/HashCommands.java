@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The rows of the commands on hashes. */
+/** Declares the commands on hashes. */
 public final class HashCommands {
   private static final KeySpec LOOK = KeySpec.one("RO");
   private static final KeySpec READ = KeySpec.one("RO", "access");
@@ -33,7 +33,7 @@ public final class HashCommands {
     this.expiries = new FieldExpiryCommands(clock);
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     List<CommandSpec> rows = new ArrayList<>();
     rows.addAll(ofOneField());
@@ -57,7 +57,7 @@ public final class HashCommands {
         row("hsetnx", 4, HashWrites::hsetnx)
             .flags(WRITE, DENYOOM, FAST)
             .keys(KeySpec.one("RW", "insert"))
-            .summary("Gives a field a value unless it has one."),
+            .summary("Sets a field unless it exists."),
         row("hstrlen", 3, reads::hstrlen)
             .flags(READONLY, FAST)
             .keys(LOOK)
@@ -80,8 +80,8 @@ public final class HashCommands {
             .summary("Returns the values of several fields."),
         setter("hmset")
             .deprecated("4.0.0", "`HSET` with multiple field-value pairs")
-            .summary("Gives fields values: the old name of HSET."),
-        setter("hset").summary("Gives fields values, and returns how many fields are new."));
+            .summary("Sets fields: the old name of HSET."),
+        setter("hset").summary("Sets fields, and returns how many are new."));
   }
 
   private static CommandSpec setter(String name) {
@@ -99,12 +99,12 @@ public final class HashCommands {
         row("hincrby", 4, HashWrites::hincrby)
             .flags(WRITE, DENYOOM, FAST)
             .keys(key)
-            .summary("Adds a whole number to the one in a field."),
+            .summary("Increments a field by an integer."),
         row("hincrbyfloat", 4, HashWrites::hincrbyfloat)
             .flags(WRITE, DENYOOM, FAST)
             .keys(key)
             .since("2.6.0")
-            .summary("Adds a number with a fraction to the one in a field."));
+            .summary("Increments a field by a floating-point number."));
   }
 
   private List<CommandSpec> ofAllFields() {
@@ -128,8 +128,8 @@ public final class HashCommands {
             .keys(READ)
             .tips("nondeterministic_output")
             .since("2.8.0")
-            .complexity("O(1) a call, O(N) for a whole walk with N fields")
-            .summary("Walks through the fields of a hash, some at each call."));
+            .complexity("O(1) per call, O(N) for a full iteration with N fields")
+            .summary("Iterates over the fields of a hash with a cursor."));
   }
 
   private static CommandSpec listing(String name, Handler handler) {

@@ -15,7 +15,7 @@ import dev.rondo.storage.entry.HashFields;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that put fields into a hash, count in them and remove them. */
+/** The commands that set, increment and remove the fields of a hash. */
 final class HashWrites {
   private HashWrites() {}
 

@@ -1,9 +1,10 @@
 package dev.rondo.server.command.hyperloglog;
 
 /**
- * How many different elements registers have seen, about: the improved estimator of Otmar Ertl,
- * "New cardinality estimation algorithms for HyperLogLog sketches", 2017, arXiv:1702.01284,
- * algorithm 6. The calculation is that of Redis, in the same order, so that estimates agree.
+ * Estimates the number of distinct elements from the registers, with the improved estimator of
+ * Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches", 2017,
+ * arXiv:1702.01284, algorithm 6. The calculation is that of Redis, in the same order, so that
+ * estimates agree.
  */
 final class Cardinality {
   /** 1 / (2 ln 2). */

@@ -27,7 +27,7 @@ final class DenseRegisters implements Registers {
     return dense;
   }
 
-  /** Raises a register; answers whether it was lower. */
+  /** Raises a register; returns whether it was lower. */
   boolean raise(int index, int value) {
     if (get(index) >= value) {
       return false;

@@ -14,7 +14,7 @@ record ElementHash(int index, int run) {
 
   static ElementHash of(byte[] element) {
     long hash = murmur(element);
-    // A bit behind the last one ends the longest run.
+    // A bit after the last one ends the longest run.
     long rest = hash >>> Registers.INDEX_BITS | 1L << Registers.RUN_BITS;
     return new ElementHash(
         (int) hash & (Registers.COUNT - 1), Long.numberOfTrailingZeros(rest) + 1);

@@ -36,7 +36,7 @@ final class HyperLogLog {
   }
 
   /**
-   * One that has seen nothing.
+   * An empty HyperLogLog.
    *
    * @param maxSparseBytes how long it may become, header included, before it is made dense
    */
@@ -46,9 +46,9 @@ final class HyperLogLog {
   }
 
   /**
-   * The one a string is; the string is not changed.
+   * Decodes a string, without changing it.
    *
-   * @throws CommandException when it is none
+   * @throws CommandException if it is not a HyperLogLog
    */
   static HyperLogLog of(byte[] value, long maxSparseBytes) {
     boolean isOne =
@@ -69,7 +69,7 @@ final class HyperLogLog {
         maxSparseBytes);
   }
 
-  /** Adds an element; answers whether that changed a register. */
+  /** Adds an element; returns whether that changed a register. */
   boolean add(byte[] element) {
     ElementHash hash = ElementHash.of(element);
     return raise(hash.index(), hash.run());
@@ -115,7 +115,7 @@ final class HyperLogLog {
     return registers.values();
   }
 
-  /** How many different elements were added, about: as it was noted, or calculated. */
+  /** The estimated number of distinct elements: the cached value, or else a computed one. */
   long estimate() {
     long noted = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getLong(ESTIMATE_AT);
     return noted >= 0 ? noted : Cardinality.estimate(values());

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of the commands on HyperLogLogs. */
+/** Declares the commands on HyperLogLogs. */
 public final class HyperLogLogCommands {
   private final LongSupplier hllSparseMaxBytes;
 
@@ -33,7 +33,7 @@ public final class HyperLogLogCommands {
     this.hllSparseMaxBytes = hllSparseMaxBytes;
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         row("pfadd", this::pfadd)
@@ -50,13 +50,13 @@ public final class HyperLogLogCommands {
                         "RW because it may change the internal representation of the key, and"
                             + " propagate to replicas"))
             .complexity("O(N) for N keys")
-            .summary("Estimates how many different elements HyperLogLogs have seen."),
+            .summary("Estimates the number of distinct elements in HyperLogLogs."),
         row("pfmerge", this::pfmerge)
             .flags(WRITE, DENYOOM)
             .repeatable()
             .keys(KeySpec.one("RW", "access", "insert"), KeySpec.allFrom(2, 1, "RO", "access"))
             .complexity("O(N) for N keys")
-            .summary("Adds to one HyperLogLog what others have seen."));
+            .summary("Merges HyperLogLogs into one."));
   }
 
   private static CommandSpec row(String name, Handler handler) {

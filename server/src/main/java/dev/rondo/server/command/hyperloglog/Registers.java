@@ -2,7 +2,7 @@ package dev.rondo.server.command.hyperloglog;
 
 /**
  * The registers of a HyperLogLog: {@value #COUNT} numbers, each the longest run of zeros seen, plus
- * one, among the hashes of a share of the elements. Not safe for use by several threads.
+ * one, among the hashes of a share of the elements. Not thread-safe.
  */
 sealed interface Registers permits SparseRegisters, DenseRegisters {
   /** How many bits of a hash choose the register. */
@@ -19,13 +19,13 @@ sealed interface Registers permits SparseRegisters, DenseRegisters {
   /** The byte that stands for this form in the header. */
   int encoding();
 
-  /** The registers as they stand behind the header; not to be changed. */
+  /** The registers as they stand after the header; must not be changed. */
   byte[] bytes();
 
   /**
    * The value of each register, in an array of the caller's own.
    *
-   * @throws dev.rondo.server.command.CommandException when the bytes are no registers
+   * @throws dev.rondo.server.command.CommandException if the bytes cannot be decoded
    */
   byte[] values();
 }

@@ -46,7 +46,7 @@ final class SparseRegisters implements Registers {
     return new SparseRegisters(run.toByteArray());
   }
 
-  /** What became of an attempt to raise a register. */
+  /** The outcome of an attempt to raise a register. */
   enum Outcome {
     UNCHANGED,
     RAISED,
@@ -58,7 +58,7 @@ final class SparseRegisters implements Registers {
    * Raises a register.
    *
    * @param maxBytes how long the runs may become
-   * @throws CommandException when the bytes are no registers
+   * @throws CommandException if the bytes cannot be decoded
    */
   Outcome raise(int index, int value, long maxBytes) {
     if (value > MAX_VALUE) {

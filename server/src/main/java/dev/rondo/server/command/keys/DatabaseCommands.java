@@ -15,7 +15,7 @@ import dev.rondo.server.command.Invocation;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The rows of the commands that count, empty or exchange whole databases. */
+/** Declares the commands that count, empty or exchange whole databases. */
 final class DatabaseCommands {
   private final int databases;
 

@@ -21,7 +21,7 @@ public final class DatabaseIndex {
    *
    * @param databases how many there are
    * @throws CommandException when there is no such database
-   * @throws dev.rondo.server.text.InvalidValueException when it is no integer
+   * @throws dev.rondo.server.text.InvalidValueException when it is not an integer
    */
   public static int parse(byte[] argument, int databases) {
     long index = Numbers.parseLong(argument);

@@ -11,9 +11,9 @@ import java.util.stream.IntStream;
  * A page of HSCAN, SSCAN or ZSCAN.
  *
  * <p>A small collection is answered whole, whatever the cursor and COUNT, as Redis does. A larger
- * one is walked through in the order of a hash of its elements, and a cursor is the hash to go on
- * from. So cursors survive restarts and changes: an element that exists from the first page to the
- * last is returned, and only once unless the collection becomes small meanwhile.
+ * one is walked through in the order of a hash of its elements, and a cursor is the hash to
+ * continue from. So cursors survive restarts and changes: an element that exists from the first
+ * page to the last is returned, and only once unless the collection becomes small meanwhile.
  */
 public final class ElementScan {
   /** Collections up to this size are answered whole. */
@@ -31,7 +31,7 @@ public final class ElementScan {
   }
 
   /**
-   * Reads the cursor of a call, which stands behind the key.
+   * Reads the cursor of a call, which stands after the key.
    *
    * @throws CommandException "ERR invalid cursor"
    */
@@ -49,7 +49,7 @@ public final class ElementScan {
   /**
    * Takes a page.
    *
-   * @param arguments the call's: the options stand behind the cursor
+   * @param arguments the call's: the options stand after the cursor
    * @param shown whether the element at a place may be shown at all
    * @throws CommandException when the options are wrong
    */
@@ -81,7 +81,7 @@ public final class ElementScan {
     return MapElements.hashOf(elements.key(order.place(position)));
   }
 
-  /** The places of the elements to be shown. Not to be changed. */
+  /** The places of the elements to be shown. Must not be changed. */
   public int[] places() {
     return places;
   }

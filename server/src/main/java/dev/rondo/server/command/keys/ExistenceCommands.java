@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The rows of the commands that ask whether keys exist, or delete them. */
+/** The commands that test whether keys exist, or delete them. */
 final class ExistenceCommands {
   private static final Update<Boolean> IS_THERE =
       Update.ofVersion(
@@ -52,19 +52,19 @@ final class ExistenceCommands {
             .complexity("O(N) with N keys")
             .tips("request_policy:multi_shard", "response_policy:agg_sum")
             .since("1.0.0")
-            .summary("Counts which of the keys exist, one named twice counting twice."),
+            .summary("Counts the given keys that exist; a repeated key counts each time."),
         CommandSpec.named("touch", -2, GENERIC, ExistenceCommands::touch)
             .flags(READONLY, FAST)
             .keys(KeySpec.allFrom(1, 1, "RO"))
             .complexity("O(N) with N keys")
             .tips("request_policy:multi_shard", "response_policy:agg_sum")
             .since("3.2.1")
-            .summary("Counts which of the keys exist, and makes them recently used."),
+            .summary("Counts the given keys that exist, and marks them as recently used."),
         CommandSpec.named("type", 2, GENERIC, ExistenceCommands::type)
             .flags(READONLY, FAST)
             .keys(KeySpec.one("RO"))
             .since("1.0.0")
-            .summary("Returns the type of what a key holds."));
+            .summary("Returns the type of a key's value."));
   }
 
   private static void delete(Invocation call) {
@@ -100,7 +100,7 @@ final class ExistenceCommands {
     }
   }
 
-  /** Counts for how many of the keys, taken at one moment, the update says yes. */
+  /** Applies an update to the keys atomically, and counts those for which it returns true. */
   private static void count(
       Invocation call, Update<Boolean> update, BiConsumer<Integer, ReplyWriter> reply) {
     List<Key> keys = new ArrayList<>(call.argumentCount() - 1);

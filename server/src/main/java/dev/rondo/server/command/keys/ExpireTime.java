@@ -4,7 +4,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.entry.Entry;
 
 /**
- * How a command says when a key expires.
+ * The unit and base of a command's expiry argument.
  *
  * @param unitMillis what its numbers count, in milliseconds
  * @param absolute whether they count from 1970 on, rather than from now on

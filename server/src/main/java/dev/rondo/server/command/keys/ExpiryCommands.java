@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
-/** The rows of the commands that set, remove or show when a key expires. */
+/** The commands that set, remove or return a key's expiry. */
 final class ExpiryCommands {
   private static final int NO_KEY = -2;
   private static final int NO_EXPIRY = -1;
@@ -31,36 +31,36 @@ final class ExpiryCommands {
     return List.of(
         expire("expire", ExpireTime.SECONDS_FROM_NOW)
             .since("1.0.0")
-            .summary("Lets a key end after some seconds."),
+            .summary("Sets a key's time to live in seconds."),
         expire("pexpire", ExpireTime.MILLIS_FROM_NOW)
             .since("2.6.0")
-            .summary("Lets a key end after some milliseconds."),
+            .summary("Sets a key's time to live in milliseconds."),
         expire("expireat", ExpireTime.SECONDS_SINCE_1970)
             .since("1.2.0")
-            .summary("Lets a key end at a moment, given in seconds since 1970."),
+            .summary("Sets a key's expiry as a Unix time in seconds."),
         expire("pexpireat", ExpireTime.MILLIS_SINCE_1970)
             .since("2.6.0")
-            .summary("Lets a key end at a moment, given in milliseconds since 1970."),
+            .summary("Sets a key's expiry as a Unix time in milliseconds."),
         CommandSpec.named("persist", 2, GENERIC, ExpiryCommands::persist)
             .flags(WRITE, FAST)
             .repeatable()
             .keys(KeySpec.one("RW", "update"))
             .since("2.2.0")
-            .summary("Lets a key stay until it is deleted."),
+            .summary("Removes a key's expiry."),
         show("ttl", at -> toSeconds(millisUntil(at)))
             .tips("nondeterministic_output")
             .since("1.0.0")
-            .summary("Returns after how many seconds a key expires."),
+            .summary("Returns a key's time to live in seconds."),
         show("pttl", this::millisUntil)
             .tips("nondeterministic_output")
             .since("2.6.0")
-            .summary("Returns after how many milliseconds a key expires."),
+            .summary("Returns a key's time to live in milliseconds."),
         show("expiretime", ExpiryCommands::toSeconds)
             .since("7.0.0")
-            .summary("Returns at which moment a key expires, in seconds since 1970."),
+            .summary("Returns a key's expiry as a Unix time in seconds."),
         show("pexpiretime", LongUnaryOperator.identity())
             .since("7.0.0")
-            .summary("Returns at which moment a key expires, in milliseconds since 1970."));
+            .summary("Returns a key's expiry as a Unix time in milliseconds."));
   }
 
   private static CommandSpec expire(String name, ExpireTime time) {
@@ -98,7 +98,7 @@ final class ExpiryCommands {
         (changed, out) -> out.integer(changed ? 1 : 0));
   }
 
-  /** A row that answers with a figure made from the expiry in milliseconds since 1970. */
+  /** A declaration that answers with a figure made from the expiry in milliseconds since 1970. */
   private static CommandSpec show(String name, LongUnaryOperator figure) {
     return CommandSpec.named(
             name,

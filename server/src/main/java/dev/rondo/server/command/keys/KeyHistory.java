@@ -2,7 +2,7 @@ package dev.rondo.server.command.keys;
 
 import dev.rondo.storage.key.Key;
 
-/** When and how often keys were used, for OBJECT. Safe on any thread. */
+/** When and how often keys were used, for OBJECT. Thread-safe. */
 @FunctionalInterface
 public interface KeyHistory {
   /** How long ago a key was last used, in milliseconds; negative if unknown. */
@@ -17,10 +17,10 @@ public interface KeyHistory {
   }
 
   /**
-   * A key came from another server, which knew more of it.
+   * Sets the history of a restored key.
    *
-   * @param idleMillis for how long it was not used; negative when that was not said
-   * @param frequency see {@link #frequency}; negative when that was not said
+   * @param idleMillis its idle time; negative if not given
+   * @param frequency see {@link #frequency}; negative if not given
    */
   default void restored(Key key, long idleMillis, int frequency) {}
 }

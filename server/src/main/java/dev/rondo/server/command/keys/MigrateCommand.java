@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * MIGRATE: moves or copies keys to another server, which may be a Redis.
  *
- * <p>Redis stops while it does that. Here other clients go on, so a key is deleted only if it still
- * is what was sent; one that has changed is sent again.
+ * <p>Redis blocks meanwhile. Here other clients continue, so a key is deleted only if it is
+ * unchanged since it was sent; otherwise it is sent again.
  */
 public final class MigrateCommand {
   private static final int MAX_PORT = 65_535;
@@ -47,7 +47,7 @@ public final class MigrateCommand {
     this.servers = servers;
   }
 
-  /** The row of MIGRATE. */
+  /** Declares MIGRATE. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("migrate", -6, GENERIC, this::migrate)
@@ -192,7 +192,7 @@ public final class MigrateCommand {
                       reply(error);
                     } else if (number == MAX_ROUNDS) {
                       throw new CommandException(
-                          "BUSY a key was changed whenever it had been sent, and is on both servers");
+                          "BUSY a key was changed after every transfer, and is on both servers");
                     } else {
                       round(changed, true, number + 1);
                     }
@@ -221,7 +221,7 @@ public final class MigrateCommand {
       }
     }
 
-    /** Goes on with a result; whatever fails is the answer. */
+    /** Continues with a result; whatever fails is the answer. */
     private <T> Completion<T> then(Consumer<T> next) {
       return new Completion<>() {
         @Override

@@ -43,8 +43,8 @@ public final class PageChain implements Completion<ScanPage> {
    *
    * @param cursor where to begin
    * @param pageKeys about how many keys to take at a time
-   * @param wantsMore is given each page, one after the other, and says whether to go on
-   * @param done is given the cursor behind the last page, {@link ScanPage#END} when the keys ended
+   * @param wantsMore is given each page, one after the other, and says whether to continue
+   * @param done is given the cursor after the last page, {@link ScanPage#END} when the keys ended
    */
   public static void read(
       Keyspace keyspace,

@@ -12,10 +12,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * One call of RANDOMKEY. Goes to a random position of the ring, takes some keys from there on,
- * round the ring when it ends, and answers one of them. The first key alone would come the more
- * often the wider the gap before it is; in a database with no more keys than are taken, all are
- * equally likely.
+ * One call of RANDOMKEY. Reads some keys from a random position of the ring, wrapping around at its
+ * end, and picks one of them. Taking only the first key would favour keys after wide gaps. If all
+ * keys of the database are read, all are equally likely.
  */
 final class RandomKey {
   private static final int CANDIDATES = 16;
@@ -24,7 +23,7 @@ final class RandomKey {
   private final RandomGenerator random;
   private final long start;
 
-  /** Keys met on both ways count once. */
+  /** A key that is read again after wrapping around counts once. */
   private final Set<Key> candidates = new LinkedHashSet<>();
 
   RandomKey(Invocation call, RandomGenerator random) {

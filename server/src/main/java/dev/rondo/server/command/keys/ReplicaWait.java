@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of WAIT in a cluster: asks the replicas of what the client wrote last whether they have
- * it, again and again until there are enough, or until the time is over. One copy is the write
- * itself, as the master's is in Redis; the others are counted. No thread waits meanwhile.
+ * One call of WAIT in a cluster: polls the replicas of the client's last write until enough have
+ * it, or until the timeout. One copy stands for Redis's master and is not counted. No thread blocks
+ * meanwhile.
  */
 final class ReplicaWait {
   /** How long a node that does not answer keeps the others' answers waiting. */
@@ -86,7 +86,7 @@ final class ReplicaWait {
     }
   }
 
-  /** The answers for all keys; what is true of the write is true of the key with the fewest. */
+  /** The answers for all keys; the key with the fewest copies decides. */
   private final class Round {
     private int missing;
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The rows of the commands that walk through a database. */
+/** Declares the commands that walk through a database. */
 final class ScanCommands {
   /** The most keys to take at a time. */
   private static final int MAX_PAGE_KEYS = 1000;
@@ -35,9 +35,9 @@ final class ScanCommands {
         CommandSpec.named("scan", -2, GENERIC, ScanCommands::scan)
             .flags(READONLY, WHOLE_KEYSPACE)
             .tips("nondeterministic_output", "request_policy:special")
-            .complexity("O(1) a call, O(N) for a whole walk with N keys")
+            .complexity("O(1) per call, O(N) for a full iteration with N keys")
             .since("2.8.0")
-            .summary("Walks through the keys of the selected database, some at each call."),
+            .summary("Iterates over the keys of the selected database with a cursor."),
         CommandSpec.named("keys", 2, GENERIC, ScanCommands::keys)
             .flags(READONLY, WHOLE_KEYSPACE)
             .categories("dangerous")
@@ -49,7 +49,7 @@ final class ScanCommands {
             .flags(READONLY, WHOLE_KEYSPACE)
             .tips("request_policy:all_shards", "nondeterministic_output")
             .since("1.0.0")
-            .summary("Names any key of the selected database."));
+            .summary("Returns a random key of the selected database."));
   }
 
   private static void scan(Invocation call) {
@@ -149,7 +149,7 @@ final class ScanCommands {
     new RandomKey(call, random).start();
   }
 
-  /** Spares walking past the keys of all other databases. */
+  /** Avoids scanning past the keys of all other databases. */
   private static boolean isEmpty(Invocation call) {
     return call.keyspace().isEmpty(call.session().database());
   }

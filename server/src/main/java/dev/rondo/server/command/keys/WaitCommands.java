@@ -84,7 +84,8 @@ final class WaitCommands {
   }
 
   /**
-   * One call of WAITAOF that goes on: answered by the log or by the timer, whichever comes first.
+   * One call of WAITAOF that is waiting: answered by the log or by the timer, whichever comes
+   * first.
    */
   private static final class LogWait {
     private final Invocation call;

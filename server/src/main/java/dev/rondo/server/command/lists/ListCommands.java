@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The rows of the commands on lists. */
+/** Declares the commands on lists. */
 public final class ListCommands {
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final KeySpec INSERT = KeySpec.one("RW", "insert");
@@ -28,7 +28,7 @@ public final class ListCommands {
   private static final String PER_WRITE = "O(N) with N items, whatever is written";
   private static final String PER_SEARCH = "O(N) with N items";
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return Stream.of(pushes(), pops(), moves(), waits(), reads(), changes())
         .flatMap(List::stream)
@@ -37,16 +37,14 @@ public final class ListCommands {
 
   private static List<CommandSpec> pushes() {
     return List.of(
-        push("lpush", true, false)
-            .since("1.0.0")
-            .summary("Puts items before the first one, one after the other."),
+        push("lpush", true, false).since("1.0.0").summary("Prepends items to a list."),
         push("lpushx", true, true)
             .since("2.2.0")
-            .summary("Puts items before the first one of a list that exists."),
-        push("rpush", false, false).since("1.0.0").summary("Puts items behind the last one."),
+            .summary("Prepends items to a list, if it exists."),
+        push("rpush", false, false).since("1.0.0").summary("Appends items to a list."),
         push("rpushx", false, true)
             .since("2.2.0")
-            .summary("Puts items behind the last one of a list that exists."));
+            .summary("Appends items to a list, if it exists."));
   }
 
   private static CommandSpec push(String name, boolean left, boolean onlyPresent) {
@@ -62,12 +60,12 @@ public final class ListCommands {
             .flags(WRITE, FAST)
             .keys(TAKE)
             .complexity(PER_WRITE)
-            .summary("Takes items from the beginning of a list."),
+            .summary("Pops items from the beginning of a list."),
         row("rpop", -2, ListPops.pop(false))
             .flags(WRITE, FAST)
             .keys(TAKE)
             .complexity(PER_WRITE)
-            .summary("Takes items from the end of a list."),
+            .summary("Pops items from the end of a list."),
         row("lmpop", -4, ListPops::lmpop)
             .flags(WRITE)
             .keys(
@@ -75,7 +73,7 @@ public final class ListCommands {
                     Set.of("RW", "access", "delete"), new Index(1), new KeyCount(0, 1, 1), null))
             .since("7.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes items from the first of several lists that has some."));
+            .summary("Pops items from the first non-empty list."));
   }
 
   private static List<CommandSpec> moves() {
@@ -103,14 +101,14 @@ public final class ListCommands {
             .keys(TAKE_ALL)
             .since("2.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes the first item of one of several lists, and waits for one."),
+            .summary("Pops the first item of one of several lists; blocks while all are empty."),
         row("brpop", -3, ListPops.blockingPop(false))
             .flags(WRITE, NOSCRIPT)
             .waitsFor(DataType.LIST, LAST)
             .keys(TAKE_ALL)
             .since("2.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes the last item of one of several lists, and waits for one."),
+            .summary("Pops the last item of one of several lists; blocks while all are empty."),
         row("blmpop", -5, ListPops::blmpop)
             .flags(WRITE)
             .waitsFor(DataType.LIST, 1)
@@ -119,14 +117,14 @@ public final class ListCommands {
                     Set.of("RW", "access", "delete"), new Index(2), new KeyCount(0, 1, 1), null))
             .since("7.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes items from the first of several lists that has some, and waits."),
+            .summary("Pops items from the first non-empty list; blocks while all are empty."),
         row("blmove", 6, ListPops::blmove)
             .flags(WRITE, DENYOOM, NOSCRIPT)
             .waitsFor(DataType.LIST, LAST)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
             .since("6.2.0")
             .complexity(PER_WRITE)
-            .summary("Moves an item from one list to another, and waits for one."),
+            .summary("Moves an item from one list to another; blocks while there is none."),
         row("brpoplpush", 4, ListPops::brpoplpush)
             .flags(WRITE, DENYOOM, NOSCRIPT)
             .waitsFor(DataType.LIST, LAST)
@@ -134,7 +132,8 @@ public final class ListCommands {
             .since("2.2.0")
             .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
             .complexity(PER_WRITE)
-            .summary("Moves the last item of one list to the beginning of another, and waits."));
+            .summary(
+                "Moves a list's last item to the front of another; blocks while there is none."));
   }
 
   private static List<CommandSpec> reads() {
@@ -152,7 +151,7 @@ public final class ListCommands {
             .keys(READ)
             .since("6.0.6")
             .complexity(PER_SEARCH)
-            .summary("Returns at which indexes a value stands."),
+            .summary("Returns the indexes of a value in a list."),
         row("lrange", 4, ItemCommands::lrange)
             .flags(READONLY)
             .keys(READ)
@@ -167,7 +166,7 @@ public final class ListCommands {
             .keys(INSERT)
             .since("2.2.0")
             .complexity(PER_WRITE)
-            .summary("Puts an item before or behind the first one that has a value."),
+            .summary("Inserts an item before or after the first occurrence of a value."),
         row("lrem", 4, ItemCommands::lrem)
             .flags(WRITE)
             .keys(DELETE)
@@ -178,7 +177,7 @@ public final class ListCommands {
             .repeatable()
             .keys(KeySpec.one("RW", "update"))
             .complexity(PER_WRITE)
-            .summary("Gives the item at an index another value."),
+            .summary("Sets the item at an index."),
         row("ltrim", 4, ItemCommands::ltrim)
             .flags(WRITE)
             .keys(DELETE)

@@ -28,8 +28,8 @@ public final class ListItems {
   public static final ListItems EMPTY = new ListItems(null, null);
 
   /**
-   * Positions grow where items are put between others again and again; when one would become longer
-   * than this, all get new ones.
+   * Positions grow where items are put between others repeatedly; when one would become longer than
+   * this, all get new ones.
    */
   private static final int MAX_POSITION_BYTES = 64;
 
@@ -76,7 +76,7 @@ public final class ListItems {
     return size() == 0;
   }
 
-  /** An item's value; not to be changed. */
+  /** An item's value; must not be changed. */
   public byte[] get(int item) {
     int place = placeOf(item);
     SingleElement element = elements().element(place);
@@ -104,7 +104,7 @@ public final class ListItems {
     return edits;
   }
 
-  /** Edits that put values before the first item, or behind the last one, one after the other. */
+  /** Edits that put values before the first item, or after the last one, one after the other. */
   public ElementEdits pushing(List<byte[]> values, boolean left) {
     ElementEdits edits = new ElementEdits();
     byte[] end = elements == null ? null : elements.key(left ? 0 : elements.size() - 1);

@@ -30,7 +30,7 @@ public final class ListPops {
    *
    * @param left whether from the beginning
    * @param count how many at most
-   * @throws CommandException WRONGTYPE when the entry is no list
+   * @throws CommandException WRONGTYPE when the entry is not a list
    */
   public static Change<List<byte[]>> pop(@Nullable Entry current, boolean left, long count) {
     ListItems list = ListItems.of(current);
@@ -49,7 +49,7 @@ public final class ListPops {
    *
    * @param view a transaction that named both keys
    * @return the item; nothing when there is none
-   * @throws CommandException WRONGTYPE when either is no list; nothing is changed then
+   * @throws CommandException WRONGTYPE when either is not a list; nothing is changed then
    */
   public static Optional<byte[]> move(
       Transaction.View view, Key source, boolean fromLeft, Key target, boolean toLeft) {

@@ -5,7 +5,7 @@ import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.Map;
 
-/** The way to the clients of other nodes. Safe on any thread. */
+/** Sends published messages to the subscribers on other nodes. Thread-safe. */
 @FunctionalInterface
 public interface Broadcast {
   /** Where there are no other nodes. */

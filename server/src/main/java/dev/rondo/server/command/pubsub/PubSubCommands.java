@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** The rows of the commands on channels. */
+/** Declares the commands on channels. */
 public final class PubSubCommands {
   private static final Handler HELP =
       HelpReply.of(
@@ -65,7 +65,7 @@ public final class PubSubCommands {
     this.countsAllNodes = countsAllNodes;
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     List<CommandSpec> rows = new ArrayList<>();
     rows.addAll(subscribing());

@@ -100,7 +100,7 @@ final class EvalCommand {
     }
   }
 
-  /** Whether a call of EVAL may change data, as far as its script says so. */
+  /** Whether a call of EVAL may change data, according to its script's flags. */
   static boolean mayWrite(byte[][] arguments) {
     try {
       return !Script.of(arguments[SCRIPT]).is(Script.Flag.NO_WRITES);
@@ -135,7 +135,7 @@ final class EvalCommand {
         view -> {
           ScriptLane lane = lanes.current();
           if (lane == null) {
-            throw new IllegalStateException("a script outside of its lanes");
+            throw new IllegalStateException("a script outside of a script thread");
           }
           compile(lane.lua(), script);
           cache.load(script);

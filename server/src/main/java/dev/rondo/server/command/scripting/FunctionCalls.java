@@ -42,7 +42,7 @@ final class FunctionCalls {
     runner.run(call, new FunctionProgram(found.library(), found.function()), keys, readOnly);
   }
 
-  /** Whether a call of FCALL may change data, as far as the function says so. */
+  /** Whether a call of FCALL may change data, according to the function's flags. */
   boolean mayWrite(byte[][] arguments) {
     Catalog.Found found = libraries.catalog().function(Bytes.text(arguments[FUNCTION]));
     return found == null || !found.function().flags().contains(Script.Flag.NO_WRITES);
@@ -53,7 +53,7 @@ final class FunctionCalls {
     ScriptLane lane = lanes.current();
     Execution execution = lane == null ? null : lane.execution();
     if (execution == null) {
-      throw new IllegalStateException("a function outside of its lanes");
+      throw new IllegalStateException("a function outside of a script thread");
     }
     return execution;
   }

@@ -51,7 +51,7 @@ final class FunctionCommands {
 
   // What changes libraries.
 
-  /** What to do, made on a lane; it loads what has to be loaded. */
+  /** Prepares an edit on a script thread, loading libraries as needed. */
   private interface Making {
     Edit edit();
   }
@@ -81,7 +81,7 @@ final class FunctionCommands {
   private Library load(LibrarySource source) {
     ScriptLane lane = lanes.current();
     if (lane == null) {
-      throw new IllegalStateException("a library outside of the lanes");
+      throw new IllegalStateException("a library outside of a script thread");
     }
     return loader.load(lane.lua(), source, FunctionCalls.execution(lanes));
   }
@@ -140,7 +140,7 @@ final class FunctionCommands {
             .formatted(call.text(1)));
   }
 
-  /** Makes a change on a lane, has all nodes know of it, and answers. */
+  /** Makes a change on a script thread, sends it to all nodes, and replies. */
   private void change(Invocation call, Making making, Reply reply) {
     if (!call.mayWait()) {
       seen.change(making.edit());

@@ -13,7 +13,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.TransactionRunner;
 
-/** The row of FUNCTION. */
+/** Declares FUNCTION. */
 final class FunctionRows {
   private static final Handler HELP =
       HelpReply.of(
@@ -86,11 +86,11 @@ final class FunctionRows {
                 .flags(NOSCRIPT)
                 .tips("nondeterministic_output_order")
                 .complexity("O(N) with N functions")
-                .summary("Returns which libraries there are, and their functions."),
+                .summary("Lists the libraries and their functions."),
             row("dump", 2, functions::dump)
                 .flags(NOSCRIPT)
                 .complexity("O(N) with N libraries")
-                .summary("Gives all libraries in the form FUNCTION RESTORE takes."),
+                .summary("Serializes all libraries for FUNCTION RESTORE."),
             writing("restore", -3, functions::restore)
                 .flags(DENYOOM)
                 .complexity("O(N) with N libraries in the payload")
@@ -105,7 +105,7 @@ final class FunctionRows {
                     "nondeterministic_output",
                     "request_policy:all_shards",
                     "response_policy:special")
-                .summary("Returns which function runs, and how many there are."),
+                .summary("Returns the running function, and the number of functions."),
             row("help", 2, HELP).flags(LOADING, STALE).summary("Explains the subcommands."))
         .since("7.0.0")
         .complexity("Depends on the subcommand")

@@ -57,7 +57,7 @@ final class LibraryLoader {
     return new Library(bare.name(), bare.sha(), bare.body(), functions);
   }
 
-  /** Gives an interpreter a library that was loaded before, elsewhere or by another thread. */
+  /** Loads a library into an interpreter after another node or thread has loaded it. */
   void prepare(LuaState lua, Library library, Execution execution) {
     if (!lua.hasLibrary(library.id())) {
       var unused = load(lua, library.id(), LibrarySource.of(library.body()).code(), execution);
@@ -95,7 +95,7 @@ final class LibraryLoader {
     return flags;
   }
 
-  /** What a library may ask for while it is loaded: to be logged, and time. */
+  /** The host during the loading of a library: offers only logging and the time limit. */
   private static final class Host implements ScriptHost {
     private final Execution execution;
     private final LongSupplier nanoClock;

@@ -24,7 +24,7 @@ final class LuaReply {
 
   /**
    * @param call is notified of errors
-   * @param booleans whether the script chose RESP3, where truth values are a type
+   * @param booleans whether the script chose RESP3, where booleans are a type
    */
   LuaReply(Invocation call, ReplyWriter out, boolean booleans) {
     this.call = call;

@@ -14,7 +14,7 @@ interface Program {
 
   boolean isFunction();
 
-  /** Whether it says anything about itself; otherwise it is taken for one that may do anything. */
+  /** Whether it declares flags; otherwise it is assumed to do anything. */
   boolean declaresFlags();
 
   Set<Script.Flag> flags();

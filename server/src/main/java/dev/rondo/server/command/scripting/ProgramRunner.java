@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
-/** Runs programs for EVAL and FCALL: the gates before, the lane, and the reply. */
+/** Runs programs for EVAL and FCALL: checks the call, runs it on a script thread, and replies. */
 final class ProgramRunner {
   private static final int KEY_COUNT = 2;
   private static final int FIRST_KEY = 3;
@@ -71,7 +71,7 @@ final class ProgramRunner {
   /**
    * Runs a program and answers with what it returns.
    *
-   * @param keyCount how many of the arguments behind their number are keys
+   * @param keyCount how many of the arguments after their number are keys
    */
   void run(Invocation call, Program program, int keyCount, boolean readOnly) {
     boolean mayWrite = !program.is(Script.Flag.NO_WRITES);
@@ -105,9 +105,7 @@ final class ProgramRunner {
         (ended, out) -> answer(call, ended, out));
   }
 
-  /**
-   * Does something on a lane, to which EXEC has brought us already, and answers with the result.
-   */
+  /** Runs work on a script thread, where EXEC already is, and replies with the result. */
   <T> void onLane(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     if (lanes.current() == null) {
@@ -123,7 +121,7 @@ final class ProgramRunner {
     ScriptLane lane = lanes.current();
     Execution execution = lane == null ? null : lane.execution();
     if (lane == null || execution == null) {
-      throw new IllegalStateException("a script outside of its lanes");
+      throw new IllegalStateException("a script outside of a script thread");
     }
     LuaState lua = lane.lua();
     ScriptCommands commands =
@@ -151,7 +149,7 @@ final class ProgramRunner {
     }
   }
 
-  /** What a script selects is its own matter, and so is the protocol it chooses. */
+  /** A script's SELECT and protocol version do not affect its client. */
   private static Session session(Invocation call, long nowMillis, Execution execution) {
     Session client = call.session();
     Session session = new Session(client.id(), client.connection(), nowMillis, client.account());

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a script asks of the server, run on its behalf: commands, after gates of their own, on the
- * transaction that the script is. One for each run, on the run's thread.
+ * Checks the commands that a script calls, and runs them in the script's transaction. One instance
+ * per run, used on the run's thread.
  */
 final class ScriptCommands implements ScriptHost, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("dev.rondo.script");

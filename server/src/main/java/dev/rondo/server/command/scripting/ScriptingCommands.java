@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** The rows of EVAL, EVALSHA, EVAL_RO, EVALSHA_RO, SCRIPT, FCALL, FCALL_RO and FUNCTION. */
+/** Declares EVAL, EVALSHA, EVAL_RO, EVALSHA_RO, SCRIPT, FCALL, FCALL_RO and FUNCTION. */
 public final class ScriptingCommands {
   private static final String WORST =
       "We cannot tell how the keys will be used so we assume the worst, ";
@@ -84,7 +84,7 @@ public final class ScriptingCommands {
     this.functions = new FunctionCommands(lanes, transactions, libraries, seen, exchange, loader);
   }
 
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         writing("eval", call -> eval.eval(call, false))
@@ -156,14 +156,14 @@ public final class ScriptingCommands {
                 .tips("request_policy:all_shards", "response_policy:agg_logical_and")
                 .complexity("O(N) with N scripts")
                 .since("2.6.0")
-                .summary("Returns which scripts the server knows."),
+                .summary("Returns which of the given scripts are cached."),
             row("flush", -2, this::flush)
                 .flags(NOSCRIPT, EVERYWHERE)
                 .repeatable()
                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N) with N known scripts")
                 .since("2.6.0")
-                .summary("Forgets all scripts."),
+                .summary("Empties the script cache."),
             row("help", 2, HELP)
                 .flags(LOADING, STALE)
                 .since("5.0.0")
@@ -183,7 +183,7 @@ public final class ScriptingCommands {
                 .summary("Loads a script into the cache."))
         .since("2.6.0")
         .complexity("Depends on the subcommand")
-        .summary("Manages the scripts that the server knows.");
+        .summary("Manages the script cache.");
   }
 
   private static CommandSpec row(String name, int arity, Handler handler) {
@@ -191,8 +191,8 @@ public final class ScriptingCommands {
   }
 
   /**
-   * A user who debugs a script expects no lasting changes, and redis-cli ignores the refusal. So
-   * this client may run no scripts from then on.
+   * A debugging user expects the script's changes to be discarded, and redis-cli ignores this
+   * error. So all further scripts of the client are refused.
    */
   private static void debug(Invocation call) {
     if (call.argumentIs(2, "no")) {

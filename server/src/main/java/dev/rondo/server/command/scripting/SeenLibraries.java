@@ -32,7 +32,7 @@ final class SeenLibraries {
   }
 
   /**
-   * Looks whether a library can be loaded without REPLACE, before its code is run.
+   * Checks whether a library can be loaded without REPLACE, before its code is run.
    *
    * @throws CommandException when there is one of that name
    */

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The rows of the commands on sets. */
+/** Declares the commands on sets. */
 public final class SetCommands {
   private static final KeySpec LOOK = KeySpec.one("RO");
   private static final KeySpec READ = KeySpec.one("RO", "access");
@@ -36,7 +36,7 @@ public final class SetCommands {
     this.random = new RandomMembers(random);
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     List<CommandSpec> rows = new ArrayList<>();
     rows.addAll(writes());
@@ -53,17 +53,17 @@ public final class SetCommands {
             .repeatable()
             .keys(KeySpec.one("RW", "insert"))
             .complexity(PER_MEMBER)
-            .summary("Puts members into a set, and returns how many of them are new."),
+            .summary("Adds members to a set, and returns how many are new."),
         row("smove", 4, MemberCommands::smove)
             .flags(WRITE, FAST)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
-            .summary("Takes a member out of one set and puts it into another."),
+            .summary("Moves a member from one set to another."),
         row("srem", -3, MemberCommands::srem)
             .flags(WRITE, FAST)
             .repeatable()
             .keys(KeySpec.one("RW", "delete"))
             .complexity(PER_MEMBER)
-            .summary("Takes members out of a set, and with the last one removes the set."));
+            .summary("Removes members, and with the last one the set."));
   }
 
   private static List<CommandSpec> reads() {
@@ -75,7 +75,7 @@ public final class SetCommands {
         row("sismember", 3, MemberCommands::sismember)
             .flags(READONLY, FAST)
             .keys(LOOK)
-            .summary("Returns whether something is in a set."),
+            .summary("Tests whether a set has a member."),
         row("smembers", 2, MemberCommands::smembers)
             .flags(READONLY)
             .keys(READ)
@@ -87,14 +87,14 @@ public final class SetCommands {
             .keys(READ)
             .since("6.2.0")
             .complexity(PER_MEMBER)
-            .summary("Checks for several values whether each is in a set."),
+            .summary("Tests whether a set has each of several members."),
         row("sscan", -3, MemberCommands::sscan)
             .flags(READONLY)
             .keys(READ)
             .tips("nondeterministic_output")
             .since("2.8.0")
-            .complexity("O(1) a call, O(N) for a whole walk with N members")
-            .summary("Walks through the members of a set, some at each call."));
+            .complexity("O(1) per call, O(N) for a full iteration with N members")
+            .summary("Iterates over the members of a set with a cursor."));
   }
 
   private List<CommandSpec> drawing() {
@@ -104,7 +104,7 @@ public final class SetCommands {
             .keys(TAKE)
             .tips("nondeterministic_output")
             .complexity(PER_SIZE)
-            .summary("Takes members drawn at random out of a set."),
+            .summary("Removes and returns random members of a set."),
         row("srandmember", -2, random::srandmember)
             .flags(READONLY)
             .keys(READ)
@@ -117,13 +117,13 @@ public final class SetCommands {
     return List.of(
         answering("sdiff", SetAlgebra::difference)
             .complexity(PER_ALL)
-            .summary("Returns what is in the first set and in none of the others."),
+            .summary("Returns the difference between the first set and the others."),
         storing(Events.SDIFFSTORE, KeySpec.one("OW", "update"), SetAlgebra::difference)
             .complexity(PER_ALL)
-            .summary("Makes a key a set of what is in the first set and in none of the others."),
+            .summary("Stores the difference between the first set and the others."),
         answering("sinter", SetAlgebra::intersection)
             .complexity(PER_SMALLEST)
-            .summary("Returns what several sets have in common."),
+            .summary("Returns the intersection of sets."),
         row("sintercard", -3, AlgebraCommands::sintercard)
             .flags(READONLY)
             .keys(
@@ -134,16 +134,16 @@ public final class SetCommands {
                     null))
             .since("7.0.0")
             .complexity(PER_SMALLEST)
-            .summary("Counts what several sets have in common."),
+            .summary("Counts the members of the intersection of sets."),
         storing(Events.SINTERSTORE, KeySpec.one("RW", "update"), SetAlgebra::intersection)
             .complexity(PER_SMALLEST)
-            .summary("Makes a key a set of what several sets have in common."),
+            .summary("Stores the intersection of sets."),
         answering("sunion", SetAlgebra::union)
             .complexity(PER_ALL)
-            .summary("Returns what is in any of several sets."),
+            .summary("Returns the union of sets."),
         storing(Events.SUNIONSTORE, KeySpec.one("OW", "update"), SetAlgebra::union)
             .complexity(PER_ALL)
-            .summary("Makes a key a set of what is in any of several sets."));
+            .summary("Stores the union of sets."));
   }
 
   private static CommandSpec answering(String name, SetAlgebra.Operation operation) {

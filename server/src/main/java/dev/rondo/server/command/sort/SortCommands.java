@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * SORT and SORT_RO.
  *
- * <p>Which keys patterns name follows from what the key holds, so it is read first; then it and
- * those keys are looked at together. When it names other keys by then, that begins again.
+ * <p>The keys of BY and GET patterns depend on the source's items, so the source is read first.
+ * Then one transaction reads the source and those keys. If the source refers to other keys by then,
+ * the command is retried.
  */
 public final class SortCommands {
   /** How often it begins again before it gives up. */
@@ -48,7 +49,7 @@ public final class SortCommands {
   private static final String COMPLEXITY =
       "O(N+M*log(M)) with N items, M of them answered; O(N) when nothing is sorted";
 
-  /** All rows. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("sort", -2, CommandGroup.GENERIC, call -> sort(call, true))
@@ -68,7 +69,7 @@ public final class SortCommands {
             .movableKeys(SortCommands::keyUses)
             .readsUnnamedKeys(SortCommands::lookingElsewhere)
             .complexity(COMPLEXITY)
-            .summary("Sorts a list, a set or a sorted set, and may store what comes out."),
+            .summary("Sorts a list, a set or a sorted set, and may store the result."),
         CommandSpec.named("sort_ro", -2, CommandGroup.GENERIC, call -> sort(call, false))
             .flags(READONLY, WHOLE_KEYSPACE)
             .categories("dangerous", "list", "set", "sortedset")
@@ -196,7 +197,7 @@ public final class SortCommands {
       readSource();
     }
 
-    /** Nothing when the source names other keys than were thought. */
+    /** Empty if the source refers to other keys than expected. */
     private Optional<List<Optional<byte[]>>> sorted(Transaction.View view, Set<Key> keys) {
       Entry entry = view.read(source);
       if (!keys.containsAll(Sorting.keys(query, database, entry))) {
@@ -227,7 +228,7 @@ public final class SortCommands {
       }
     }
 
-    /** What goes wrong on the way is answered, as it is where a handler runs at once. */
+    /** Turns a failure into the error reply, as for a synchronous handler. */
     private void attempt(Runnable step) {
       try {
         step.run();

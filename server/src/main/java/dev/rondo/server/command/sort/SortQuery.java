@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param descending DESC
  * @param alphabetic ALPHA: by bytes instead of numbers
- * @param offset how many are passed over
+ * @param offset how many are skipped
  * @param count how many are taken, negative for all
  * @param by BY: what is sorted by instead of the items; null for the items
  * @param keepsOrder whether items stay in the order they have: a BY named something that is the
@@ -31,7 +31,7 @@ record SortQuery(
     List<SortPattern> get,
     int target) {
   /**
-   * Reads the arguments behind the key.
+   * Reads the arguments after the key.
    *
    * @param mayStore whether STORE is known
    */

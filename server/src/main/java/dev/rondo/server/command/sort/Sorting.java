@@ -54,7 +54,7 @@ final class Sorting {
   /**
    * The items of an entry in the order they have: a sorted set's by score, a set's by bytes.
    *
-   * @throws CommandException WRONGTYPE when it is no list, set or sorted set
+   * @throws CommandException WRONGTYPE when it is not a list, set or sorted set
    */
   static List<byte[]> items(@Nullable Entry entry) {
     List<byte[]> items = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param range which members
  * @param reverse whether the highest score comes first
- * @param offset how many of them are passed over
+ * @param offset how many of them are skipped
  * @param count how many are shown at most, negative for all
  * @param withScores whether scores are shown, too
  */
@@ -36,9 +36,9 @@ record RangeQuery(
   /**
    * A form of the command.
    *
-   * @param options what may be said in it
-   * @param kind the kind of range when nothing is said
-   * @param reverse the direction when nothing is said
+   * @param options the options that it allows
+   * @param kind the default kind of range
+   * @param reverse the default direction
    */
   record Form(Set<Option> options, Kind kind, boolean reverse) {
     static final Form ZRANGE = new Form(Set.of(Option.values()), Kind.RANK, false);

@@ -1,10 +1,10 @@
 package dev.rondo.server.command.sortedsets;
 
 /**
- * Neighbours in a sorted set, by their ranks from the lowest score.
+ * A contiguous range of a sorted set, by their ranks from the lowest score.
  *
  * @param from the first rank
- * @param toExclusive the rank behind the last; the same as {@code from} for none
+ * @param toExclusive the rank after the last; the same as {@code from} for none
  */
 record RankSpan(int from, int toExclusive) {
   static final RankSpan NONE = new RankSpan(0, 0);
@@ -21,7 +21,7 @@ record RankSpan(int from, int toExclusive) {
    * What LIMIT leaves.
    *
    * @param reverse whether the span is walked from its last rank to the first
-   * @param offset how many are passed over; all of them when negative
+   * @param offset how many are skipped; all of them when negative
    * @param count how many are taken; all that are left when negative
    */
   RankSpan limited(boolean reverse, long offset, long count) {

@@ -56,7 +56,7 @@ public final class SortedSet {
     return size() == 0;
   }
 
-  /** The member of a rank; not to be changed. */
+  /** The member of a rank; must not be changed. */
   public byte[] member(int rank) {
     return order().key(rank);
   }
@@ -66,7 +66,7 @@ public final class SortedSet {
     return Scores.decode(value(rank));
   }
 
-  /** The score of a rank as {@link Scores} writes it; not to be changed. */
+  /** The score of a rank as {@link Scores} writes it; must not be changed. */
   byte[] value(int rank) {
     return order().value(rank);
   }

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** The rows of the commands on sorted sets. */
+/** Declares the commands on sorted sets. */
 public final class SortedSetCommands {
   private static final KeySpec LOOK = KeySpec.one("RO");
   private static final KeySpec READ = KeySpec.one("RO", "access");
@@ -49,7 +49,7 @@ public final class SortedSetCommands {
     this.members = new MemberCommands(random);
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return Stream.of(
             scores(),
@@ -113,13 +113,13 @@ public final class SortedSetCommands {
             .keys(READ)
             .since("2.0.0")
             .complexity(PER_LOOKUP)
-            .summary("Returns how many members stand before one, from the lowest score."),
+            .summary("Returns a member's rank, from the lowest score."),
         row("zrevrank", -3, MemberCommands.rank(true))
             .flags(READONLY, FAST)
             .keys(READ)
             .since("2.0.0")
             .complexity(PER_LOOKUP)
-            .summary("Returns how many members stand before one, from the highest score."),
+            .summary("Returns a member's rank, from the highest score."),
         row("zrandmember", -2, members::zrandmember)
             .flags(READONLY)
             .keys(READ)
@@ -132,8 +132,8 @@ public final class SortedSetCommands {
             .keys(READ)
             .tips("nondeterministic_output")
             .since("2.8.0")
-            .complexity("O(1) a call, O(N) for a whole walk with N members")
-            .summary("Walks through the members of a sorted set, some at each call."));
+            .complexity("O(1) per call, O(N) for a full iteration with N members")
+            .summary("Iterates over the members of a sorted set with a cursor."));
   }
 
   private static List<CommandSpec> ranges() {
@@ -143,7 +143,7 @@ public final class SortedSetCommands {
             .keys(READ)
             .since("1.2.0")
             .complexity(PER_RANGE)
-            .summary("Returns the members of a range of ranks, scores or bytes."),
+            .summary("Returns a range of members by rank, score or lexicographic order."),
         row("zrangestore", -5, RangeCommands::zrangestore)
             .flags(WRITE, DENYOOM)
             .keys(REPLACE, KeySpec.at(2, "RO", "access"))
@@ -162,7 +162,7 @@ public final class SortedSetCommands {
             .keys(READ)
             .since("2.8.9")
             .complexity(PER_LOOKUP)
-            .summary("Counts the members of a range of bytes."));
+            .summary("Counts the members of a lexicographic range."));
   }
 
   private static List<CommandSpec> oldRanges() {
@@ -170,7 +170,7 @@ public final class SortedSetCommands {
         oldRange("zrangebylex", RangeQuery.Kind.MEMBER, false)
             .since("2.8.9")
             .deprecated("6.2.0", "`ZRANGE` with the `BYLEX` argument")
-            .summary("Returns the members of a range of bytes."),
+            .summary("Returns the members of a lexicographic range."),
         oldRange("zrangebyscore", RangeQuery.Kind.SCORE, false)
             .since("1.0.5")
             .deprecated("6.2.0", "`ZRANGE` with the `BYSCORE` argument")
@@ -182,7 +182,7 @@ public final class SortedSetCommands {
         oldRange("zrevrangebylex", RangeQuery.Kind.MEMBER, true)
             .since("2.8.9")
             .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYLEX` arguments")
-            .summary("Returns the members of a range of bytes, the highest first."),
+            .summary("Returns the members of a lexicographic range, the highest first."),
         oldRange("zrevrangebyscore", RangeQuery.Kind.SCORE, true)
             .since("2.2.0")
             .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYSCORE` arguments")
@@ -201,7 +201,7 @@ public final class SortedSetCommands {
         removal("zremrangebylex", RangeCommands::zremrangebylex)
             .repeatable()
             .since("2.8.9")
-            .summary("Removes the members of a range of bytes."),
+            .summary("Removes the members of a lexicographic range."),
         removal("zremrangebyrank", RangeCommands::zremrangebyrank)
             .since("2.0.0")
             .summary("Removes the members of a range of ranks."),
@@ -219,16 +219,16 @@ public final class SortedSetCommands {
     return List.of(
         shown("zdiff", CombineCommands.show(CombineCommands::difference, Kind.SHOW_DIFFERENCE))
             .since("6.2.0")
-            .summary("Returns the members of one sorted set that others do not have."),
+            .summary("Returns the difference between the first sorted set and the others."),
         shown("zinter", CombineCommands.show(CombineCommands::intersection, Kind.SHOW))
             .since("6.2.0")
-            .summary("Returns the members that several sorted sets have in common."),
+            .summary("Returns the intersection of sorted sets."),
         shown("zintercard", CombineCommands::zintercard)
             .since("7.0.0")
-            .summary("Counts the members that several sorted sets have in common."),
+            .summary("Counts the members of the intersection of sorted sets."),
         shown("zunion", CombineCommands.show(CombineCommands::union, Kind.SHOW))
             .since("6.2.0")
-            .summary("Returns the members that any of several sorted sets has."));
+            .summary("Returns the union of sorted sets."));
   }
 
   private static CommandSpec shown(String name, Handler handler) {
@@ -245,18 +245,18 @@ public final class SortedSetCommands {
                 CombineCommands.store(
                     CombineCommands::difference, Kind.STORE_DIFFERENCE, Events.ZDIFFSTORE))
             .since("6.2.0")
-            .summary("Stores the members of one sorted set that others do not have."),
+            .summary("Stores the difference between the first sorted set and the others."),
         stored(
                 "zinterstore",
                 CombineCommands.store(
                     CombineCommands::intersection, Kind.STORE, Events.ZINTERSTORE))
             .since("2.0.0")
-            .summary("Stores the members that several sorted sets have in common."),
+            .summary("Stores the intersection of sorted sets."),
         stored(
                 "zunionstore",
                 CombineCommands.store(CombineCommands::union, Kind.STORE, Events.ZUNIONSTORE))
             .since("2.0.0")
-            .summary("Stores the members that any of several sorted sets has."));
+            .summary("Stores the union of sorted sets."));
   }
 
   private static CommandSpec stored(String name, Handler handler) {
@@ -279,21 +279,22 @@ public final class SortedSetCommands {
             .keys(numbered(2, "RW", "access", "delete"))
             .since("7.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes members out of the first of several sorted sets, and waits for some."),
+            .summary(
+                "Pops members from the first non-empty sorted set; blocks while all are empty."),
         row("bzpopmax", -3, SortedSetPops.blockingPop(false))
             .flags(WRITE, NOSCRIPT, FAST)
             .waitsFor(DataType.SORTED_SET, LAST)
             .keys(TAKE_ALL)
             .since("5.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes the member with the highest score, and waits for one."),
+            .summary("Pops the member with the highest score; blocks while there is none."),
         row("bzpopmin", -3, SortedSetPops.blockingPop(true))
             .flags(WRITE, NOSCRIPT, FAST)
             .waitsFor(DataType.SORTED_SET, LAST)
             .keys(TAKE_ALL)
             .since("5.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes the member with the lowest score, and waits for one."));
+            .summary("Pops the member with the lowest score; blocks while there is none."));
   }
 
   private static List<CommandSpec> pops() {
@@ -303,19 +304,19 @@ public final class SortedSetCommands {
             .keys(numbered(1, "RW", "access", "delete"))
             .since("7.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes members out of the first of several sorted sets that has some."),
+            .summary("Pops members from the first non-empty sorted set."),
         row("zpopmax", -2, SortedSetPops.zpop(false))
             .flags(WRITE, FAST)
             .keys(TAKE)
             .since("5.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes the members with the highest scores out of a sorted set."),
+            .summary("Pops the members with the highest scores."),
         row("zpopmin", -2, SortedSetPops.zpop(true))
             .flags(WRITE, FAST)
             .keys(TAKE)
             .since("5.0.0")
             .complexity(PER_WRITE)
-            .summary("Takes the members with the lowest scores out of a sorted set."));
+            .summary("Pops the members with the lowest scores."));
   }
 
   private static KeySpec numbered(int position, String... flags) {

@@ -25,7 +25,7 @@ public final class SortedSetPops {
    *
    * @param lowest whether those with the lowest scores are taken, the lowest first
    * @param count how many at most
-   * @throws CommandException WRONGTYPE when the entry is no sorted set
+   * @throws CommandException WRONGTYPE when the entry is not a sorted set
    */
   public static Change<List<ScoredMember>> pop(
       @Nullable Entry current, boolean lowest, long count) {
@@ -54,7 +54,7 @@ public final class SortedSetPops {
             if (counted || taken.isEmpty()) {
               ScoredReplies.write(taken, true, out);
             } else {
-              // One member alone is no pair in a list, in RESP3 either.
+              // A single member is not nested in a list of pairs, even in RESP3.
               out.array(2);
               out.bulk(taken.get(0).member());
               out.real(taken.get(0).score());

@@ -5,7 +5,7 @@ import dev.rondo.server.text.Numbers;
 import dev.rondo.server.text.Ranges;
 import java.util.Arrays;
 
-/** Which members of a sorted set a command is about; they are always neighbours. */
+/** A contiguous range of a sorted set, as a command specifies it. */
 sealed interface SortedSetRange {
   /** Where a range lies in a sorted set. */
   RankSpan in(SortedSet set);
@@ -21,7 +21,7 @@ sealed interface SortedSetRange {
     /**
      * Reads the ends.
      *
-     * @throws dev.rondo.server.text.InvalidValueException when one is no integer
+     * @throws dev.rondo.server.text.InvalidValueException when one is not an integer
      */
     static ByRank parse(byte[] start, byte[] end, boolean reverse) {
       return new ByRank(Numbers.parseLong(start), Numbers.parseLong(end), reverse);
@@ -42,7 +42,7 @@ sealed interface SortedSetRange {
     /**
      * Reads the ends, each a number, behind a bracket if the end itself is left out.
      *
-     * @throws CommandException when one is no number
+     * @throws CommandException when one is not a number
      */
     static ByScore parse(byte[] min, byte[] max) {
       return new ByScore(number(min), isOpen(min), number(max), isOpen(max));

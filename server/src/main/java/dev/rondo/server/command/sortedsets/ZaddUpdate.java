@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ZaddUpdate(ZaddOptions options, List<ScoredMember> members)
     implements Update<ZaddUpdate.Result> {
   /**
-   * What came of it.
+   * The outcome of it.
    *
    * @param added how many members are new
    * @param changed how many others have another score than before

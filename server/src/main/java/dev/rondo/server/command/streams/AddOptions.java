@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param trim what is cut off
  * @param create whether XADD makes a stream that is missing
  * @param id what XADD is asked for; null for any
- * @param next the position of the first argument behind options and id
+ * @param next the position of the first argument after options and id
  */
 record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int next) {
   /** Reads the options of XADD up to the id. */

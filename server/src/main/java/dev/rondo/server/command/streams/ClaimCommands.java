@@ -12,7 +12,7 @@ import dev.rondo.storage.stream.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** XCLAIM and XAUTOCLAIM: pending entries change hands. */
+/** XCLAIM and XAUTOCLAIM: transfer pending entries to another consumer. */
 final class ClaimCommands {
   private static final long DEFAULT_COUNT = 100;
 
@@ -111,7 +111,7 @@ final class ClaimCommands {
   /**
    * What XAUTOCLAIM did.
    *
-   * @param cursor where the next one goes on; the lowest id at the end
+   * @param cursor where the next one continues; the lowest id at the end
    * @param deleted entries that were pending and are not there any more
    */
   private record Swept(StreamId cursor, Claimed claimed, List<StreamId> deleted) {

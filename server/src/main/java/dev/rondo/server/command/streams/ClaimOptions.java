@@ -11,15 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What XCLAIM is asked for, behind key, group and consumer.
+ * The arguments of XCLAIM after key, group and consumer.
  *
  * @param minIdleMillis for how long entries have been pending at least; 0 for any time
  * @param ids the entries
- * @param deliveredMillis when they are said to have been delivered; -1 for now
- * @param deliveries how often they are said to have been delivered; -1 for once more
+ * @param deliveredMillis the delivery time to set; -1 for now
+ * @param deliveries the delivery count to set; -1 for once more
  * @param force whether entries that are not pending are claimed, too
  * @param justId whether ids alone are answered
- * @param lastId up to where the group has come at least
+ * @param lastId the lower bound for the group's last delivered id
  */
 record ClaimOptions(
     long minIdleMillis,

@@ -200,7 +200,7 @@ final class GroupCommands {
     return group;
   }
 
-  /** That a stream has no group as a call names it behind its key. */
+  /** The error for a missing group, which the call names after its key. */
   static CommandException noGroup(Invocation call) {
     return new CommandException(
         "NOGROUP No such consumer group '%s' for key name '%s'"

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one command changes in a consumer group, as edits of elements.
  *
- * <p>A pending entry stands twice, by its id and with its consumer. Both elements are always
- * written by the same write: so whatever nodes did at the same time, an entry stands with exactly
- * those consumers that the siblings of the other element name.
+ * <p>A pending entry is stored twice: under its id, and under its consumer. One write always
+ * changes both elements. So even after concurrent writes, an entry is stored under exactly the
+ * consumers that the siblings of its id's element name.
  */
 final class GroupEdits {
   private final GroupView group;
@@ -42,7 +42,7 @@ final class GroupEdits {
     return here == null ? group.delivery(id) : here.orElse(null);
   }
 
-  /** Hands an entry to a consumer, whosever it was. */
+  /** Assigns an entry to a consumer, replacing any previous owner. */
   void deliver(StreamId id, StreamDelivery delivery) {
     removeFromOwners(id);
     edits.put(StreamKeys.pending(group.name(), id), delivery.encode());
@@ -78,14 +78,14 @@ final class GroupEdits {
     edits.put(StreamKeys.consumer(group.name(), name), state.encode());
   }
 
-  /** Notes that a consumer asked for something, which may be what makes it one. */
+  /** Records a consumer's activity, and creates the consumer if necessary. */
   void seen(byte[] name, boolean gotSomething, long nowMillis) {
     StreamConsumer before = group.consumer(name);
     long active = before == null ? StreamConsumer.NEVER : before.activeMillis();
     putConsumer(name, new StreamConsumer(nowMillis, gotSomething ? nowMillis : active));
   }
 
-  /** Removes a consumer with its pending entries; answers how many these were. */
+  /** Removes a consumer with its pending entries; returns how many these were. */
   int removeConsumer(byte[] name) {
     int removed = 0;
     for (StreamId id : group.standingWith(name)) {

@@ -50,7 +50,7 @@ final class GroupView {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Consumer(byte[] name, StreamConsumer state) {}
 
-  /** Not to be changed. */
+  /** Must not be changed. */
   byte[] name() {
     return name;
   }
@@ -164,7 +164,7 @@ final class GroupView {
     return found;
   }
 
-  /** The ids of all entries that stand with a consumer, also if they are another one's. */
+  /** The ids of all entries stored under a consumer, including those that another one owns. */
   List<StreamId> standingWith(byte[] consumer) {
     Span span = ownedSpan(consumer);
     List<StreamId> ids = new ArrayList<>(span.size());

@@ -79,7 +79,7 @@ final class PendingCommands {
   }
 
   /**
-   * The group that a call names behind its key.
+   * The group that a call names after its key.
    *
    * @throws CommandException NOGROUP
    */

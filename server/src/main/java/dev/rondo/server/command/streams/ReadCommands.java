@@ -199,7 +199,7 @@ final class ReadCommands {
       StreamGroup state = group.state();
       List<StreamEntry> entries = stream.after(state.lastDeliveredId(), options.count());
       if (entries.isEmpty()) {
-        // One that waits tries again and again; its attempts must not be news to others.
+        // A blocked client retries repeatedly; its attempts must not count as changes.
         if (!options.waits() || group.consumer(reader.consumer()) == null) {
           changes.seen(reader.consumer(), false, nowMillis);
         }

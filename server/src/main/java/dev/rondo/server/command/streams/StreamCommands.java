@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The rows of the commands on streams. */
+/** Declares the commands on streams. */
 public final class StreamCommands {
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final KeySpec UPDATE = KeySpec.one("RW", "update");
@@ -39,7 +39,7 @@ public final class StreamCommands {
     this.info = new InfoCommands(clock);
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return Stream.of(writes(), reads(), waits(), pending(), List.of(groups(), info()))
         .flatMap(List::stream)
@@ -53,14 +53,14 @@ public final class StreamCommands {
             .keys(UPDATE.withNotes("Trimming makes it an update, though it inserts"))
             .tips(UNCERTAIN)
             .complexity("O(log(N)), and as much for each entry that is cut off")
-            .summary("Adds an entry behind all others, and makes the stream if need be."),
+            .summary("Appends an entry, and creates the stream if necessary."),
         row("xtrim", -4, EntryCommands::xtrim)
             .flags(WRITE)
             .repeatable()
             .keys(DELETE)
             .tips(UNCERTAIN)
             .complexity("O(log(N)) for each entry that is cut off")
-            .summary("Cuts the oldest entries off."),
+            .summary("Removes the oldest entries."),
         row("xdel", -3, EntryCommands::xdel)
             .flags(WRITE, FAST)
             .repeatable()
@@ -102,14 +102,14 @@ public final class StreamCommands {
             .keys(streams(1))
             .movableKeys(ReadOptions::keyUses)
             .complexity(PER_ANSWER)
-            .summary("Returns the entries of streams behind given ids, and may wait for some."),
+            .summary("Returns the entries of streams after given ids; may block."),
         row("xreadgroup", -7, ReadCommands::xreadgroup)
             .flags(WRITE)
             .waits(new ReadWaiting(true))
             .keys(streams(4))
             .movableKeys(ReadOptions::keyUses)
             .complexity(PER_ANSWER)
-            .summary("Hands entries that nobody of a group has got to one of its consumers."));
+            .summary("Delivers a group's new entries to one of its consumers."));
   }
 
   private static KeySpec streams(int from) {
@@ -130,20 +130,20 @@ public final class StreamCommands {
             .keys(READ)
             .tips(UNCERTAIN)
             .complexity(PER_ANSWER)
-            .summary("Returns what is pending for a group."),
+            .summary("Returns the pending entries of a group."),
         row("xclaim", -6, ClaimCommands::xclaim)
             .flags(WRITE, FAST)
             .keys(UPDATE)
             .tips(UNCERTAIN)
             .complexity(PER_ID)
-            .summary("Makes pending entries another consumer's."),
+            .summary("Transfers pending entries to another consumer."),
         row("xautoclaim", -6, ClaimCommands::xautoclaim)
             .flags(WRITE, FAST)
             .keys(DELETE)
             .tips(UNCERTAIN)
             .since("6.2.0")
             .complexity("O(log(N)) for each entry that it looks at, at most ten times COUNT")
-            .summary("Makes entries that have been pending for long another consumer's."));
+            .summary("Transfers long-pending entries to another consumer."));
   }
 
   private static CommandSpec groups() {
@@ -161,7 +161,7 @@ public final class StreamCommands {
                 .keys(KeySpec.at(2, "RW", "insert"))
                 .since("6.2.0")
                 .complexity(LOOK_UP)
-                .summary("Makes a consumer of a group."),
+                .summary("Creates a consumer in a group."),
             row("xgroup|delconsumer", 5, GroupCommands::deleteConsumer)
                 .flags(WRITE)
                 .repeatable()
@@ -182,7 +182,7 @@ public final class StreamCommands {
                 .repeatable()
                 .keys(KeySpec.at(2, "RW", "update"))
                 .complexity(LOOK_UP)
-                .summary("Returns up to where a group has come."))
+                .summary("Sets the last delivered id of a group."))
         .complexity("Depends on the subcommand")
         .since("5.0.0")
         .summary("Manages the groups of a stream.");

@@ -68,7 +68,7 @@ final class StreamEdits {
     return last.sequence() == -1 ? null : last.nextOrNull();
   }
 
-  /** Cuts entries off the beginning, also the one just added; answers how many. */
+  /** Cuts entries off the beginning, also the one just added; returns how many. */
   int trim(Trim trim) {
     StreamId last = added;
     int length = stream.length() + (last == null ? 0 : 1);
@@ -83,7 +83,7 @@ final class StreamEdits {
     return excess;
   }
 
-  /** Deletes entries; answers how many there were. */
+  /** Deletes entries; returns how many there were. */
   int delete(List<StreamId> ids) {
     int deleted = 0;
     StreamId highest = figures.maxDeletedId();

@@ -9,7 +9,7 @@ import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** Counting in strings that spell a number: INCR, DECR, INCRBY, DECRBY, INCRBYFLOAT. */
+/** Strings as counters: INCR, DECR, INCRBY, DECRBY, INCRBYFLOAT. */
 final class CounterCommands {
   private CounterCommands() {}
 

@@ -67,7 +67,7 @@ final class Expiry {
    *
    * @param command the name an error mentions
    * @throws CommandException when the number is zero, negative, or gives a time beyond 64 bits
-   * @throws dev.rondo.server.text.InvalidValueException when it is no integer
+   * @throws dev.rondo.server.text.InvalidValueException when it is not an integer
    */
   long atMillis(long nowMillis, String command) {
     long count = Numbers.parseLong(number);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** The rows of the commands on strings. */
+/** Declares the commands on strings. */
 public final class StringCommands {
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final KeySpec READ_AND_UPDATE = KeySpec.one("RW", "access", "update");
@@ -33,7 +33,7 @@ public final class StringCommands {
     this.lcs = new LcsCommand(limit);
   }
 
-  /** All rows of the family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     List<CommandSpec> rows = new ArrayList<>();
     rows.addAll(wholeValues());
@@ -49,18 +49,18 @@ public final class StringCommands {
         row("get", 2, GetCommand::get)
             .flags(READONLY, FAST)
             .keys(READ)
-            .summary("Returns the string a key holds."),
+            .summary("Returns the value of a string."),
         row("getdel", 2, GetCommand::getdel)
             .flags(WRITE, FAST)
             .keys(KeySpec.one("RW", "access", "delete"))
             .since("6.2.0")
-            .summary("Returns the string a key holds, and deletes the key."),
+            .summary("Returns the value of a string, and deletes the key."),
         row("getex", -2, GetCommand::getex)
             .flags(WRITE, FAST)
             .repeatableWhen(args -> !Bytes.containsWord(args, 2, "EXAT", "PXAT"))
             .keys(READ_AND_UPDATE.withNotes("RW and UPDATE because it changes the TTL"))
             .since("6.2.0")
-            .summary("Returns the string a key holds, and sets or removes its expiry."),
+            .summary("Returns the value of a string, and sets or removes its expiry."),
         row("set", -3, SetCommand::set)
             .flags(WRITE, DENYOOM)
             .repeatableWhen(args -> !Bytes.containsWord(args, 3, "NX", "XX", "GET"))
@@ -68,7 +68,7 @@ public final class StringCommands {
                 KeySpec.one("RW", "access", "update", "variable_flags")
                     .withNotes("RW and ACCESS due to the optional `GET` argument"))
             .keyFlags(args -> Bytes.containsWord(args, 3, "GET") ? READ_AND_UPDATE : REPLACE)
-            .summary("Makes a key a string, on a condition and with an expiry if asked."));
+            .summary("Sets a string, optionally with a condition and an expiry."));
   }
 
   private static List<CommandSpec> settersWithOneOption() {
@@ -77,26 +77,26 @@ public final class StringCommands {
             .flags(WRITE, DENYOOM, FAST)
             .keys(READ_AND_UPDATE)
             .deprecated("6.2.0", "`SET` with the `!GET` argument")
-            .summary("Makes a key a string and answers the one it held before."),
+            .summary("Sets a string and returns its old value."),
         row("psetex", 4, SetCommand::psetex)
             .flags(WRITE, DENYOOM)
             .repeatable()
             .keys(REPLACE)
             .deprecated("2.6.12", "`SET` with the `PX` argument")
             .since("2.6.0")
-            .summary("Makes a key a string that expires after some milliseconds."),
+            .summary("Sets a string with a time to live in milliseconds."),
         row("setex", 4, SetCommand::setex)
             .flags(WRITE, DENYOOM)
             .repeatable()
             .keys(REPLACE)
             .deprecated("2.6.12", "`SET` with the `EX` argument")
             .since("2.0.0")
-            .summary("Makes a key a string that expires after some seconds."),
+            .summary("Sets a string with a time to live in seconds."),
         row("setnx", 3, SetCommand::setnx)
             .flags(WRITE, DENYOOM, FAST)
             .keys(KeySpec.one("OW", "insert"))
             .deprecated("2.6.12", "`SET` with the `NX` argument")
-            .summary("Makes a key a string unless it exists."));
+            .summary("Sets a string unless the key exists."));
   }
 
   private List<CommandSpec> severalKeys() {
@@ -112,7 +112,7 @@ public final class StringCommands {
             .keys(KeySpec.allFrom(1, 1, "RO", "access"))
             .complexity("O(N) for N keys")
             .tips("request_policy:multi_shard")
-            .summary("Returns the strings several keys hold."),
+            .summary("Returns the values of several strings."),
         row("mset", -3, MultiKeyCommands::mset)
             .flags(WRITE, DENYOOM)
             .repeatable()
@@ -120,27 +120,27 @@ public final class StringCommands {
             .since("1.0.1")
             .complexity("O(N) for N keys")
             .tips("request_policy:multi_shard", "response_policy:all_succeeded")
-            .summary("Makes several keys strings at once."),
+            .summary("Sets several strings at once."),
         row("msetnx", -3, MultiKeyCommands::msetnx)
             .flags(WRITE, DENYOOM)
             .keys(KeySpec.allFrom(1, 2, "OW", "insert"))
             .since("1.0.1")
             .complexity("O(N) for N keys")
             .tips("request_policy:multi_shard", "response_policy:agg_min")
-            .summary("Makes several keys strings at once, unless one of them exists."));
+            .summary("Sets several strings at once, unless one of the keys exists."));
   }
 
   private static List<CommandSpec> counters() {
     return List.of(
-        counter("decr", 2, CounterCommands::decr).summary("Takes one from a whole number."),
+        counter("decr", 2, CounterCommands::decr).summary("Decrements an integer by one."),
         counter("decrby", 3, CounterCommands::decrby)
-            .summary("Takes a whole number from the one a key holds."),
-        counter("incr", 2, CounterCommands::incr).summary("Adds one to a whole number."),
+            .summary("Decrements an integer by a given amount."),
+        counter("incr", 2, CounterCommands::incr).summary("Increments an integer by one."),
         counter("incrby", 3, CounterCommands::incrby)
-            .summary("Adds a whole number to the one a key holds."),
+            .summary("Increments an integer by a given amount."),
         counter("incrbyfloat", 3, CounterCommands::incrbyfloat)
             .since("2.6.0")
-            .summary("Adds a number with a fraction to the one a key holds."));
+            .summary("Increments a number by a floating-point amount."));
   }
 
   private List<CommandSpec> parts() {
@@ -150,20 +150,20 @@ public final class StringCommands {
             .keys(KeySpec.one("RW", "insert"))
             .since("2.0.0")
             .complexity("O(N) for a new value of N bytes")
-            .summary("Puts bytes behind the string a key holds."),
-        substring("getrange").since("2.4.0").summary("Returns a part of the string a key holds."),
+            .summary("Appends bytes to a string."),
+        substring("getrange").since("2.4.0").summary("Returns a part of a string."),
         row("setrange", 4, ranges::setrange)
             .flags(WRITE, DENYOOM)
             .repeatable()
             .keys(KeySpec.one("RW", "update"))
             .since("2.2.0")
             .complexity("O(N) for a new value of N bytes")
-            .summary("Overwrites a part of the string a key holds."),
+            .summary("Overwrites a part of a string."),
         row("strlen", 2, RangeCommands::strlen)
             .flags(READONLY, FAST)
             .keys(KeySpec.one("RO"))
             .since("2.2.0")
-            .summary("Returns how many bytes the string of a key has."),
+            .summary("Returns the length of a string in bytes."),
         substring("substr")
             .deprecated("2.0.0", "`GETRANGE`")
             .summary("Returns a part of a string: the old name of GETRANGE."));

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueuedTransaction {
   /**
-   * A queued command; it passed the gates.
+   * A queued command; it passed the dispatcher's checks.
    *
    * @param denial why its user may not run it any more; null when it may. It is answered where the
    *     client is connected, as if it named no keys
@@ -171,7 +171,7 @@ public final class QueuedTransaction {
     return commands.stream().filter(condition).toList();
   }
 
-  /** Whether it may be run again when it is unknown whether it already ran. */
+  /** Whether it may be retried when its outcome is unknown. */
   public boolean isRepeatable() {
     return watched.size() == 0
         && commands.stream().allMatch(queued -> queued.spec().isRepeatable(queued.arguments()));

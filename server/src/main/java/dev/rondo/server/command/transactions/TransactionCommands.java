@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of MULTI, DISCARD, WATCH and UNWATCH; EXEC's work is in {@link ExecCommand}. */
+/** Declares MULTI, DISCARD, WATCH and UNWATCH; EXEC's work is in {@link ExecCommand}. */
 public final class TransactionCommands {
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("multi", 1, TRANSACTIONS, TransactionCommands::multi)

@@ -168,7 +168,8 @@ final class BackupCommandsTest {
     assertThat(node.run("BACKUP", "WRITE", "20240101T000000000Z", "KEEP", "2"))
         .contains("copied-bytes");
     assertThat(directory.resolve("backups/20240101T000000000Z/000000000000000a/MANIFEST")).exists();
-    assertThat(node.run("BACKUP", "WRITE", "x")).startsWith("-ERR the name of a backup is its");
+    assertThat(node.run("BACKUP", "WRITE", "x"))
+        .startsWith("-ERR the name of a backup must be a timestamp");
     assertThat(node.run("BACKUP", "WRITE", "20240101T000000001Z", "KEEP", "0"))
         .isEqualTo("-ERR KEEP must be 1 or more\r\n");
     assertThat(node.run("BACKUP", "WRITE", "20240101T000000001Z", "DIRECTORY", "/etc"))

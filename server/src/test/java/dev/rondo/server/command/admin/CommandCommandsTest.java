@@ -149,8 +149,8 @@ final class CommandCommandsTest {
     assertThat(client.send("COMMAND DOCS echo nosuch GETSET"))
         .isEqualTo(
             "%2 $4 echo %4 $7 summary $26 Answers with its argument. $5 since $5 1.0.0 $5 group $10"
-                + " connection $10 complexity $4 O(1) $6 getset %7 $7 summary $56 Makes a key a"
-                + " string and answers the one it held before. $5 since $5 1.0.0 $5 group $6 string"
+                + " connection $10 complexity $4 O(1) $6 getset %7 $7 summary $40 Sets a"
+                + " string and returns its old value. $5 since $5 1.0.0 $5 group $6 string"
                 + " $10 complexity $4 O(1) $9 doc_flags ~1 +deprecated $16 deprecated_since $5"
                 + " 6.2.0 $11 replaced_by $30 `SET` with the `!GET` argument");
     assertThat(client.send("COMMAND DOCS acl"))
