@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** A well-behaved client that asks again and again, while others misbehave. */
+/** A well-behaved client that asks repeatedly, while others misbehave. */
 final class Bystander implements AutoCloseable {
 
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(30);

@@ -35,7 +35,7 @@ final class CrashWriter {
     return acknowledged;
   }
 
-  /** Goes on with the step after the last acknowledged one. */
+  /** Continues with the step after the last acknowledged one. */
   void writeUntilDisconnected(int port) {
     try (Jedis jedis = new Jedis("127.0.0.1", port, 30_000)) {
       while (true) {

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What DUMP of one server gives RESTORE of the other takes, for all types and encodings. */
+/** Each server's RESTORE accepts the other's DUMP, for all types and encodings. */
 class DumpExchangeTest {
 
   private static final List<Integer> SIZES = List.of(1, 2, 20, 200, 600);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class KeyspaceEventsTest extends AgainstEachServer {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** What comes twice comes within this time. */
+  /** Duplicates would arrive within this time. */
   private static final Duration GRACE = Duration.ofSeconds(2);
 
   @AfterEach
@@ -181,7 +181,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
             .atMost(LIMIT.plusMillis(withinMillis))
             .until(() -> collector.told().size() >= keys);
       }
-      // what comes twice would come now
+      // a duplicate would arrive now
       Awaitility.await()
           .during(GRACE)
           .atMost(LIMIT)

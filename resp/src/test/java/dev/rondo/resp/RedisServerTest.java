@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Asks a real redis-server 7.0, where there is one, whether our tables tell the truth. */
+/** Checks our tables against a real redis-server 7.0, if one is installed. */
 @EnabledIf("dev.rondo.resp.RedisServer#isInstalled")
 class RedisServerTest {
 

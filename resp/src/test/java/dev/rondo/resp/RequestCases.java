@@ -18,7 +18,7 @@ final class RequestCases {
    *
    * @param authenticated whether the client sends AUTH first
    * @param requests what is understood of {@code input}
-   * @param error what it ends with; null when the connection goes on
+   * @param error what it ends with; null when the connection continues
    */
   record Case(
       boolean authenticated, String input, List<List<String>> requests, @Nullable String error) {

@@ -48,7 +48,7 @@ public final class ClockComparison {
   private static final long FRESH_NANOS = 10_000 * NANOS_PER_MILLI;
 
   /** How long commands wait after the start for a time that the nodes agree on. */
-  private static final long PATIENCE_NANOS = 1000 * NANOS_PER_MILLI;
+  private static final long MAX_WAIT_NANOS = 1000 * NANOS_PER_MILLI;
 
   /** After this time without an agreement, the node does not wait for one any longer. */
   private static final long OVERDUE_NANOS = 60_000 * NANOS_PER_MILLI;
@@ -188,7 +188,7 @@ public final class ClockComparison {
   }
 
   private void askSome() {
-    List<Member> others = members.get().live().stream().filter(this::canTell).toList();
+    List<Member> others = members.get().live().stream().filter(this::supportsClockRequest).toList();
     int asked = Math.min(others.size(), Math.max(ASKED_A_ROUND, others.size() / ROUNDS_TO_ALL));
     for (int i = 0; i < asked; i++) {
       next = (next + 1) % others.size();
@@ -196,13 +196,13 @@ public final class ClockComparison {
     }
   }
 
-  private boolean canTell(Member member) {
+  private boolean supportsClockRequest(Member member) {
     return !member.id().equals(self) && member.messageLevel() >= Message.Clock.LEVEL;
   }
 
   /** Asks a node that has just become live. */
   public void met(Member member) {
-    if (canTell(member)) {
+    if (supportsClockRequest(member)) {
       ask(member);
     }
   }
@@ -286,9 +286,9 @@ public final class ClockComparison {
     if (outcome.isAgreed()) {
       clock.agreed();
     }
-    boolean hasWaited = nowNanos - startedNanos >= PATIENCE_NANOS;
+    boolean hasWaited = nowNanos - startedNanos >= MAX_WAIT_NANOS;
     isInDoubt &=
-        vote.majority().isEmpty() && !vote.isDivided() && nowNanos - jumpedNanos < PATIENCE_NANOS;
+        vote.majority().isEmpty() && !vote.isDivided() && nowNanos - jumpedNanos < MAX_WAIT_NANOS;
     ready = (clock.isAgreed() || hasWaited) && !isInDoubt;
     if (hasWaited && (vote.isDivided() || vote.majority().isPresent())) {
       nameWrongClocks(vote.isDivided());

@@ -87,7 +87,7 @@ final class TransactionWriter implements RowWriter {
           if (flushing.contains(node)) {
             outcomes.add(outcomeOfFlush(flushedAt));
           }
-          send(node, rows, new OutcomeOfAll(outcomes), lease, deadlineNanos);
+          send(node, rows, new BatchOutcome(outcomes), lease, deadlineNanos);
         });
   }
 
@@ -123,7 +123,7 @@ final class TransactionWriter implements RowWriter {
   }
 
   /** Passes the outcome of the message to the operation of each row. */
-  private record OutcomeOfAll(List<Outcome> rows) implements Outcome {
+  private record BatchOutcome(List<Outcome> rows) implements Outcome {
     @Override
     public void written() {
       rows.forEach(Outcome::written);

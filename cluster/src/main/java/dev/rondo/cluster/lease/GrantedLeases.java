@@ -50,8 +50,8 @@ final class GrantedLeases {
    *     slot of the sender since
    */
   record Answer(BitSet slots, long after, long changed) {
-    private static Answer refusal(Tenant tenant) {
-      return new Answer(new BitSet(), 0, tenant.changed);
+    private static Answer refusal(Requester requester) {
+      return new Answer(new BitSet(), 0, requester.changed);
     }
   }
 
@@ -79,7 +79,7 @@ final class GrantedLeases {
   }
 
   /** A node that requests leases. */
-  private static final class Tenant {
+  private static final class Requester {
     final long incarnation;
 
     /** Renewed for all slots at once. */
@@ -97,7 +97,7 @@ final class GrantedLeases {
     /** See {@link Answer#changed}. */
     long changed;
 
-    Tenant(NodeId node, long incarnation, long firstNumber, long nowNanos) {
+    Requester(NodeId node, long incarnation, long firstNumber, long nowNanos) {
       this.incarnation = incarnation;
       this.changed = firstNumber;
       this.grant = new Grant(node, 0, 0, nowNanos);
@@ -106,7 +106,7 @@ final class GrantedLeases {
   }
 
   private final long silentUntilNanos;
-  private final Map<NodeId, Tenant> tenants = new HashMap<>();
+  private final Map<NodeId, Requester> requesters = new HashMap<>();
 
   /** The present or last holder of each slot. */
   private final AtomicReferenceArray<@Nullable Grant> bySlot =
@@ -122,28 +122,28 @@ final class GrantedLeases {
    * @param isSwitching the slots of which this node may not grant leases now; null for none
    */
   Answer request(NodeId from, Request request, long nowNanos, @Nullable IntPredicate isSwitching) {
-    Tenant tenant = tenants.get(from);
-    if (tenant == null || request.incarnation() > tenant.incarnation) {
-      if (tenant != null) {
-        tenant.grant.untilNanos = nowNanos; // its former run has ended
+    Requester requester = requesters.get(from);
+    if (requester == null || request.incarnation() > requester.incarnation) {
+      if (requester != null) {
+        requester.grant.untilNanos = nowNanos; // its former run has ended
       }
-      tenant = new Tenant(from, request.incarnation(), request.number(), nowNanos);
-      tenants.put(from, tenant);
-    } else if (request.incarnation() < tenant.incarnation) {
-      return Answer.refusal(tenant);
-    } else if (request.number() <= tenant.grant.number) {
+      requester = new Requester(from, request.incarnation(), request.number(), nowNanos);
+      requesters.put(from, requester);
+    } else if (request.incarnation() < requester.incarnation) {
+      return Answer.refusal(requester);
+    } else if (request.number() <= requester.grant.number) {
       // overtaken by a later request on another connection: what that one got covers this one
-      return new Answer(stillGranted(tenant, request.slots()), 0, tenant.changed);
+      return new Answer(stillGranted(requester, request.slots()), 0, requester.changed);
     }
-    takeBack(tenant, request, nowNanos);
-    if (!hearsAnswers(tenant, request.heard(), nowNanos) || silentUntilNanos - nowNanos > 0) {
-      return Answer.refusal(tenant);
+    takeBack(requester, request, nowNanos);
+    if (!hearsAnswers(requester, request.heard(), nowNanos) || silentUntilNanos - nowNanos > 0) {
+      return Answer.refusal(requester);
     }
-    if (isSwitching == null && request.slots().equals(tenant.renewed)) {
-      renew(tenant.grant, request.number(), nowNanos); // the usual case
-      return new Answer(request.slots(), 0, tenant.changed);
+    if (isSwitching == null && request.slots().equals(requester.renewed)) {
+      renew(requester.grant, request.number(), nowNanos); // the usual case
+      return new Answer(request.slots(), 0, requester.changed);
     }
-    BitSet granted = isSwitching == null ? (BitSet) tenant.renewed.clone() : new BitSet();
+    BitSet granted = isSwitching == null ? (BitSet) requester.renewed.clone() : new BitSet();
     long after = 0;
     BitSet wanted = (BitSet) request.slots().clone();
     wanted.andNot(granted);
@@ -164,18 +164,18 @@ final class GrantedLeases {
         }
       }
     }
-    grant(tenant, request.number(), granted, nowNanos);
-    return new Answer(granted, after, tenant.changed);
+    grant(requester, request.number(), granted, nowNanos);
+    return new Answer(granted, after, requester.changed);
   }
 
-  private BitSet stillGranted(Tenant tenant, BitSet slots) {
+  private BitSet stillGranted(Requester requester, BitSet slots) {
     BitSet granted = (BitSet) slots.clone();
-    granted.and(tenant.renewed);
+    granted.and(requester.renewed);
     return granted;
   }
 
   private void forget(NodeId lastHolder, int slot) {
-    Tenant former = tenants.get(lastHolder);
+    Requester former = requesters.get(lastHolder);
     if (former != null) {
       former.slots.clear(slot);
       former.renewed.clear(slot);
@@ -183,23 +183,23 @@ final class GrantedLeases {
     }
   }
 
-  private void grant(Tenant tenant, long number, BitSet granted, long nowNanos) {
-    Grant present = tenant.grant;
+  private void grant(Requester requester, long number, BitSet granted, long nowNanos) {
+    Grant present = requester.grant;
     Grant notRenewed =
         new Grant(present.node, present.number, present.lastTime, present.untilNanos);
-    BitSet refused = (BitSet) tenant.renewed.clone();
+    BitSet refused = (BitSet) requester.renewed.clone();
     refused.andNot(granted);
     for (int slot = next(refused, 0); slot >= 0; slot = next(refused, slot + 1)) {
       bySlot.set(slot, notRenewed);
     }
     BitSet added = (BitSet) granted.clone();
-    added.andNot(tenant.renewed);
+    added.andNot(requester.renewed);
     renew(present, number, nowNanos); // first: others read it as soon as a slot refers to it
     for (int slot = next(added, 0); slot >= 0; slot = next(added, slot + 1)) {
       bySlot.set(slot, present);
     }
-    tenant.slots.or(granted);
-    tenant.renewed = (BitSet) granted.clone();
+    requester.slots.or(granted);
+    requester.renewed = (BitSet) granted.clone();
   }
 
   private static void renew(Grant grant, long number, long nowNanos) {
@@ -209,16 +209,16 @@ final class GrantedLeases {
   }
 
   /** Ends the leases that a request does not name any more. */
-  private void takeBack(Tenant tenant, Request request, long nowNanos) {
+  private void takeBack(Requester requester, Request request, long nowNanos) {
     // the holder had no open write when it sent this request, so it gave no later time to any
-    Grant ended = new Grant(tenant.grant.node, request.number(), request.number(), nowNanos);
-    BitSet returned = (BitSet) tenant.slots.clone();
+    Grant ended = new Grant(requester.grant.node, request.number(), request.number(), nowNanos);
+    BitSet returned = (BitSet) requester.slots.clone();
     returned.andNot(request.slots());
     for (int slot = next(returned, 0); slot >= 0; slot = next(returned, slot + 1)) {
       bySlot.set(slot, ended);
     }
-    tenant.slots.andNot(returned);
-    tenant.renewed.andNot(returned);
+    requester.slots.andNot(returned);
+    requester.renewed.andNot(returned);
   }
 
   private static int next(BitSet slots, int from) {
@@ -229,18 +229,18 @@ final class GrantedLeases {
    * Whether the answers reach a node that holds leases. If its requests arrive, but no answer
    * reaches it, it has no valid lease, and would keep others from getting one.
    */
-  private static boolean hearsAnswers(Tenant tenant, long heard, long nowNanos) {
-    if (heard > tenant.heard) {
-      tenant.heard = heard;
-      tenant.heardNanos = nowNanos;
+  private static boolean hearsAnswers(Requester requester, long heard, long nowNanos) {
+    if (heard > requester.heard) {
+      requester.heard = heard;
+      requester.heardNanos = nowNanos;
     }
-    return nowNanos - tenant.heardNanos <= Terms.GRANTED_NANOS;
+    return nowNanos - requester.heardNanos <= Terms.GRANTED_NANOS;
   }
 
   /** A client's write of a slot was carried out without a lease. */
   void writtenWithoutLease(int slot, long nowNanos) {
     Grant last = bySlot.get(slot);
-    Tenant former = last == null || last.isActive(nowNanos) ? null : tenants.get(last.node);
+    Requester former = last == null || last.isActive(nowNanos) ? null : requesters.get(last.node);
     if (former != null) {
       former.changed++; // if it gets the lease again, its copy may be old
     }

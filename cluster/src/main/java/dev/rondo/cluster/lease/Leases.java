@@ -38,7 +38,7 @@ public final class Leases implements SlotLeases {
   /**
    * How long writes wait for a lease that does not come. After that this node serves without one.
    */
-  private static final long PATIENCE_NANOS = 1000 * NANOS_PER_MILLI;
+  private static final long MAX_WAIT_NANOS = 1000 * NANOS_PER_MILLI;
 
   private static final int ROUNDS_A_SECOND = 1000 / Terms.RENEWAL_MILLIS;
 
@@ -135,7 +135,7 @@ public final class Leases implements SlotLeases {
   @Override
   public boolean isOverdue(int slot) {
     long since = states.missingSinceNanos(slot);
-    return since != 0 && nanoClock.getAsLong() - since > PATIENCE_NANOS;
+    return since != 0 && nanoClock.getAsLong() - since > MAX_WAIT_NANOS;
   }
 
   @Override
@@ -240,7 +240,7 @@ public final class Leases implements SlotLeases {
 
   /** Whether a commit takes so long that another node should coordinate this node's slots. */
   public boolean isStoreStuck() {
-    return isCommitting && nanoClock.getAsLong() - commitBeganNanos > PATIENCE_NANOS;
+    return isCommitting && nanoClock.getAsLong() - commitBeganNanos > MAX_WAIT_NANOS;
   }
 
   /** Begins a round; returns what sends the requests. */

@@ -85,9 +85,9 @@ final class FailureDetector {
   }
 
   /** Ignores a time in which this node itself was suspended. */
-  void forgive(long nanos) {
+  void discountPause(long nanos) {
     for (Watch watch : watches.values()) {
-      watch.arrivals.forgive(nanos);
+      watch.arrivals.discountPause(nanos);
     }
   }
 

@@ -37,7 +37,7 @@ final class Gossiper {
   private final Refutation refutation;
   private final long intervalNanos;
   private long lastTickNanos;
-  private long suspicionsToldNanos;
+  private long suspicionsSentNanos;
   private long tableChangesSeen;
   private long suspicionChangesSeen;
   private long suspicionChangesWritten;
@@ -58,7 +58,7 @@ final class Gossiper {
     this.refutation = new Refutation(table, config.refuteIntervalMillis());
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.intervalMillis());
     this.lastTickNanos = nowNanos;
-    this.suspicionsToldNanos = nowNanos - intervalNanos;
+    this.suspicionsSentNanos = nowNanos - intervalNanos;
     this.view = MemberStatuses.view(table, detector);
   }
 
@@ -73,7 +73,7 @@ final class Gossiper {
   /** A round of gossip. */
   List<Outgoing> tick(long nowNanos, SharedState.Value shared) {
     List<Outgoing> out = new ArrayList<>();
-    forgiveOwnPause(nowNanos);
+    discountOwnPause(nowNanos);
     Member self = table.self().member();
     table.replaceSelf(table.self().at(self.incarnation(), self.heartbeat() + 1));
     table.forgetLeft(nowNanos, TimeUnit.MILLISECONDS.toNanos(config.forgetLeftMillis()));
@@ -88,10 +88,10 @@ final class Gossiper {
     return out;
   }
 
-  private void forgiveOwnPause(long nowNanos) {
+  private void discountOwnPause(long nowNanos) {
     long lateNanos = nowNanos - lastTickNanos - intervalNanos;
     if (lateNanos > intervalNanos) {
-      detector.forgive(lateNanos);
+      detector.discountPause(lateNanos);
     }
     lastTickNanos = nowNanos;
   }
@@ -119,7 +119,7 @@ final class Gossiper {
     ReportExchange.Comparison comparison = exchange.compare(digest);
     for (Row row : comparison.progressed()) {
       table.advance(row.id(), row.version().heartbeat());
-      hear(row.id(), nowNanos);
+      recordArrival(row.id(), nowNanos);
     }
     for (Version claim : comparison.claims()) {
       refutation.claimed(claim);
@@ -143,11 +143,11 @@ final class Gossiper {
         refutation.claimed(report.version());
       }
     } else if (table.merge(report, nowNanos) != MemberTable.Merge.IGNORED) {
-      hear(id, nowNanos);
+      recordArrival(id, nowNanos);
     }
   }
 
-  private void hear(NodeId id, long nowNanos) {
+  private void recordArrival(NodeId id, long nowNanos) {
     Report report = table.get(id);
     if (report == null || report.member().hasLeft()) {
       detector.forget(id);
@@ -209,8 +209,8 @@ final class Gossiper {
     if (suspicionChangesWritten != detector.changes()) {
       suspicionChangesWritten = detector.changes();
       rewriteSelf(table.self().member());
-      if (nowNanos - suspicionsToldNanos >= intervalNanos / 4) {
-        suspicionsToldNanos = nowNanos;
+      if (nowNanos - suspicionsSentNanos >= intervalNanos / 4) {
+        suspicionsSentNanos = nowNanos;
         announce(out);
         notifySuspects(out);
       }

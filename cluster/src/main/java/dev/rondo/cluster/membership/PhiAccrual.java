@@ -41,7 +41,7 @@ final class PhiAccrual {
   }
 
   /** Shortens the present silence: this node itself was suspended. */
-  void forgive(long nanos) {
+  void discountPause(long nanos) {
     lastNanos += nanos;
   }
 

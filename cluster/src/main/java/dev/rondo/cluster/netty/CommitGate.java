@@ -64,11 +64,11 @@ public final class CommitGate implements Runnable {
   }
 
   /** Sends replies after the commit at the end of this iteration. */
-  public void enter(Entrant entrant) {
+  public void enter(Entrant sender) {
     if (entered.isEmpty()) {
       endOfIteration.execute(this);
     }
-    entered.add(entrant);
+    entered.add(sender);
   }
 
   /** The end of an iteration: commits, and sends or holds all replies. */
@@ -88,8 +88,8 @@ public final class CommitGate implements Runnable {
       leaving.forEach(Entrant::leave);
       return;
     }
-    for (Entrant entrant : leaving) {
-      group.answers.add(entrant.hold());
+    for (Entrant sender : leaving) {
+      group.answers.add(sender.hold());
     }
     waiting.add(group);
     if (commit == Store.Commit.DONE) {

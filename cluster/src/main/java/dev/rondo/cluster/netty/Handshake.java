@@ -78,13 +78,13 @@ final class Handshake {
     return hello(connectionClass);
   }
 
-  private Packet hello(ConnectionClass forLane) {
+  private Packet hello(ConnectionClass ofClass) {
     Hello hello =
         new Hello(
             MIN_VERSION,
             MAX_VERSION,
             self.node(),
-            forLane,
+            ofClass,
             nonce,
             self.clusterName(),
             self.address());

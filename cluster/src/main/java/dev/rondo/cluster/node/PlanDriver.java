@@ -38,7 +38,7 @@ final class PlanDriver {
   private final Requests requests;
   private final Plans plans;
   private final Predicate<Topology> isReadyHere;
-  private final long patienceNanos;
+  private final long joinTimeoutNanos;
 
   /** The nodes that are ready for the next phase; guarded by this. */
   private final Set<NodeId> ready = new HashSet<>();
@@ -65,7 +65,7 @@ final class PlanDriver {
 
   /**
    * @param isReadyHere whether this node has done what a topology's phase demands
-   * @param patienceNanos how long a new node may be unreachable before the plan is cancelled
+   * @param joinTimeoutNanos how long a new node may be unreachable before the plan is cancelled
    */
   PlanDriver(
       NodeId self,
@@ -75,7 +75,7 @@ final class PlanDriver {
       Requests requests,
       Plans plans,
       Predicate<Topology> isReadyHere,
-      long patienceNanos) {
+      long joinTimeoutNanos) {
     this.self = self;
     this.rings = rings;
     this.membership = membership;
@@ -83,7 +83,7 @@ final class PlanDriver {
     this.requests = requests;
     this.plans = plans;
     this.isReadyHere = isReadyHere;
-    this.patienceNanos = patienceNanos;
+    this.joinTimeoutNanos = joinTimeoutNanos;
   }
 
   /** Receives a topology; the reply says whether this node is ready for the next one. */
@@ -189,7 +189,7 @@ final class PlanDriver {
       missingSinceNanos = nowNanos;
     }
     return missing.stream().anyMatch(node -> hasLeft(view, node))
-        || (missingSinceNanos != null && nowNanos - missingSinceNanos > patienceNanos);
+        || (missingSinceNanos != null && nowNanos - missingSinceNanos > joinTimeoutNanos);
   }
 
   private static boolean hasLeft(MembershipView view, NodeId node) {

@@ -97,7 +97,7 @@ final class Transfer {
         new Completion<>() {
           @Override
           public void success(ScanPage page) {
-            page.rows().forEach(row -> look(row, step));
+            page.rows().forEach(row -> transferRow(row, step));
             boolean ended = page.nextCursor() == ScanPage.END;
             if (!ended) {
               page(database, page.nextCursor());
@@ -116,7 +116,7 @@ final class Transfer {
         });
   }
 
-  private void look(ScanPage.Row row, Step step) {
+  private void transferRow(ScanPage.Row row, Step step) {
     int slot = row.key().slot();
     List<NodeId> before = step.before().preferenceList(slot);
     List<NodeId> after = step.after().preferenceList(slot);

@@ -55,20 +55,20 @@ enum RepairAction {
    * Decides if one node has no row.
    *
    * @param there the entry of the other one
-   * @param lackingUpTo up to which event the slot is settled on the node without a row
+   * @param missingSideUpTo up to which event the slot is settled on the node without a row
    * @param thereUpTo the same on the node with the row
    */
   private static RepairAction ofMissing(
       @Nullable Entry there,
-      long lackingUpTo,
+      long missingSideUpTo,
       long thereUpTo,
       long nowMillis,
       RepairAction copy,
       RepairAction drop) {
-    if (there == null || there.clock().latest() > lackingUpTo) {
+    if (there == null || there.clock().latest() > missingSideUpTo) {
       return copy;
     }
-    if (thereUpTo < lackingUpTo) {
+    if (thereUpTo < missingSideUpTo) {
       // all replicas agreed without this row: the key was deleted, and purged
       return drop;
     }

@@ -36,7 +36,7 @@ final class SlotComparison {
   private final NodeId peer;
   private final RepairCounts tally;
   private final Runnable done;
-  private final RowRepair mender;
+  private final RowRepair repair;
 
   /** Keys that were being written when they were compared, and their leaves. */
   private final Set<Key> fresh = new HashSet<>();
@@ -51,7 +51,7 @@ final class SlotComparison {
     this.peer = peer;
     this.tally = tally;
     this.done = done;
-    this.mender = new RowRepair(parts, peer, tally);
+    this.repair = new RowRepair(parts, peer, tally);
   }
 
   /**
@@ -141,11 +141,11 @@ final class SlotComparison {
         new RepairAction.Sides(mySettledUpTo, theirs.settledUpTo(), parts.local().nowMillis());
     List<Difference> found = new ArrayList<>();
     for (ScanPage.Row row : before(end, mine.rows())) {
-      look(leaf, row.key(), row.entry(), left.remove(row.key()), sides, found);
+      compareRow(leaf, row.key(), row.entry(), left.remove(row.key()), sides, found);
     }
-    left.forEach((key, entry) -> look(leaf, key, null, entry, sides, found));
+    left.forEach((key, entry) -> compareRow(leaf, key, null, entry, sides, found));
     Runnable goOn = end == ScanPage.END ? next : () -> pages(leaf, end, next);
-    Sequence.forEach(found, WIDTH, mender::repairRow, goOn);
+    Sequence.forEach(found, WIDTH, repair::repairRow, goOn);
   }
 
   private static long earlier(long one, long other) {
@@ -163,7 +163,7 @@ final class SlotComparison {
             .toList();
   }
 
-  private void look(
+  private void compareRow(
       int leaf,
       Key key,
       @Nullable Entry mine,

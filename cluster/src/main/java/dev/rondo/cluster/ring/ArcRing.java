@@ -170,7 +170,7 @@ final class ArcRing {
     int arc = from;
     while (true) {
       steps++;
-      if (owner[arc] != NO_OWNER && walk.meet(owner[arc])) {
+      if (owner[arc] != NO_OWNER && walk.offer(owner[arc])) {
         return arc;
       }
       if (next[arc] == from) {

@@ -85,7 +85,7 @@ final class ReplicaWalk {
    *
    * @return whether the list is complete
    */
-  boolean meet(int node) {
+  boolean offer(int node) {
     int centre = centreOf[node];
     int rack = rackOf[node];
     if (nodeMetIn[node] != walkNumber && roomLeft[centre] > 0) {

@@ -123,7 +123,7 @@ public final class Ring {
     for (int i = 0; i < tokens.length; i++) {
       walk.begin();
       int met = 0;
-      while (met < tokens.length && !walk.meet(owners[tokens[(i + met) % tokens.length]])) {
+      while (met < tokens.length && !walk.offer(owners[tokens[(i + met) % tokens.length]])) {
         met++;
       }
       List<NodeId> list = new ArrayList<>(walk.count());

@@ -30,8 +30,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node, number 9, that holds no key, and the replicas 1, 2 and 3 of every key. What it asks of
- * them is kept here; the test answers.
+ * A test node, number 9, that holds no key; nodes 1, 2 and 3 are the replicas of every key. Its
+ * requests to them are recorded here, and the test answers them.
  */
 public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public static final NodeId SELF = new NodeId(9);

@@ -14,7 +14,7 @@ public final class Command {
   /** The reply for an absent key. */
   public static final String NIL = "(nil)";
 
-  /** The reply of INCR for a value that is no number. */
+  /** The reply of INCR for a value that is not a number. */
   public static final String NO_INTEGER = "ERR value is not an integer or out of range";
 
   private static final String OK = "OK";

@@ -92,7 +92,7 @@ final class Cluster {
   final SimNetwork network;
   final List<Peer> peers = new ArrayList<>();
 
-  /** How often a node called another down. */
+  /** How often a node declared another one down. */
   int downs;
 
   private final MembershipConfig config;

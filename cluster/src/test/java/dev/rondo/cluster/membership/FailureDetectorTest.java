@@ -17,7 +17,7 @@ final class FailureDetectorTest {
     return TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
-  private void hear(long incarnation, long heartbeat, long atMillis) {
+  private void recordArrival(long incarnation, long heartbeat, long atMillis) {
     detector.heard(Members.member(2, incarnation, heartbeat), nanos(atMillis));
   }
 
@@ -31,35 +31,35 @@ final class FailureDetectorTest {
     "6, 0, true"
   })
   void laterHeartbeatsClearSuspicionAfterDisconnect(long inc, long heartbeat, boolean cleared) {
-    hear(5, 10, 0);
+    recordArrival(5, 10, 0);
     detector.disconnected(ID);
     assertThat(detector.isSuspect(ID)).isTrue();
-    hear(inc, heartbeat, 10);
+    recordArrival(inc, heartbeat, 10);
     assertThat(detector.isSuspect(ID)).isEqualTo(!cleared);
   }
 
   @Test
   void nextHeartbeatClearsSuspicion() {
     for (int i = 0; i <= 20; i++) {
-      hear(5, i, i * 200L);
+      recordArrival(5, i, i * 200L);
     }
     detector.check(nanos(4700));
     assertThat(detector.suspicions()).isEmpty();
     detector.check(nanos(7000));
     assertThat(detector.suspicions()).containsExactly(new Suspicion(ID, 5));
-    hear(5, 20, 7001);
+    recordArrival(5, 20, 7001);
     assertThat(detector.isSuspect(ID)).isTrue();
-    hear(5, 21, 7002);
+    recordArrival(5, 21, 7002);
     assertThat(detector.isSuspect(ID)).isFalse();
   }
 
   @Test
   void silenceOfSuspectDoesNotRaiseThreshold() {
     for (int i = 0; i <= 100; i++) {
-      hear(5, i, i * 200L);
+      recordArrival(5, i, i * 200L);
     }
     detector.check(nanos(80_000));
-    hear(5, 101, 80_000);
+    recordArrival(5, 101, 80_000);
     detector.check(nanos(81_600));
     assertThat(detector.isSuspect(ID)).isTrue();
   }
@@ -67,16 +67,16 @@ final class FailureDetectorTest {
   @Test
   void ownPausesDoNotCount() {
     for (int i = 0; i <= 20; i++) {
-      hear(5, i, i * 200L);
+      recordArrival(5, i, i * 200L);
     }
-    detector.forgive(nanos(10_000));
+    detector.discountPause(nanos(10_000));
     detector.check(nanos(14_300));
     assertThat(detector.isSuspect(ID)).isFalse();
   }
 
   @Test
   void forgottenMemberIsNotSuspected() {
-    hear(5, 1, 0);
+    recordArrival(5, 1, 0);
     detector.disconnected(ID);
     long changes = detector.changes();
     detector.forget(ID);

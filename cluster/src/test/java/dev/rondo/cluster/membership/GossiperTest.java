@@ -28,7 +28,7 @@ final class GossiperTest {
     return TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
-  private void hear(long atMillis, Report... reports) {
+  private void recordArrival(long atMillis, Report... reports) {
     var unused =
         gossiper.receive(
             new NodeId(2), new Delta(List.of(reports)), nanos(atMillis), SimSharedState.NONE);
@@ -52,9 +52,10 @@ final class GossiperTest {
     "0, 0, true,  DOWN" // a cluster of two: this node and the suspect
   })
   void downNeedsTwoWitnesses(int others, int witnesses, boolean itself, Status expected) {
-    hear(0, report(SUSPECT.actor(), 1));
+    recordArrival(0, report(SUSPECT.actor(), 1));
     for (int i = 0; i < others; i++) {
-      hear(0, i < witnesses ? report(2 + i, 1, new Suspicion(SUSPECT, 1)) : report(2 + i, 1));
+      recordArrival(
+          0, i < witnesses ? report(2 + i, 1, new Suspicion(SUSPECT, 1)) : report(2 + i, 1));
     }
     if (itself) {
       var unused = gossiper.disconnected(SUSPECT, 0);
@@ -64,8 +65,9 @@ final class GossiperTest {
 
   @Test
   void suspectedWitnessDoesNotCount() {
-    hear(0, report(SUSPECT.actor(), 1), report(4, 1));
-    hear(0, report(2, 1, new Suspicion(SUSPECT, 1)), report(3, 1, new Suspicion(SUSPECT, 1)));
+    recordArrival(0, report(SUSPECT.actor(), 1), report(4, 1));
+    recordArrival(
+        0, report(2, 1, new Suspicion(SUSPECT, 1)), report(3, 1, new Suspicion(SUSPECT, 1)));
     assertThat(gossiper.view().status(SUSPECT)).isEqualTo(Status.DOWN);
     var unused = gossiper.disconnected(new NodeId(3), 0);
     assertThat(gossiper.view().status(SUSPECT)).isEqualTo(Status.LIVE);
@@ -73,8 +75,9 @@ final class GossiperTest {
 
   @Test
   void suspicionsOfOldIncarnationDoNotCount() {
-    hear(0, report(2, 1, new Suspicion(SUSPECT, 1)), report(3, 1, new Suspicion(SUSPECT, 1)));
-    hear(0, Report.of(Members.member(SUSPECT.actor(), 2, 0), List.of()));
+    recordArrival(
+        0, report(2, 1, new Suspicion(SUSPECT, 1)), report(3, 1, new Suspicion(SUSPECT, 1)));
+    recordArrival(0, Report.of(Members.member(SUSPECT.actor(), 2, 0), List.of()));
     assertThat(gossiper.view().status(SUSPECT)).isEqualTo(Status.LIVE);
   }
 
@@ -83,7 +86,7 @@ final class GossiperTest {
     long now = 0;
     for (int heartbeat = 1; heartbeat <= 20; heartbeat++) {
       now += 200;
-      hear(now, report(2, heartbeat), report(3, heartbeat));
+      recordArrival(now, report(2, heartbeat), report(3, heartbeat));
       tick(now);
     }
     tick(now + 10_000);

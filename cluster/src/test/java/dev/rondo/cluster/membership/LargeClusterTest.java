@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What depends on there being many members, or much to say. */
+/** Tests with many members or large gossip payloads. */
 final class LargeClusterTest {
   private static final int MANY = 200;
   private static final int SOME = 60;

@@ -90,7 +90,7 @@ final class PhiAccrualTest {
   @Test
   void forgivenSilenceDoesNotCount() {
     PhiAccrual arrivals = regular(100, 200);
-    arrivals.forgive(nanos(10_000));
+    arrivals.discountPause(nanos(10_000));
     assertThat(arrivals.phi(nanos(30_000))).isLessThan(1);
     assertThat(arrivals.phi(nanos(31_300))).isGreaterThan(8);
   }

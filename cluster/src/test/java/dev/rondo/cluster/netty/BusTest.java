@@ -68,7 +68,7 @@ final class BusTest {
             });
   }
 
-  /** Makes all connections of a lane that this thread uses, and forgets how. */
+  /** Makes all connections of a class that this thread uses, and forgets how. */
   private static void connect(TestNode from, TestNode to, ConnectionClass connectionClass) {
     from.transport.send(to.address, connectionClass, forward(-1, NOTHING));
     await().until(() -> !from.received.isEmpty());

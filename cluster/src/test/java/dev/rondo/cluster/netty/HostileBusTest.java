@@ -310,7 +310,7 @@ final class HostileBusTest {
       int sent = 1;
       one.transport.send(address, ConnectionClass.BULK, forward(0, tail));
       try (RawPeer peer = RawPeer.accept(listening).welcome(2)) {
-        // what the sockets hold is the system's business; beyond it the bound has to bite
+        // beyond what the sockets buffer, the limit must apply
         for (int i = 0; i < 10_000; i++) {
           if (one.transport.send(address, ConnectionClass.BULK, forward(sent, tail))) {
             sent++;

@@ -20,7 +20,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The other end of one connection as a blocking socket, which can do whatever it should not. */
+/** The other end of one connection as a blocking socket, which can violate the protocol. */
 final class RawPeer implements AutoCloseable {
   private static final int READ_TIMEOUT_MILLIS = 20_000;
 

@@ -102,7 +102,7 @@ final class TestNode implements AutoCloseable, Inbox {
   final Queue<NodeId> disconnected = new ConcurrentLinkedQueue<>();
   final Queue<Long> unsent = new ConcurrentLinkedQueue<>();
 
-  /** What is done with requests; answers a Forward with what it brought unless told otherwise. */
+  /** Handles requests; by default echoes the payload of a Forward. */
   volatile Handler handler = TestNode::echo;
 
   /** Takes a message in the place of the queue. */

@@ -9,9 +9,9 @@ import dev.rondo.storage.version.VectorClock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Demands of a node that is in service again that it has every write that was acknowledged before
- * it began to catch up. Holds as long as one node at a time is unreachable, so that all nodes with
- * hints for it are running.
+ * Checks that a node that returns to service has every write that was acknowledged before it began
+ * to catch up. Holds as long as one node at a time is unreachable, so that all nodes with hints for
+ * it are running.
  */
 final class CatchUpCheck {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.ForgetResult;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,17 +33,18 @@ final class CentresSimulationTest {
   }
 
   /** Clients of both centres, on the same keys. */
-  private static List<Habit> inBoth(String keys, Level level, Duration thinking) {
-    List<Habit> habits = new ArrayList<>();
+  private static List<Workload> inBoth(String keys, Level level, Duration thinking) {
+    List<Workload> workloads = new ArrayList<>();
     for (String centre : List.of(EAST, WEST)) {
       List<String> strings = SimClient.keys(keys, 8);
       List<String> sets = SimClient.keys(keys + "set", 2);
-      habits.add(new Habit(List.of(Kind.GET, Kind.SET), strings, thinking, level, centre));
-      habits.add(
-          new Habit(List.of(Kind.GET, Kind.SET, Kind.DEL), strings, thinking, level, centre));
-      habits.add(new Habit(List.of(Kind.SADD, Kind.SREM, Kind.GET), sets, thinking, level, centre));
+      workloads.add(new Workload(List.of(Kind.GET, Kind.SET), strings, thinking, level, centre));
+      workloads.add(
+          new Workload(List.of(Kind.GET, Kind.SET, Kind.DEL), strings, thinking, level, centre));
+      workloads.add(
+          new Workload(List.of(Kind.SADD, Kind.SREM, Kind.GET), sets, thinking, level, centre));
     }
-    return habits;
+    return workloads;
   }
 
   /** What was connected before a cut is found to be broken when the two sides reach each other. */
@@ -126,8 +127,8 @@ final class CentresSimulationTest {
         simulation -> {
           SimCluster cluster = centres(simulation);
           Duration time = Duration.ofSeconds(2);
-          Habit counting =
-              new Habit(
+          Workload counting =
+              new Workload(
                   List.of(Kind.INCR),
                   SimClient.keys("n", 4),
                   Duration.ofMillis(5),
@@ -189,8 +190,8 @@ final class CentresSimulationTest {
           List<SimMember> lost = cluster.in(EAST);
           lost.forEach(SimMember::vanish);
           simulation.runFor(Duration.ofSeconds(10));
-          Habit reading =
-              new Habit(
+          Workload reading =
+              new Workload(
                   List.of(Kind.GET),
                   SimClient.keys("k", 8),
                   thinking,

@@ -3,7 +3,7 @@ package dev.rondo.cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Sessions of half an hour, on machines of which one has a clock that is hours off. */
 final class ClockSimulationTest {
-  private static final Habit WRITING =
-      new Habit(List.of(Kind.SET_EX), SimClient.keys("session", 40), Duration.ofMillis(30));
+  private static final Workload WRITING =
+      new Workload(List.of(Kind.SET_EX), SimClient.keys("session", 40), Duration.ofMillis(30));
 
   private final FormedRings rings = new FormedRings();
 

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a collection must hold from nothing but the writes that were made: an element holds the
- * writes of it that were seen and that no seen write of the element, or removal of it, had seen.
- * Whichever way an entry came about, by writes, merges, deltas or hints, it must be that.
+ * Computes a collection's expected contents from its writes alone. An element holds the seen writes
+ * that no other seen write or removal of it has superseded. Every entry must match that, whether it
+ * came from writes, merges, deltas or hints.
  */
 final class CollectionHistory {
   /**

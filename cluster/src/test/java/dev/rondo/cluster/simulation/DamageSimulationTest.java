@@ -3,7 +3,7 @@ package dev.rondo.cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.repair.RepairSettings;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -37,23 +37,23 @@ final class DamageSimulationTest {
   @Test
   void damagedRowsLoseAndRestoreNothing() {
     List<Kind> kinds = List.of(Kind.SET, Kind.DEL, Kind.GET, Kind.SET_NX);
-    Habit habit = new Habit(kinds, SimClient.keys("k", 60), Duration.ofMillis(20));
+    Workload workload = new Workload(kinds, SimClient.keys("k", 60), Duration.ofMillis(20));
     Seeds.run(
         Seeds.count(5),
         simulation ->
-            damaged(simulation, Collections.nCopies(5, habit))
+            damaged(simulation, Collections.nCopies(5, workload))
                 .history
                 .checkNoReadShowsWhatIsDead());
   }
 
   /** A cluster in which clients were at work while rows were damaged, none of them in vain. */
-  private SimCluster damaged(Simulation simulation, List<Habit> habits) {
+  private SimCluster damaged(Simulation simulation, List<Workload> workloads) {
     RandomGenerator random = simulation.newRandom();
     int size = 3 + random.nextInt(2);
     SimCluster cluster =
         rings.formed(
             new SimCluster(simulation, size, 1, random.nextBoolean(), random.nextInt(30), NEVER));
-    SimClient.start(cluster, habits, WORK);
+    SimClient.start(cluster, workloads, WORK);
     int damaged = 0;
     for (long end = simulation.nowNanos() + WORK.toNanos(); simulation.nowNanos() < end; ) {
       simulation.runFor(Duration.ofMillis(1 + random.nextInt(20)));

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** Does harm to a cluster for some time, as the seed decides; each harm ends after a while. */
+/** Injects temporary faults into a cluster, chosen by the seed. */
 final class Faults {
-  /** What can be done to a cluster. */
-  enum Harm {
+  /** The kinds of faults. */
+  enum Fault {
     CRASH,
     VANISH,
     LOSE_POWER,
@@ -25,8 +25,8 @@ final class Faults {
   }
 
   /** All but what loses committed writes. */
-  static final List<Harm> THAT_KEEP_DISKS =
-      List.of(Harm.values()).stream().filter(harm -> harm != Harm.LOSE_POWER).toList();
+  static final List<Fault> THAT_KEEP_DISKS =
+      List.of(Fault.values()).stream().filter(harm -> harm != Fault.LOSE_POWER).toList();
 
   private static final long MAX_GAP_MILLIS = 1200;
   private static final long MAX_LENGTH_MILLIS = 4000;
@@ -34,14 +34,14 @@ final class Faults {
   private final SimCluster cluster;
   private final Simulation simulation;
   private final RandomGenerator random;
-  private final List<Harm> kinds;
+  private final List<Fault> kinds;
   private final long endNanos;
   private final boolean oneAtATime;
 
   /** When the last harm ends. */
   private long harmedUntilNanos;
 
-  private Faults(SimCluster cluster, List<Harm> kinds, Duration duration, boolean oneAtATime) {
+  private Faults(SimCluster cluster, List<Fault> kinds, Duration duration, boolean oneAtATime) {
     this.oneAtATime = oneAtATime;
     this.cluster = cluster;
     this.simulation = cluster.simulation;
@@ -50,7 +50,7 @@ final class Faults {
     this.endNanos = simulation.nowNanos() + duration.toNanos();
   }
 
-  static void start(SimCluster cluster, List<Harm> kinds, Duration duration) {
+  static void start(SimCluster cluster, List<Fault> kinds, Duration duration) {
     new Faults(cluster, kinds, duration, false).next();
   }
 
@@ -58,7 +58,7 @@ final class Faults {
    * Harms one node at a time, or the connection of two, or all connections a little: each slot
    * always has a majority of replicas that run and reach each other.
    */
-  static void startOneAtATime(SimCluster cluster, List<Harm> kinds, Duration duration) {
+  static void startOneAtATime(SimCluster cluster, List<Fault> kinds, Duration duration) {
     new Faults(cluster, kinds, duration, true).next();
   }
 
@@ -85,7 +85,7 @@ final class Faults {
     return millis;
   }
 
-  private void harm(Harm harm) {
+  private void harm(Fault harm) {
     List<SimMember> shuffled = new ArrayList<>();
     List<SimMember> left = new ArrayList<>(cluster.present());
     while (!left.isEmpty()) {

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients did and nodes wrote, and what must hold of it. What is wrong at once is thrown at
- * once; the rest is checked at the end.
+ * Records client operations and node writes, and checks their invariants: some immediately, the
+ * rest at the end.
  */
 final class History {
   /** How much longer than its deadline an answer may take: timers, slow disks, fast clocks. */

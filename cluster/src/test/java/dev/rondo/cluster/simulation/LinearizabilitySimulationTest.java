@@ -1,7 +1,7 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,13 +19,13 @@ final class LinearizabilitySimulationTest {
   private final FormedRings rings = new FormedRings();
 
   /** All commands on few keys, from clients that change between the nodes. */
-  private static List<Habit> busy() {
+  private static List<Workload> busy() {
     return busy(Level.Named.QUORUM);
   }
 
-  private static List<Habit> busy(Level level) {
-    Habit any =
-        new Habit(
+  private static List<Workload> busy(Level level) {
+    Workload any =
+        new Workload(
             List.of(
                 Kind.GET,
                 Kind.GET,
@@ -123,9 +123,9 @@ final class LinearizabilitySimulationTest {
   @Test
   void serialHistoriesAreLinearizableWithoutMajority() {
     // expiry needs a majority of correct clocks
-    List<Faults.Harm> harms =
+    List<Faults.Fault> harms =
         Faults.THAT_KEEP_DISKS.stream()
-            .filter(harm -> harm != Faults.Harm.CLOCK_JUMP && harm != Faults.Harm.CLOCK_RATE)
+            .filter(harm -> harm != Faults.Fault.CLOCK_JUMP && harm != Faults.Fault.CLOCK_RATE)
             .toList();
     Seeds.run(
         Seeds.count(10),

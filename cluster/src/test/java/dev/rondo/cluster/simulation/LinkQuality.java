@@ -3,10 +3,11 @@ package dev.rondo.cluster.simulation;
 import java.time.Duration;
 
 /**
- * What happens to messages between two nodes.
+ * The delay, loss and duplication of messages between two nodes.
  *
  * @param minDelay that each takes at least
- * @param maxDelay that each takes at most, but for those that wait behind another on their lane
+ * @param maxDelay that each takes at most, except for those that wait behind another on their
+ *     connection
  * @param loss share of messages that never arrive, 0 to 1
  * @param duplication share of messages that arrive twice, 0 to 1
  */

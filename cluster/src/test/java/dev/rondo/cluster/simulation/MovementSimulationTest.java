@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.node.PlanRefusedException;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 final class MovementSimulationTest {
   private static final Duration MOVED_WITHIN = Duration.ofSeconds(60);
 
-  private static final Habit INCREMENTS =
-      new Habit(List.of(Kind.INCR), SimClient.keys("n", 30), Duration.ofMillis(25));
-  private static final Habit READS =
-      new Habit(List.of(Kind.GET), SimClient.keys("n", 30), Duration.ofMillis(25));
+  private static final Workload INCREMENTS =
+      new Workload(List.of(Kind.INCR), SimClient.keys("n", 30), Duration.ofMillis(25));
+  private static final Workload READS =
+      new Workload(List.of(Kind.GET), SimClient.keys("n", 30), Duration.ofMillis(25));
 
   private final FormedRings rings = new FormedRings();
 
@@ -31,11 +31,12 @@ final class MovementSimulationTest {
     return rings.formed(cluster);
   }
 
-  static List<Habit> counting() {
-    Habit counts = new Habit(List.of(Kind.INCR), SimClient.keys("n", 60), Duration.ofMillis(8));
-    Habit locks =
-        new Habit(List.of(Kind.SET_NX), SimClient.keys("lock", 400), Duration.ofMillis(8));
-    Habit reads = new Habit(List.of(Kind.GET), SimClient.keys("n", 60), Duration.ofMillis(8));
+  static List<Workload> counting() {
+    Workload counts =
+        new Workload(List.of(Kind.INCR), SimClient.keys("n", 60), Duration.ofMillis(8));
+    Workload locks =
+        new Workload(List.of(Kind.SET_NX), SimClient.keys("lock", 400), Duration.ofMillis(8));
+    Workload reads = new Workload(List.of(Kind.GET), SimClient.keys("n", 60), Duration.ofMillis(8));
     return List.of(counts, counts, counts, locks, reads, reads);
   }
 
@@ -108,16 +109,16 @@ final class MovementSimulationTest {
     }
   }
 
-  private static List<Habit> mixed() {
-    Habit writing =
-        new Habit(
+  private static List<Workload> mixed() {
+    Workload writing =
+        new Workload(
             List.of(Kind.GET, Kind.SET, Kind.SET, Kind.DEL, Kind.SET_NX),
             SimClient.keys("mixed", 40),
             Duration.ofMillis(30));
-    Habit reading =
-        new Habit(List.of(Kind.GET), SimClient.keys("mixed", 40), Duration.ofMillis(40));
-    Habit counting =
-        new Habit(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 10), Duration.ofMillis(30));
+    Workload reading =
+        new Workload(List.of(Kind.GET), SimClient.keys("mixed", 40), Duration.ofMillis(40));
+    Workload counting =
+        new Workload(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 10), Duration.ofMillis(30));
     return List.of(writing, writing, writing, counting, reading);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.node.ForgetResult;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.entry.Entry;
@@ -39,31 +39,35 @@ final class NodeSimulationTest {
   }
 
   /** All kinds of commands, on some keys that are overwritten and some that count. */
-  private static List<Habit> mixed() {
-    Habit writing =
-        new Habit(
+  private static List<Workload> mixed() {
+    Workload writing =
+        new Workload(
             List.of(Kind.GET, Kind.SET, Kind.SET, Kind.DEL, Kind.SET_NX),
             SimClient.keys("mixed", 8),
             Duration.ofMillis(40));
-    Habit reading = new Habit(List.of(Kind.GET), SimClient.keys("mixed", 8), Duration.ofMillis(40));
-    Habit counting =
-        new Habit(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 3), Duration.ofMillis(40));
+    Workload reading =
+        new Workload(List.of(Kind.GET), SimClient.keys("mixed", 8), Duration.ofMillis(40));
+    Workload counting =
+        new Workload(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 3), Duration.ofMillis(40));
     return List.of(writing, writing, counting, reading, reading, counting);
   }
 
   /** Few keys that are read much more than written, and never deleted. */
-  private static List<Habit> hot() {
-    Habit writing = new Habit(List.of(Kind.SET), SimClient.keys("hot", 2), Duration.ofMillis(40));
-    Habit reading = new Habit(List.of(Kind.GET), SimClient.keys("hot", 2), Duration.ofMillis(20));
+  private static List<Workload> hot() {
+    Workload writing =
+        new Workload(List.of(Kind.SET), SimClient.keys("hot", 2), Duration.ofMillis(40));
+    Workload reading =
+        new Workload(List.of(Kind.GET), SimClient.keys("hot", 2), Duration.ofMillis(20));
     return List.of(writing, writing, reading, reading, reading, reading);
   }
 
-  private static void storm(SimCluster cluster, List<Habit> habits) {
-    storm(cluster, habits, Faults.THAT_KEEP_DISKS);
+  private static void storm(SimCluster cluster, List<Workload> workloads) {
+    storm(cluster, workloads, Faults.THAT_KEEP_DISKS);
   }
 
-  private static void storm(SimCluster cluster, List<Habit> habits, List<Faults.Harm> harms) {
-    SimClient.start(cluster, habits, STORM);
+  private static void storm(
+      SimCluster cluster, List<Workload> workloads, List<Faults.Fault> harms) {
+    SimClient.start(cluster, workloads, STORM);
     Faults.start(cluster, harms, STORM);
     cluster.simulation.runFor(STORM);
     cluster.heal();
@@ -84,22 +88,22 @@ final class NodeSimulationTest {
   }
 
   /** Fields, items and members that writes meet on, some of them in collections that are large. */
-  private static List<Habit> collecting() {
+  private static List<Workload> collecting() {
     Duration thinking = Duration.ofMillis(30);
     List<Kind> hash = List.of(Kind.HSET, Kind.HSET, Kind.HDEL, Kind.GET);
     List<Kind> list = List.of(Kind.RPUSH, Kind.RPUSH, Kind.LPOP, Kind.GET, Kind.DEL);
     List<Kind> sortedSet = List.of(Kind.ZADD, Kind.ZADD, Kind.ZREM, Kind.GET);
     List<Kind> set = List.of(Kind.SADD, Kind.SADD, Kind.SREM, Kind.GET);
     List<Kind> stream = List.of(Kind.XADD, Kind.XADD, Kind.XDEL, Kind.GET);
-    List<Habit> habits = new ArrayList<>();
+    List<Workload> workloads = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      habits.add(new Habit(set, SimClient.keys("set", 1), thinking));
-      habits.add(new Habit(stream, SimClient.keys("stream", 1), thinking));
-      habits.add(new Habit(hash, SimClient.keys("hash", 2), thinking));
-      habits.add(new Habit(list, SimClient.keys("list", 2), thinking));
-      habits.add(new Habit(sortedSet, SimClient.keys("zset", 2), thinking));
+      workloads.add(new Workload(set, SimClient.keys("set", 1), thinking));
+      workloads.add(new Workload(stream, SimClient.keys("stream", 1), thinking));
+      workloads.add(new Workload(hash, SimClient.keys("hash", 2), thinking));
+      workloads.add(new Workload(list, SimClient.keys("list", 2), thinking));
+      workloads.add(new Workload(sortedSet, SimClient.keys("zset", 2), thinking));
     }
-    return habits;
+    return workloads;
   }
 
   @Test
@@ -132,7 +136,7 @@ final class NodeSimulationTest {
   void writesHaveUniqueNamesAfterPowerFailures() {
     Seeds.run(
         Seeds.count(15),
-        simulation -> storm(formed(cluster(simulation)), mixed(), List.of(Faults.Harm.values())));
+        simulation -> storm(formed(cluster(simulation)), mixed(), List.of(Faults.Fault.values())));
   }
 
   @Test
@@ -156,9 +160,9 @@ final class NodeSimulationTest {
           for (SimMember member : cluster.members) {
             CatchUpCheck.watch(cluster, member);
           }
-          Habit habit =
-              new Habit(List.of(Kind.SET), SimClient.keys("k", 10), Duration.ofMillis(40));
-          SimClient.start(cluster, Collections.nCopies(4, habit), Duration.ofSeconds(60));
+          Workload workload =
+              new Workload(List.of(Kind.SET), SimClient.keys("k", 10), Duration.ofMillis(40));
+          SimClient.start(cluster, Collections.nCopies(4, workload), Duration.ofSeconds(60));
           RandomGenerator random = simulation.newRandom();
           for (int i = 0; i < 3; i++) {
             goAwayForAWhile(cluster, random);
@@ -210,12 +214,14 @@ final class NodeSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               formed(new SimCluster(simulation, SimCluster.REPLICAS, false, random.nextInt(20)));
-          Habit counting =
-              new Habit(List.of(Kind.INCR), SimClient.keys("n", 20), Duration.ofMillis(20));
-          Habit locking =
-              new Habit(List.of(Kind.SET_NX), SimClient.keys("lock", 200), Duration.ofMillis(20));
-          List<Habit> habits = List.of(counting, counting, counting, counting, locking, locking);
-          SimClient.start(cluster, habits, Duration.ofSeconds(4));
+          Workload counting =
+              new Workload(List.of(Kind.INCR), SimClient.keys("n", 20), Duration.ofMillis(20));
+          Workload locking =
+              new Workload(
+                  List.of(Kind.SET_NX), SimClient.keys("lock", 200), Duration.ofMillis(20));
+          List<Workload> workloads =
+              List.of(counting, counting, counting, counting, locking, locking);
+          SimClient.start(cluster, workloads, Duration.ofSeconds(4));
           simulation.runFor(Duration.ofMillis(500));
           int leaving = random.nextInt(SimCluster.REPLICAS);
           int lagging = (leaving + 1 + random.nextInt(SimCluster.REPLICAS - 1)) % 3;
@@ -234,10 +240,10 @@ final class NodeSimulationTest {
         Seeds.count(10),
         simulation -> {
           SimCluster cluster = formed(cluster(simulation));
-          Habit counting =
-              new Habit(List.of(Kind.INCR), SimClient.keys("n", 2), Duration.ofMillis(5));
-          Habit locking =
-              new Habit(List.of(Kind.SET_NX), SimClient.keys("lock", 20), Duration.ofMillis(5));
+          Workload counting =
+              new Workload(List.of(Kind.INCR), SimClient.keys("n", 2), Duration.ofMillis(5));
+          Workload locking =
+              new Workload(List.of(Kind.SET_NX), SimClient.keys("lock", 20), Duration.ofMillis(5));
           SimClient.start(cluster, Collections.nCopies(4, counting), Duration.ofSeconds(2));
           SimClient.start(cluster, Collections.nCopies(4, locking), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(5));
@@ -285,8 +291,8 @@ final class NodeSimulationTest {
             simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
           }
           cluster.awaitService(Duration.ofSeconds(40));
-          Habit filling =
-              new Habit(
+          Workload filling =
+              new Workload(
                   List.of(Kind.SET, Kind.SET, Kind.DEL),
                   SimClient.keys("k", 60),
                   Duration.ofMillis(10));
@@ -321,9 +327,9 @@ final class NodeSimulationTest {
               "there are two rings",
               Duration.ofSeconds(10),
               () -> cluster.members.stream().allMatch(member -> member.node().ring() != null));
-          Habit habit =
-              new Habit(List.of(Kind.SET), SimClient.keys("k", 20), Duration.ofMillis(20));
-          SimClient.start(cluster, Collections.nCopies(3, habit), Duration.ofSeconds(3));
+          Workload workload =
+              new Workload(List.of(Kind.SET), SimClient.keys("k", 20), Duration.ofMillis(20));
+          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(3));
           cluster.heal();
           cluster.history.checkAllAnswered();
@@ -376,10 +382,10 @@ final class NodeSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster = formed(cluster(simulation));
-          Habit habit =
-              new Habit(
+          Workload workload =
+              new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), Duration.ofMillis(20));
-          SimClient.start(cluster, Collections.nCopies(3, habit), Duration.ofSeconds(20));
+          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(20));
           simulation.runFor(Duration.ofSeconds(2));
           cluster.members.forEach(SimMember::vanish);
           simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
@@ -408,10 +414,10 @@ final class NodeSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               formed(new SimCluster(simulation, 3, random.nextBoolean(), random.nextInt(20)));
-          Habit habit =
-              new Habit(
+          Workload workload =
+              new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 20), Duration.ofMillis(20));
-          SimClient.start(cluster, Collections.nCopies(3, habit), Duration.ofSeconds(2));
+          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(5));
           SimMember survivor = cluster.member(random.nextInt(3));
           List<SimMember> gone =
@@ -434,7 +440,7 @@ final class NodeSimulationTest {
               Duration.ofSeconds(10),
               () -> survivor.node().members().self().state() == MemberState.UP);
           int before = cluster.history.operations().size();
-          SimClient.start(cluster, List.of(habit), Duration.ofSeconds(2));
+          SimClient.start(cluster, List.of(workload), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(3));
           List<Operation> after =
               cluster.history.operations().subList(before, cluster.history.operations().size());
@@ -454,10 +460,10 @@ final class NodeSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               formed(new SimCluster(simulation, 4 + random.nextInt(2), false, random.nextInt(20)));
-          Habit habit =
-              new Habit(
+          Workload workload =
+              new Workload(
                   List.of(Kind.SET, Kind.GET), SimClient.keys("k", 30), Duration.ofMillis(20));
-          SimClient.start(cluster, Collections.nCopies(3, habit), Duration.ofSeconds(12));
+          SimClient.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(12));
           simulation.runFor(Duration.ofSeconds(2));
           SimMember gone = cluster.member(random.nextInt(cluster.members.size()));
           gone.vanish();

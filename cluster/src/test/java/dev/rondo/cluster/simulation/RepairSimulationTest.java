@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.node.ForgetResult;
 import dev.rondo.cluster.repair.RepairSettings;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -35,7 +35,7 @@ final class RepairSimulationTest {
   private static final RepairSettings BUSY =
       new RepairSettings(() -> 100L << 20, 1500, 500, 200, 5000, 2000);
 
-  private static final List<Faults.Harm> HARMS = Faults.THAT_KEEP_DISKS;
+  private static final List<Faults.Fault> HARMS = Faults.THAT_KEEP_DISKS;
 
   private final FormedRings rings = new FormedRings();
 
@@ -65,8 +65,8 @@ final class RepairSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
               formed(simulation, 3 + random.nextInt(3), random.nextBoolean(), ASKED);
-          Habit filling =
-              new Habit(
+          Workload filling =
+              new Workload(
                   List.of(Kind.SET, Kind.SET, Kind.DEL),
                   SimClient.keys("k", 80),
                   Duration.ofMillis(20));
@@ -135,10 +135,10 @@ final class RepairSimulationTest {
           List<Kind> kinds =
               List.of(Kind.SET, Kind.SET_PX, Kind.DEL, Kind.DEL, Kind.GET, Kind.SET_NX, Kind.GET);
           // so many that some are left alone after they were deleted, and show it if they return
-          Habit churning = new Habit(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
+          Workload churning = new Workload(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
           SimClient.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(22));
-          Habit reading =
-              new Habit(List.of(Kind.GET), SimClient.keys("c", 60), Duration.ofMillis(100));
+          Workload reading =
+              new Workload(List.of(Kind.GET), SimClient.keys("c", 60), Duration.ofMillis(100));
           SimClient.start(cluster, Collections.nCopies(2, reading), STORM);
           Faults.start(cluster, HARMS, STORM);
           awayForLong(cluster, random, Duration.ofSeconds(3));
@@ -175,7 +175,7 @@ final class RepairSimulationTest {
           SimCluster cluster =
               formed(simulation, 3 + random.nextInt(2), random.nextBoolean(), BUSY);
           List<Kind> kinds = List.of(Kind.SET, Kind.SET_PX, Kind.DEL, Kind.DEL, Kind.SET_NX);
-          Habit churning = new Habit(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
+          Workload churning = new Workload(kinds, SimClient.keys("c", 60), Duration.ofMillis(300));
           SimClient.start(cluster, Collections.nCopies(6, churning), Duration.ofSeconds(40));
           Faults.start(cluster, HARMS, Duration.ofSeconds(25));
           for (int i = 0; i < 6; i++) {
@@ -229,14 +229,14 @@ final class RepairSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster = formed(simulation, 3, true, BUSY);
-          Habit setting =
-              new Habit(List.of(Kind.SET), SimClient.keys("k", 10), Duration.ofMillis(20));
+          Workload setting =
+              new Workload(List.of(Kind.SET), SimClient.keys("k", 10), Duration.ofMillis(20));
           SimClient.start(cluster, List.of(setting), Duration.ofSeconds(1));
           simulation.runFor(Duration.ofSeconds(2));
           SimMember away = cluster.member(random.nextInt(3));
           away.vanish();
-          Habit deleting =
-              new Habit(List.of(Kind.DEL), SimClient.keys("k", 10), Duration.ofMillis(20));
+          Workload deleting =
+              new Workload(List.of(Kind.DEL), SimClient.keys("k", 10), Duration.ofMillis(20));
           SimClient.start(cluster, List.of(deleting), Duration.ofSeconds(4));
           simulation.runFor(Duration.ofSeconds(40));
           for (SimMember member : cluster.running()) {
@@ -261,7 +261,7 @@ final class RepairSimulationTest {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster = formed(simulation, 4, false, BUSY);
           List<String> keys = SimClient.keys("k", 40);
-          Habit setting = new Habit(List.of(Kind.SET), keys, Duration.ofMillis(10));
+          Workload setting = new Workload(List.of(Kind.SET), keys, Duration.ofMillis(10));
           SimClient.start(cluster, List.of(setting, setting), Duration.ofSeconds(2));
           simulation.runFor(Duration.ofSeconds(4));
           SimMember lost = cluster.member(1 + random.nextInt(3)); // the first is the only seed
@@ -269,13 +269,13 @@ final class RepairSimulationTest {
           simulation.runFor(Duration.ofSeconds(5));
           assertThat(cluster.member(0).node().forget(lost.id())).isEqualTo(ForgetResult.DONE);
           cluster.left.add(lost);
-          Habit deleting = new Habit(List.of(Kind.DEL), keys, Duration.ofMillis(10));
+          Workload deleting = new Workload(List.of(Kind.DEL), keys, Duration.ofMillis(10));
           SimClient.start(cluster, List.of(deleting, deleting), Duration.ofSeconds(4));
           simulation.runUntil(
               "everything is purged",
               Duration.ofSeconds(60),
               () -> cluster.running().stream().allMatch(member -> member.rows().isEmpty()));
-          Habit reading = new Habit(List.of(Kind.GET), keys, Duration.ofMillis(5));
+          Workload reading = new Workload(List.of(Kind.GET), keys, Duration.ofMillis(5));
           SimClient.start(cluster, Collections.nCopies(4, reading), Duration.ofSeconds(25));
           // a node that takes slots does not know what the others had settled
           cluster.add().start();

@@ -29,8 +29,8 @@ public final class Seeds {
   }
 
   /**
-   * Runs a scenario under the seeds 1 to {@code count}, several at a time, for each has a world of
-   * its own.
+   * Runs a scenario under the seeds 1 to {@code count}, several at a time, because each has its own
+   * simulation.
    */
   public static void run(int count, Consumer<Simulation> scenario) {
     String only = System.getProperty(PROPERTY);

@@ -10,9 +10,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * A client that asks for one thing after another, each time the answer to the last has come, and
- * changes between nodes. A command that was refused is tried again a few times; one with an unknown
- * end is not.
+ * A client that sends one command at a time, to varying nodes. It retries a refused command a few
+ * times, but not one whose outcome is unknown.
  */
 final class SimClient {
   /** The ids of a client's commands begin with its number. */
@@ -25,7 +24,7 @@ final class SimClient {
   private static final int INCREMENTS = 1000;
 
   /**
-   * What a client does.
+   * A client's workload.
    *
    * @param kinds to choose from, each as likely as any other
    * @param keys to choose from
@@ -33,26 +32,26 @@ final class SimClient {
    * @param level of reads and writes
    * @param dataCentre whose nodes it asks
    */
-  record Habit(
+  record Workload(
       List<Kind> kinds, List<String> keys, Duration thinking, Level level, String dataCentre) {
     /** At majorities, where there is one data centre. */
-    Habit(List<Kind> kinds, List<String> keys, Duration thinking) {
+    Workload(List<Kind> kinds, List<String> keys, Duration thinking) {
       this(kinds, keys, thinking, Level.Named.QUORUM, "");
     }
   }
 
   private final SimCluster cluster;
   private final int number;
-  private final Habit habit;
+  private final Workload workload;
   private final RandomGenerator random;
   private final long endNanos;
   private long commands;
   private SimMember at;
 
-  private SimClient(SimCluster cluster, int number, Habit habit, Duration duration) {
+  private SimClient(SimCluster cluster, int number, Workload workload, Duration duration) {
     this.cluster = cluster;
     this.number = number;
-    this.habit = habit;
+    this.workload = workload;
     this.random = cluster.simulation.newRandom();
     this.endNanos = cluster.simulation.nowNanos() + duration.toNanos();
     this.at = anyNode();
@@ -63,17 +62,17 @@ final class SimClient {
     return IntStream.range(0, count).mapToObj(i -> name + i).toList();
   }
 
-  /** Has clients, one of each habit, at work for some time from now on. */
-  static void start(SimCluster cluster, List<Habit> habits, Duration duration) {
-    for (Habit habit : habits) {
-      new SimClient(cluster, ++cluster.clients, habit, duration).think();
+  /** Runs one client per workload for some time. */
+  static void start(SimCluster cluster, List<Workload> workloads, Duration duration) {
+    for (Workload workload : workloads) {
+      new SimClient(cluster, ++cluster.clients, workload, duration).think();
     }
   }
 
   private SimMember anyNode() {
     List<SimMember> present =
         cluster.present().stream()
-            .filter(member -> member.dataCentre().equals(habit.dataCentre()))
+            .filter(member -> member.dataCentre().equals(workload.dataCentre()))
             .toList();
     return present.get(random.nextInt(present.size()));
   }
@@ -81,15 +80,15 @@ final class SimClient {
   private void think() {
     var unused =
         cluster.simulation.after(
-            random.nextLong(habit.thinking().toNanos() + 1), "client " + number, this::next);
+            random.nextLong(workload.thinking().toNanos() + 1), "client " + number, this::next);
   }
 
   private void next() {
     if (cluster.simulation.nowNanos() >= endNanos) {
       return;
     }
-    Kind kind = habit.kinds().get(random.nextInt(habit.kinds().size()));
-    String key = habit.keys().get(random.nextInt(habit.keys().size()));
+    Kind kind = workload.kinds().get(random.nextInt(workload.kinds().size()));
+    String key = workload.keys().get(random.nextInt(workload.keys().size()));
     ask(kind, new Key(0, SimCommand.bytes(key)), TRIES);
   }
 
@@ -103,7 +102,7 @@ final class SimClient {
     }
     long id = number * MAX_COMMANDS + ++commands;
     String value = Long.toString(id * INCREMENTS);
-    SimCommand command = new SimCommand(id, kind, key, value, habit.level());
+    SimCommand command = new SimCommand(id, kind, key, value, workload.level());
     Operation operation =
         cluster.history.begin(command, at, ended -> ended(ended, kind, key, tries));
     at.run(command, operation);

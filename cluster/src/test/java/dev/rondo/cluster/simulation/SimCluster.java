@@ -199,7 +199,7 @@ final class SimCluster {
         .toList();
   }
 
-  /** Waits until all nodes run in one ring and hold each other to be UP. */
+  /** Waits until all nodes run in one ring and consider each other UP. */
   void awaitService(Duration limit) {
     try {
       simulation.runUntil("all nodes are UP in one ring", limit, this::isInService);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of simulated clients on collections, one kind of each type. */
 final class SimCollections {
-  /** So few that writes meet, so many that collections become large. */
+  /** Few enough that writes conflict, and enough that collections become large. */
   private static final int ELEMENTS = 12;
 
   private SimCollections() {}
@@ -78,7 +78,7 @@ final class SimCollections {
     }
     StringBuilder shown = new StringBuilder();
     for (int i = 0; i < elements.size(); i++) {
-      // looks at all of them, for all must be there
+      // reads all of them, because all must exist
       shown.append(elements.key(i).length).append(':').append(elements.value(i).length).append(' ');
     }
     return shown.toString();

@@ -22,9 +22,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one machine keeps when its process ends. What was committed within the last second is with
- * the system only, as with {@code appendfsync everysec}: it survives the process but not the
- * machine. The ring is forced to the disk at once.
+ * A machine's disk. Commits of the last second are only in the operating system's cache, as with
+ * {@code appendfsync everysec}: they survive the process but not the machine. The ring is forced to
+ * the disk at once.
  */
 final class SimDisk {
   private static final long SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -86,7 +86,7 @@ final class SimDisk {
     return contents.copy();
   }
 
-  /** What is committed; not to be changed. */
+  /** What is committed; must not be changed. */
   Contents contents() {
     return contents;
   }

@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between nodes. On one lane between two nodes messages keep their order; between lanes
- * they do not. What is under way when a link is cut is lost, as is what is sent over it then; a cut
- * is not noticed by the nodes, {@link #breakConnections} is.
+ * The simulated network. Messages between two nodes keep their order only within one connection
+ * class. A cut loses the messages in flight and all later ones. Nodes do not notice a cut, but they
+ * notice {@link #breakConnections}.
  */
 public final class SimNetwork {
   /** A direction from one node to another. */
@@ -146,7 +146,7 @@ public final class SimNetwork {
     SimNode from = node(link.from());
     SimNode to = node(link.to());
     if (cuts.contains(new Link(link.to(), link.from()))) {
-      return; // the word that it is broken does not get through
+      return; // the notice of the broken connection does not get through
     }
     simulation.after(
         delayNanos(link),
@@ -259,7 +259,7 @@ public final class SimNetwork {
     return wires.computeIfAbsent(link, Wire::new);
   }
 
-  /** A number that reports messages apart in the trace, where their bytes are at hand. */
+  /** A number that distinguishes messages in the trace, if their bytes are available. */
   private static long contents(Message message) {
     return message instanceof Message.Gossip gossip ? Arrays.hashCode(gossip.packet()) : 0;
   }

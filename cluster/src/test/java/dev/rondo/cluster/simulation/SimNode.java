@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process on a machine with clocks of its own. It is started with what makes an {@link Inbox} of
- * its surroundings; a crash forgets that object and all its timers, and it can be started again.
+ * A process on a machine with clocks of its own. It is started with a factory for its {@link
+ * Inbox}; a crash forgets that object and all its timers, and it can be started again.
  */
 public final class SimNode {
   private static final long FIRST_WALL_MILLIS = 1_700_000_000_000L;
@@ -101,7 +101,7 @@ public final class SimNode {
     }
   }
 
-  /** Lets it go on, first with what has waited. */
+  /** Lets it continue, first with what has waited. */
   public void resume() {
     simulation.trace("resume " + id, life);
     wake();

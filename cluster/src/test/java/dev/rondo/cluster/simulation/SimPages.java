@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives entries as a store on a disk does: collections that are not quite small are trees, whose
- * pages are there until the call that brought the entry returns. Whoever uses them later fails.
+ * Imitates the entries of a disk store: all but the smallest collections are trees, whose pages are
+ * valid only until the call that passed the entry returns. Any later use fails.
  */
 final class SimPages implements Draft {
   /** From here on collections are large. */

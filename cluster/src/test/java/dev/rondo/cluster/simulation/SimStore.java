@@ -40,12 +40,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a store: what was applied is in memory and visible at once, what was committed is on
- * the {@link SimDisk}. Some operations, as the seed decides, happen a little later, as if the disk
- * had to be read; those commit before they complete, as the contract demands.
+ * A store during one run of a process: what was applied is in memory and visible at once, what was
+ * committed is on the {@link SimDisk}. Some operations, as the seed decides, happen a little later,
+ * as if the disk had to be read; those commit before they complete, as the contract demands.
  */
 final class SimStore implements Store, HintStore {
-  /** Sees each row that changes, before anybody else can read it. */
+  /** Sees each row that changes, before it becomes readable. */
   interface Watcher {
     /** An operation on a row begins; it may change nothing. */
     void begins();
@@ -100,7 +100,7 @@ final class SimStore implements Store, HintStore {
     }
   }
 
-  /** Has something happen now, or later on a thread of the store. */
+  /** Runs a task now, or later on a thread of the store. */
   private void sometime(Runnable operation) {
     if (random.nextInt(100) < slowPercent) {
       later(operation);
@@ -417,7 +417,7 @@ final class SimStore implements Store, HintStore {
     commit();
   }
 
-  /** Changes a row behind everybody's back, or removes it. */
+  /** Changes or removes a row without the node noticing. */
   void alter(Key key, @Nullable Entry entry) {
     apply(
         null,
@@ -458,7 +458,7 @@ final class SimStore implements Store, HintStore {
     return Commit.DONE;
   }
 
-  /** From now on no commit ends that somebody waits for. */
+  /** From now on, awaited commits never complete. */
   void hang() {
     hangs = true;
   }

@@ -11,8 +11,9 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A world of its own time and chance. Events run one after the other in the order of their virtual
- * time, those of the same moment in an order the seed decides. For one thread.
+ * A discrete-event simulation with virtual time and seeded randomness. Events run one after the
+ * other in the order of their virtual time, those of the same moment in an order the seed decides.
+ * Not thread-safe.
  */
 public final class Simulation {
   private static final long MAX_EVENTS = 20_000_000;
@@ -83,7 +84,7 @@ public final class Simulation {
     return nowNanos;
   }
 
-  /** Has something happen later. */
+  /** Schedules an event. */
   public Event after(long delayNanos, String label, Runnable action) {
     if (delayNanos < 0) {
       throw new IllegalArgumentException("the past is over: " + label);
@@ -93,7 +94,7 @@ public final class Simulation {
     return event;
   }
 
-  /** Demands that something holds after every event. */
+  /** Adds an invariant that is checked after every event. */
   public void always(String name, BooleanSupplier holds) {
     invariants.add(new Invariant(name, holds));
   }

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.ring.Topology;
-import dev.rondo.cluster.simulation.SimClient.Habit;
+import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,9 +18,9 @@ final class TransactionSimulationTest {
 
   private final FormedRings rings = new FormedRings();
 
-  private static List<Habit> transactions() {
-    Habit any =
-        new Habit(
+  private static List<Workload> transactions() {
+    Workload any =
+        new Workload(
             List.of(Kind.GET_GROUP, Kind.SET_GROUP), SimClient.keys("g", 6), Duration.ofMillis(40));
     return Collections.nCopies(8, any);
   }

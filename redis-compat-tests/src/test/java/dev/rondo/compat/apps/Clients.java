@@ -25,7 +25,7 @@ final class Clients {
     return client;
   }
 
-  /** It looks for the nodes again when a connection breaks, as by default, and now and then. */
+  /** It looks for the nodes again when a connection breaks, as by default, and periodically. */
   static ClusterClientOptions lettuceOptions() {
     return ClusterClientOptions.builder()
         .topologyRefreshOptions(

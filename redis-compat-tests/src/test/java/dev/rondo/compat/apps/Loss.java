@@ -55,7 +55,7 @@ final class Loss {
 
   /**
    * Waits until something is true; exceptions but {@link AssertionError} mean "not yet". It is
-   * asked on this thread, for locks are a thread's.
+   * checked on this thread, because locks belong to a thread.
    */
   static void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what)

@@ -1,7 +1,7 @@
 /**
  * Libraries that applications use, as they are: Spring Session, Redisson, Bucket4j and
  * connect-redis. Each runs against one node, and against three of which one is killed while the
- * application goes on ({@link dev.rondo.compat.apps.Loss}).
+ * application continues ({@link dev.rondo.compat.apps.Loss}).
  */
 @NullMarked
 package dev.rondo.compat.apps;

@@ -9,9 +9,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>Layout: a type byte (0 for a string), the string in one of RDB's encodings, the RDB version in
  * two bytes, and a CRC-64 of all that, both little-endian. The string starts with a byte whose
- * upper two bits say how it goes on: 00 a length of 6 bits, 01 a length of 14 bits, 10 a length of
- * 32 (0x80) or 64 bits (0x81), big-endian, 11 a number of 8, 16 or 32 bits, little-endian (0xc0 to
- * 0xc2), or bytes packed with LZF (0xc3).
+ * upper two bits say how it continues: 00 a length of 6 bits, 01 a length of 14 bits, 10 a length
+ * of 32 (0x80) or 64 bits (0x81), big-endian, 11 a number of 8, 16 or 32 bits, little-endian (0xc0
+ * to 0xc2), or bytes packed with LZF (0xc3).
  *
  * <p>Source: the RDB file format as Redis documents it with its command pages DUMP and RESTORE.
  */
@@ -54,7 +54,7 @@ final class DumpPayload {
       case 0 -> withFooter(body, VERSION) + "\000";
       case 1 -> spoil(withFooter(body, VERSION), random);
       case 2 -> withFooter(body, 65_535);
-      // So much shorter than it says that Redis can't go on reading in the footer either.
+      // So much shorter than it says that Redis can't continue reading in the footer either.
       case 3 -> withFooter("\000\077" + SAMPLE, VERSION);
       case 4 -> withFooter("\372" + body.substring(1), VERSION);
       case 5 -> withFooter(body, random.nextInt(1, VERSION));
@@ -76,7 +76,7 @@ final class DumpPayload {
     return checked + littleEndian(crc64(checked), 8);
   }
 
-  /** The string a payload holds; empty when it is none or its checksum is wrong. */
+  /** The string a payload holds; empty if it is invalid or its checksum is wrong. */
   static Optional<String> decode(String payload) {
     int bodyEnd = payload.length() - FOOTER_BYTES;
     if (bodyEnd < 2 || payload.charAt(0) != 0) {
@@ -89,7 +89,7 @@ final class DumpPayload {
     return decodeString(payload.substring(1, bodyEnd));
   }
 
-  /** The type of collection a payload holds; empty when it is none or its checksum is wrong. */
+  /** The type of collection a payload holds; empty if it is invalid or its checksum is wrong. */
   static Optional<String> collectionType(String payload) {
     int footer = payload.length() - FOOTER_BYTES;
     if (footer < 1 || !payload.endsWith(littleEndian(crc64(payload.substring(0, footer + 2)), 8))) {

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * Sends the same steps to two servers, one after the other, and stops at the first difference.
  *
  * <p>Each sequence starts with empty databases, new connections and the settings that the servers
- * had at first. For one thread.
+ * had at first. Not thread-safe.
  */
 final class Lockstep implements AutoCloseable {
 

@@ -27,7 +27,7 @@ final class Replay {
     this.server = server;
   }
 
-  /** What became of one command. */
+  /** The outcome of one command. */
   static final class Outcome {
     int same;
     int different;

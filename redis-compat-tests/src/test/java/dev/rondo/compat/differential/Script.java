@@ -15,10 +15,10 @@ import java.util.stream.Stream;
  * Commands to be typed into a program such as {@code redis-cli}, drawn from each row of the grammar
  * in turn, so that all types and families exist.
  *
- * <p>Left out are commands whose reply may differ, but for those that only list things in another
- * order; those that are about the connection or the whole server; and those with keys of several
- * slots. The keys of {@value #ROWS_PER_TAG} neighbouring rows share a hash tag: in the grammar rows
- * about one type stand together, and so meet on the same keys.
+ * <p>Left out are commands whose reply may differ, except for those that only list things in
+ * another order; those that are about the connection or the whole server; and those with keys of
+ * several slots. The keys of {@value #ROWS_PER_TAG} neighbouring rows share a hash tag: in the
+ * grammar rows about one type stand together, and so meet on the same keys.
  *
  * @param parts what to type, in order
  * @param keys the keys that are named in it

@@ -10,7 +10,7 @@ sealed interface Step {
   /** The number of the connection, from 0. */
   int connection();
 
-  /** The commands it sends, in order. */
+  /** The commands that it sends, in order. */
   List<Command> commands();
 
   /** The same step with other commands. */
@@ -78,7 +78,7 @@ sealed interface Step {
       return new FullScan(connection, words.subList(Math.min(2, words.size()), words.size()));
     }
 
-    /** The SCAN that goes on at {@code cursor}. */
+    /** The SCAN that continues at {@code cursor}. */
     Command from(String cursor) {
       List<String> words = new ArrayList<>(List.of("SCAN", cursor));
       words.addAll(options);

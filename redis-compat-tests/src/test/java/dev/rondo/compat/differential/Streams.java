@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What of replies about streams can be compared. */
+/** Reduces replies about streams to their comparable parts. */
 final class Streams {
   private static final String ID = "\\d+-\\d+";
 
@@ -23,7 +23,7 @@ final class Streams {
   private Streams() {}
 
   /**
-   * A reply without what reports the time, and without consumers that have nothing pending, of
+   * A reply without timestamps and idle times, and without consumers that have nothing pending, of
    * which versions of Redis make more or fewer.
    */
   static Reply withoutTimes(Reply reply) {

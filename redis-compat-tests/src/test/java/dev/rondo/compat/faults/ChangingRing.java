@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 
-/** Changes a cluster's ring and asks its nodes how far that is and what they hold. */
+/** Changes a cluster's ring and queries its nodes' progress and data. */
 final class ChangingRing {
   /** How many copies there are of each key. */
   static final int REPLICAS = 3;

@@ -19,7 +19,7 @@ final class Drill {
 
   private Drill() {}
 
-  /** Runs it to its end, which must be a good one, and prints what it printed. */
+  /** Runs it, requires success, and prints its output. */
   static void run(Class<?> program) {
     RondoProcess.requirePackaged();
     Assumptions.assumeTrue(
@@ -41,7 +41,7 @@ final class Drill {
     assertThat(result.exitCode()).isZero();
   }
 
-  /** Demands something in such a program, which ends badly if it does not hold. */
+  /** An assertion for such a program, which fails if it does not hold. */
   static void check(String what, boolean holds) {
     if (!holds) {
       throw new AssertionError(what);

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What {@link MovementTest} shows in small, for longer and with more nodes. */
+/** A longer {@link MovementTest} with more nodes. */
 @Tag("slow")
 class MovementSoakTest {
   private static final int KEYS = Integer.getInteger("rondo.movement.keys", 40_000);

@@ -25,9 +25,9 @@ import org.opentest4j.TestAbortedException;
 
 /**
  * A test class that runs once against a node of Rondo, once against a cluster and once against
- * Redis, each time with a server that starts empty for every test. Servers are the class's own, but
- * for the cluster, which the classes share unless they have options. With {@link ClusterClientsToo}
- * it runs against the cluster once more.
+ * Redis, each time with a server that starts empty for every test. Servers are the class's own,
+ * except for the cluster, which the classes share unless they have options. With {@link
+ * ClusterClientsToo} it runs against the cluster once more.
  */
 @ParameterizedClass(name = "{0}")
 @ArgumentsSource(Pairing.Provider.class)

@@ -74,7 +74,7 @@ public interface CachingClient extends AutoCloseable {
     }
   }
 
-  /** Jedis trusts servers of version 7.4 and later alone, unless it is told otherwise. */
+  /** Jedis trusts servers of version 7.4 and later alone, unless configured otherwise. */
   final class OfAnyServer extends DefaultCache {
     OfAnyServer() {
       super(1000);

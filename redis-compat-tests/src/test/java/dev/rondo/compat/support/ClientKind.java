@@ -1,6 +1,6 @@
 package dev.rondo.compat.support;
 
-/** How a client library is told to reach a server. */
+/** How a client library is configured to reach a server. */
 public enum ClientKind {
   /** It has one address, and sends every command there. */
   PLAIN,

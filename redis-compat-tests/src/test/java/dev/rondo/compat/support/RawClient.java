@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A blocking connection that hides nothing: it sends what it is told to, byte for byte, and gives
- * each reply exactly as it came.
+ * A blocking connection that hides nothing: it sends the given bytes unchanged, and returns each
+ * reply exactly as it came.
  *
  * <p>Every wait has a limit; running into it, or into the end of the stream, is an {@link
  * UncheckedIOException} whose cause says which ({@link java.net.SocketTimeoutException}, {@link
@@ -90,7 +90,7 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
-  /** Tells the server that nothing more will be sent; replies can still be read. */
+  /** Closes the sending side; replies can still be read. */
   public void endOutput() {
     try {
       socket.shutdownOutput();

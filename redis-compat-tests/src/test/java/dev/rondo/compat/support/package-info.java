@@ -1,5 +1,5 @@
 /**
- * What the compatibility tests stand on: servers as child processes, and a raw RESP client.
+ * Support for the compatibility tests: servers as child processes, and a raw RESP client.
  *
  * <p>Data flows one way: a {@link dev.rondo.compat.support.ServerKind} starts a {@link
  * dev.rondo.compat.support.RedisUnderTest}, a test talks to its port on the loopback interface, and

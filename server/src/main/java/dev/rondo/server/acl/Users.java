@@ -79,8 +79,8 @@ public final class Users {
   }
 
   /** Sets the listener for changes. */
-  public void listener(Listener hearer) {
-    listener = hearer;
+  public void listener(Listener newListener) {
+    listener = newListener;
   }
 
   void journal(Journal keeper) {

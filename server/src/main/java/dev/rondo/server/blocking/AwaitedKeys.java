@@ -37,7 +37,7 @@ public final class AwaitedKeys implements PutListener {
 
   private final Scheduler scheduler;
   private final Replica replica;
-  private final Map<Place, Set<Question>> questions = new HashMap<>();
+  private final Map<WaitTarget, Set<Question>> questions = new HashMap<>();
   private int open;
   private volatile boolean listening;
 
@@ -67,20 +67,21 @@ public final class AwaitedKeys implements PutListener {
    *
    * @param seen the previous answer, or {@link #NOTHING}
    */
-  public void await(Place place, long seen, long timeoutMillis, Completion<Long> done) {
+  public void await(WaitTarget waitTarget, long seen, long timeoutMillis, Completion<Long> done) {
     Question question = new Question(seen, done);
     boolean fits;
     synchronized (this) {
       fits = open < MAX_QUESTIONS;
       if (fits) {
-        questions.computeIfAbsent(place, absent -> new HashSet<>()).add(question);
+        questions.computeIfAbsent(waitTarget, absent -> new HashSet<>()).add(question);
         open++;
         listening = true;
-        question.timer = scheduler.schedule(timeoutMillis, () -> answer(place, question, NOTHING));
+        question.timer =
+            scheduler.schedule(timeoutMillis, () -> answer(waitTarget, question, NOTHING));
       }
     }
     if (fits) {
-      look(place, question);
+      checkStored(waitTarget, question);
     } else {
       done.failure(
           new ClusterException(ClusterException.Kind.OVERLOADED, "too many keys are awaited"));
@@ -88,43 +89,43 @@ public final class AwaitedKeys implements PutListener {
   }
 
   /** Finds entries from before the question was registered. */
-  private void look(Place place, Question question) {
+  private void checkStored(WaitTarget waitTarget, Question question) {
     replica.stored(
-        place.key(),
+        waitTarget.key(),
         false,
         new Completion<>() {
           @Override
           public void success(@Nullable Entry stored) {
-            long now = held(place, replica.visible(stored));
+            long now = held(waitTarget, replica.visible(stored));
             if (now != question.seen) {
-              answer(place, question, now);
+              answer(waitTarget, question, now);
             }
           }
 
           @Override
           public void failure(Throwable cause) {
-            answer(place, question, NOTHING);
+            answer(waitTarget, question, NOTHING);
           }
         });
   }
 
   /** The answer for an entry, which is null if the key is absent. */
-  private static long held(Place place, @Nullable Entry entry) {
-    if (place.type() == DataType.STREAM) {
+  private static long held(WaitTarget waitTarget, @Nullable Entry entry) {
+    if (waitTarget.type() == DataType.STREAM) {
       return entry == null
           ? SOMETHING
           : FIRST_VERSION + Integer.toUnsignedLong(entry.clock().hashCode());
     }
-    return entry != null && entry.type() == place.type() ? SOMETHING : NOTHING;
+    return entry != null && entry.type() == waitTarget.type() ? SOMETHING : NOTHING;
   }
 
-  private void answer(Place place, Question question, long something) {
+  private void answer(WaitTarget waitTarget, Question question, long something) {
     boolean mine;
     synchronized (this) {
-      Set<Question> asked = questions.get(place);
+      Set<Question> asked = questions.get(waitTarget);
       mine = asked != null && asked.remove(question);
       if (mine && asked != null && asked.isEmpty()) {
-        questions.remove(place);
+        questions.remove(waitTarget);
       }
       open -= mine ? 1 : 0;
       listening = open > 0;
@@ -147,24 +148,24 @@ public final class AwaitedKeys implements PutListener {
     if (!listening) {
       return;
     }
-    tell(new Place(key, entry.type()), entry);
+    wake(new WaitTarget(key, entry.type()), entry);
     if (entry.type() != DataType.STREAM) {
-      tell(new Place(key, DataType.STREAM), replica.visible(entry));
+      wake(new WaitTarget(key, DataType.STREAM), replica.visible(entry));
     }
   }
 
-  private void tell(Place place, @Nullable Entry entry) {
+  private void wake(WaitTarget waitTarget, @Nullable Entry entry) {
     List<Question> asked;
     synchronized (this) {
-      asked = new ArrayList<>(questions.getOrDefault(place, Set.of()));
+      asked = new ArrayList<>(questions.getOrDefault(waitTarget, Set.of()));
     }
-    asked.forEach(question -> answer(place, question, held(place, entry)));
+    asked.forEach(question -> answer(waitTarget, question, held(waitTarget, entry)));
   }
 
   @Override
   public void removed(Key key) {
     if (listening) {
-      tell(new Place(key, DataType.STREAM), null);
+      wake(new WaitTarget(key, DataType.STREAM), null);
     }
   }
 

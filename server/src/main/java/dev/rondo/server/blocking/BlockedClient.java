@@ -28,7 +28,7 @@ final class BlockedClient {
   }
 
   final BlockingCall call;
-  final List<Place> places;
+  final List<WaitTarget> waitTargets;
   final List<ClientQueue> queues = new ArrayList<>();
   final long startNanos;
   State state = State.NEW;
@@ -56,7 +56,7 @@ final class BlockedClient {
   BlockedClient(BlockingCall call, long startNanos) {
     this.call = call;
     this.startNanos = startNanos;
-    this.places = call.keys().stream().map(key -> new Place(key, call.type())).toList();
+    this.waitTargets = call.keys().stream().map(key -> new WaitTarget(key, call.type())).toList();
   }
 
   long leftNanos(long nowNanos) {

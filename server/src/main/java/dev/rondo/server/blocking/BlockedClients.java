@@ -36,7 +36,7 @@ import java.util.function.LongSupplier;
  */
 public final class BlockedClients implements Blocking, PutListener {
   /** How many keys all clients together may wait for. */
-  static final int MAX_PLACES = 1_000_000;
+  static final int MAX_WAIT_TARGETS = 1_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -49,8 +49,8 @@ public final class BlockedClients implements Blocking, PutListener {
   private final Scheduler scheduler;
   private final LongSupplier nanoClock;
   private final long repeatMillis;
-  private volatile Consumer<Place> whenAwaited = place -> {};
-  private final Map<Place, ClientQueues> queues = new HashMap<>();
+  private volatile Consumer<WaitTarget> whenAwaited = waitTarget -> {};
+  private final Map<WaitTarget, ClientQueues> queues = new HashMap<>();
   private final Map<Long, BlockedClient> bySession = new HashMap<>();
   private int taken;
   private volatile boolean listening;
@@ -67,10 +67,10 @@ public final class BlockedClients implements Blocking, PutListener {
   }
 
   /**
-   * Sets a listener for each place that a client begins to wait for; {@link #isAwaited} shows the
+   * Sets a listener for each target that a client begins to wait for; {@link #isAwaited} shows the
    * end.
    */
-  public void whenAwaited(Consumer<Place> listener) {
+  public void whenAwaited(Consumer<WaitTarget> listener) {
     whenAwaited = listener;
   }
 
@@ -86,9 +86,9 @@ public final class BlockedClients implements Blocking, PutListener {
     return queues.size();
   }
 
-  /** Whether a client waits for a place. */
-  public synchronized boolean isAwaited(Place place) {
-    return queues.containsKey(place);
+  /** Whether a client waits for a target. */
+  public synchronized boolean isAwaited(WaitTarget waitTarget) {
+    return queues.containsKey(waitTarget);
   }
 
   // From a command to its reply.
@@ -99,7 +99,7 @@ public final class BlockedClients implements Blocking, PutListener {
     boolean fits;
     boolean triesNow;
     synchronized (this) {
-      fits = taken + client.places.size() <= MAX_PLACES;
+      fits = taken + client.waitTargets.size() <= MAX_WAIT_TARGETS;
       triesNow = fits && join(client);
     }
     if (triesNow) {
@@ -112,8 +112,9 @@ public final class BlockedClients implements Blocking, PutListener {
   /** Adds a client to its queues, and returns whether it tries now. */
   private boolean join(BlockedClient client) {
     boolean behind = false;
-    for (Place place : client.places) {
-      ClientQueue queue = queues.computeIfAbsent(place, absent -> new ClientQueues()).of(client);
+    for (WaitTarget waitTarget : client.waitTargets) {
+      ClientQueue queue =
+          queues.computeIfAbsent(waitTarget, absent -> new ClientQueues()).of(client);
       behind |= queue.isBeingServed();
       queue.join(client);
       client.queues.add(queue);
@@ -124,7 +125,7 @@ public final class BlockedClients implements Blocking, PutListener {
       client.state = State.TRYING;
     }
     bySession.put(client.call.session().id(), client);
-    taken += client.places.size();
+    taken += client.waitTargets.size();
     listening = true;
     return !behind;
   }
@@ -200,7 +201,7 @@ public final class BlockedClients implements Blocking, PutListener {
     if (end != null) {
       finish(client, end);
     } else if (begins) {
-      client.places.forEach(whenAwaited);
+      client.waitTargets.forEach(whenAwaited);
     }
     attemptLater(next);
   }
@@ -227,16 +228,16 @@ public final class BlockedClients implements Blocking, PutListener {
   private void leave(BlockedClient client, List<BlockedClient> next) {
     boolean wakesNext = client.woken || client.repeating || client.again;
     client.state = State.DONE;
-    for (Place place : client.places) {
+    for (WaitTarget waitTarget : client.waitTargets) {
       queues.computeIfPresent(
-          place,
+          waitTarget,
           (left, ofPlace) -> {
             ofPlace.leave(client);
             return ofPlace.isEmpty() ? null : ofPlace;
           });
     }
     bySession.remove(client.call.session().id(), client);
-    taken -= client.places.size();
+    taken -= client.waitTargets.size();
     listening = taken > 0;
     if (client.blocked) {
       blocked--;
@@ -268,7 +269,7 @@ public final class BlockedClients implements Blocking, PutListener {
   @Override
   public void put(Key key, Entry entry) {
     if (listening) {
-      wake(new Place(key, entry.type()));
+      wake(new WaitTarget(key, entry.type()));
       if (entry.type() != LOSABLE) {
         removed(key);
       }
@@ -280,7 +281,7 @@ public final class BlockedClients implements Blocking, PutListener {
     if (listening) {
       List<BlockedClient> next = new ArrayList<>();
       synchronized (this) {
-        ClientQueues ofPlace = queues.get(new Place(key, LOSABLE));
+        ClientQueues ofPlace = queues.get(new WaitTarget(key, LOSABLE));
         if (ofPlace != null) {
           wakeForLoss(ofPlace.all(), next);
         }
@@ -312,10 +313,10 @@ public final class BlockedClients implements Blocking, PutListener {
   }
 
   /** Lets the first client of each queue try, because the key may hold something. */
-  public void wake(Place place) {
+  public void wake(WaitTarget waitTarget) {
     List<BlockedClient> next = new ArrayList<>(1);
     synchronized (this) {
-      ClientQueues ofPlace = queues.get(place);
+      ClientQueues ofPlace = queues.get(waitTarget);
       if (ofPlace != null) {
         wakeFirsts(ofPlace.all(), next);
       }

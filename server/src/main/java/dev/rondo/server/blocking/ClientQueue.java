@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The queue of clients that wait for one place. */
+/** The queue of clients that wait for one target. */
 final class ClientQueue {
   private final Set<BlockedClient> clients = new LinkedHashSet<>();
 

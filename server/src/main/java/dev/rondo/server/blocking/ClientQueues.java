@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The queues of clients that wait for one place, in the order of their creation. */
+/** The queues of clients that wait for one target, in the order of their creation. */
 final class ClientQueues {
   private final Map<Object, ClientQueue> queues = new LinkedHashMap<>();
 

@@ -93,7 +93,7 @@ final class BackupCommand implements Callable<Integer> {
       return List.of(node.address());
     }
     List<NodeOptions.Address> nodes = new ArrayList<>();
-    for (Map<String, Object> member : new ClusterQuestions(node).members()) {
+    for (Map<String, Object> member : new ClusterQueries(node).members()) {
       NodeOptions.Address address =
           new NodeOptions.Address(
               String.valueOf(member.get("ip")),
@@ -146,7 +146,7 @@ final class BackupCommand implements Callable<Integer> {
                   Duration.ofSeconds(limitSeconds))
               .get(0);
       Map<String, Object> row = row(address, "ok");
-      row.putAll(ClusterQuestions.plain(answer));
+      row.putAll(ClusterQueries.plain(answer));
       return row;
     } catch (IOException e) {
       return row(address, String.valueOf(e.getMessage()));

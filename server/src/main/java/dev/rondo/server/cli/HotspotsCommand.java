@@ -55,7 +55,7 @@ final class HotspotsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    for (NodeOptions.Address address : new ClusterQuestions(node).liveNodes()) {
+    for (NodeOptions.Address address : new ClusterQueries(node).liveNodes()) {
       ask(address);
     }
     keepLargest(slots, OPERATIONS);
@@ -86,7 +86,7 @@ final class HotspotsCommand implements Callable<Integer> {
         node.ask(address.host(), address.port(), List.of(request)).get(0).fields();
     Map<String, Object> row = at(address);
     for (String field : List.of(OPERATIONS, BYTES)) {
-      row.put(field, ClusterQuestions.scalar(ClusterQuestions.field(load, field)));
+      row.put(field, ClusterQueries.scalar(ClusterQueries.field(load, field)));
     }
     nodes.add(row);
     addAll(load, "slots", address, slots);
@@ -100,9 +100,9 @@ final class HotspotsCommand implements Callable<Integer> {
       NodeOptions.Address address,
       List<Map<String, Object>> into)
       throws IOException {
-    for (RedisValue each : ClusterQuestions.field(load, part).items()) {
+    for (RedisValue each : ClusterQueries.field(load, part).items()) {
       Map<String, Object> row = at(address);
-      row.putAll(ClusterQuestions.plain(each));
+      row.putAll(ClusterQueries.plain(each));
       into.add(row);
     }
   }

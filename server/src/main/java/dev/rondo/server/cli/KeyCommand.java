@@ -61,7 +61,7 @@ final class KeyCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     int slot = new Key(0, key.getBytes(UTF_8)).slot();
     List<Map<String, Object>> replicas = new ArrayList<>();
-    for (NodeOptions.Address address : new ClusterQuestions(node).replicasOf(slot)) {
+    for (NodeOptions.Address address : new ClusterQueries(node).replicasOf(slot)) {
       replicas.add(ask(address));
     }
     Map<String, Object> all = new LinkedHashMap<>();
@@ -92,7 +92,7 @@ final class KeyCommand implements Callable<Integer> {
       if (entry instanceof RedisValue.Nil) {
         row.put(STATE, ABSENT);
       } else {
-        row.putAll(ClusterQuestions.plain(entry));
+        row.putAll(ClusterQueries.plain(entry));
       }
     } catch (IOException e) {
       row.put(STATE, SILENT);

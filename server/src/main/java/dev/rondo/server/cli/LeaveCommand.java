@@ -34,7 +34,7 @@ final class LeaveCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     PrintWriter out = spec.commandLine().getOut();
     String node = change.idOf(id);
-    ClusterQuestions questions = change.questions();
+    ClusterQueries questions = change.questions();
     if (questions.hasLeft(node)) {
       out.println("the node has left the ring already");
       return 0;

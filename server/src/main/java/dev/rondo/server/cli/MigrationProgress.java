@@ -20,7 +20,7 @@ final class MigrationProgress {
   private final boolean isTerminal;
   private final LongSupplier nanoClock;
   private @Nullable Phase phase;
-  private String trouble = "";
+  private String stallReason = "";
   private long phaseNanos;
   private long shownNanos;
   private boolean isOpen;
@@ -35,12 +35,12 @@ final class MigrationProgress {
     long now = nanoClock.getAsLong();
     boolean isNew =
         progress.phase() != phase
-            || (!progress.trouble().isEmpty() && !progress.trouble().equals(trouble));
+            || (!progress.stallReason().isEmpty() && !progress.stallReason().equals(stallReason));
     if (progress.phase() != phase) {
       phaseNanos = now;
     }
     phase = progress.phase();
-    trouble = progress.trouble().isEmpty() ? trouble : progress.trouble();
+    stallReason = progress.stallReason().isEmpty() ? stallReason : progress.stallReason();
     if (isNew || now - shownNanos >= (isTerminal ? REDRAW_NANOS : LINE_NANOS)) {
       shownNanos = now;
       print(line(progress, now - phaseNanos));
@@ -96,8 +96,8 @@ final class MigrationProgress {
     if (progress.waiting() > 0) {
       line.append(", %,d changed keys wait".formatted(progress.waiting()));
     }
-    if (!progress.trouble().isEmpty()) {
-      line.append("; waits: ").append(progress.trouble());
+    if (!progress.stallReason().isEmpty()) {
+      line.append("; waits: ").append(progress.stallReason());
     }
     return line.toString();
   }

@@ -31,7 +31,7 @@ final class NodesCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     PrintWriter out = spec.commandLine().getOut();
     List<Map<String, Object>> rows =
-        new ClusterQuestions(node).members().stream().map(NodesCommand::row).toList();
+        new ClusterQueries(node).members().stream().map(NodesCommand::row).toList();
     if (json) {
       out.println(Json.of(rows));
     } else {

@@ -33,7 +33,7 @@ record PlanProgress(
   private static final int BAR = 30;
 
   /** Asks all nodes that answer; empty when no change is under way. */
-  static Optional<PlanProgress> ask(ClusterQuestions questions)
+  static Optional<PlanProgress> ask(ClusterQueries questions)
       throws IOException, InterruptedException {
     Map<String, Object> plan = questions.plan();
     if ("none".equals(plan.get("kind"))) {

@@ -65,15 +65,15 @@ final class RebalanceCommand implements Callable<Integer> {
       throw new IOException(
           "rebalance changes nothing: add --dry-run to see what other weights would move");
     }
-    ClusterQuestions questions = new ClusterQuestions(node);
+    ClusterQueries questions = new ClusterQueries(node);
     List<Map<String, Object>> members = questions.members();
     List<String> request = new ArrayList<>(List.of("REBALANCE", "DRYRUN"));
     wanted(members, questions)
         .forEach((id, weight) -> request.addAll(List.of("WEIGHT", id, Integer.toString(weight))));
     Map<String, RedisValue> preview = node.ask(List.of(request)).get(0).fields();
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (RedisValue share : ClusterQuestions.field(preview, "nodes").items()) {
-      Map<String, Object> row = ClusterQuestions.plain(share);
+    for (RedisValue share : ClusterQueries.field(preview, "nodes").items()) {
+      Map<String, Object> row = ClusterQueries.plain(share);
       members.stream()
           .filter(member -> Objects.equals(member.get("id"), row.get("id")))
           .forEach(member -> row.put("address", address(member)));
@@ -88,7 +88,7 @@ final class RebalanceCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Map<String, Object> all = new LinkedHashMap<>();
     for (String field : List.of("primary-slots", "replica-slots", "bytes")) {
-      all.put(field, ClusterQuestions.scalar(ClusterQuestions.field(preview, field)));
+      all.put(field, ClusterQueries.scalar(ClusterQueries.field(preview, field)));
     }
     if (json) {
       all.put("nodes", rows);
@@ -103,7 +103,7 @@ final class RebalanceCommand implements Callable<Integer> {
   }
 
   /** The weights to ask for, by id. */
-  private Map<String, Integer> wanted(List<Map<String, Object>> members, ClusterQuestions questions)
+  private Map<String, Integer> wanted(List<Map<String, Object>> members, ClusterQueries questions)
       throws IOException, InterruptedException {
     Map<String, Integer> wanted = byLoad ? byLoad(members, questions) : new LinkedHashMap<>();
     weights.forEach((name, weight) -> wanted.put(idOf(name, members), weight));
@@ -129,15 +129,14 @@ final class RebalanceCommand implements Callable<Integer> {
    * A node that is twice as busy for its weight as the average gets half its weight, but not less,
    * because the measured load depends on the keys that are hot at the moment.
    */
-  private Map<String, Integer> byLoad(List<Map<String, Object>> members, ClusterQuestions questions)
+  private Map<String, Integer> byLoad(List<Map<String, Object>> members, ClusterQueries questions)
       throws IOException, InterruptedException {
     Map<String, Long> loads = new LinkedHashMap<>();
     for (NodeOptions.Address each : questions.liveNodes()) {
       RedisValue load = node.ask(each.host(), each.port(), List.of(List.of("HOTSPOTS"))).get(0);
       loads.put(
           each.toString(),
-          Long.parseLong(
-              ClusterQuestions.field(load.fields(), "operations-per-second").toString()));
+          Long.parseLong(ClusterQueries.field(load.fields(), "operations-per-second").toString()));
     }
     long load = loads.values().stream().mapToLong(Long::longValue).sum();
     if (load == 0) {

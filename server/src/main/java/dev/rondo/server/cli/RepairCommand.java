@@ -57,7 +57,7 @@ final class RepairCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    ClusterQuestions questions = new ClusterQuestions(node);
+    ClusterQueries questions = new ClusterQueries(node);
     List<Place> places = new ArrayList<>();
     for (Map<String, Object> member : questions.members()) {
       if ("live".equals(member.get("status"))) {
@@ -83,7 +83,7 @@ final class RepairCommand implements Callable<Integer> {
 
   private static final String INCOMPLETE = "incomplete-slots";
 
-  private static List<Map<String, Object>> rows(List<Place> places, ClusterQuestions questions)
+  private static List<Map<String, Object>> rows(List<Place> places, ClusterQueries questions)
       throws IOException, InterruptedException {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Place place : places) {

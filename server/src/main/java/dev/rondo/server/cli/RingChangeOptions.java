@@ -34,8 +34,8 @@ final class RingChangeOptions {
   }
 
   /** To ask the node that carries out the change. */
-  ClusterQuestions questions() {
-    return new ClusterQuestions(node);
+  ClusterQueries questions() {
+    return new ClusterQueries(node);
   }
 
   /** Starts the change on a node, and returns the exit code. */
@@ -52,7 +52,7 @@ final class RingChangeOptions {
   }
 
   private void waitForEnd(PrintWriter out) throws IOException, InterruptedException {
-    ClusterQuestions questions = questions();
+    ClusterQueries questions = questions();
     String last = "";
     CountDownLatch never = new CountDownLatch(1);
     Optional<PlanProgress> progress = PlanProgress.ask(questions);

@@ -35,13 +35,13 @@ final class RingCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     PrintWriter out = spec.commandLine().getOut();
-    List<ClusterQuestions.Range> ranges = new ClusterQuestions(node).ranges();
+    List<ClusterQueries.Range> ranges = new ClusterQueries(node).ranges();
     if (json) {
       out.println(Json.of(ranges.stream().map(RingCommand::fields).toList()));
       return 0;
     }
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (ClusterQuestions.Range range : ranges) {
+    for (ClusterQueries.Range range : ranges) {
       Map<String, Object> row = fields(range);
       row.put(
           "replicas",
@@ -52,7 +52,7 @@ final class RingCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static Map<String, Object> fields(ClusterQuestions.Range range) {
+  private static Map<String, Object> fields(ClusterQueries.Range range) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("first", range.first());
     fields.put("last", range.last());

@@ -49,7 +49,7 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    ClusterQuestions questions = new ClusterQuestions(node);
+    ClusterQueries questions = new ClusterQueries(node);
     Map<String, String> info = questions.info();
     List<Map<String, Object>> nodes = new ArrayList<>();
     for (Map<String, Object> member : questions.members()) {
@@ -102,7 +102,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /** The keys are the node's own count, with copies; unreachable nodes are not asked. */
-  private static Map<String, Object> row(Map<String, Object> member, ClusterQuestions questions)
+  private static Map<String, Object> row(Map<String, Object> member, ClusterQueries questions)
       throws InterruptedException {
     String host = String.valueOf(member.get("ip"));
     String port = String.valueOf(member.get("port"));
@@ -128,7 +128,7 @@ final class StatusCommand implements Callable<Integer> {
 
   /** Adds the progress of the current anti-entropy pass, and the total of keys that differed. */
   private static void putRepair(
-      Map<String, Object> row, ClusterQuestions questions, String host, int port)
+      Map<String, Object> row, ClusterQueries questions, String host, int port)
       throws InterruptedException {
     Map<String, Object> repair;
     try {

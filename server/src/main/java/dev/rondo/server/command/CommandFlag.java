@@ -50,7 +50,7 @@ public enum CommandFlag {
    */
   WHERE_ASKED(false),
   /** A preceding CLIENT CACHING still applies to the command after this one: CLIENT, MULTI. */
-  SPEAKS_OF_NEXT(false),
+  KEEPS_CACHING_FLAG(false),
   /** In a cluster it is refused, as Redis Cluster refuses it: SWAPDB. */
   ONE_NODE_ONLY(false);
 

@@ -5,12 +5,12 @@ import static dev.rondo.server.command.CommandFlag.CONTROLS_TRANSACTION;
 import static dev.rondo.server.command.CommandFlag.DENYOOM;
 import static dev.rondo.server.command.CommandFlag.ENDS_TRANSACTION;
 import static dev.rondo.server.command.CommandFlag.FOR_SUBSCRIBERS;
+import static dev.rondo.server.command.CommandFlag.KEEPS_CACHING_FLAG;
 import static dev.rondo.server.command.CommandFlag.MAY_REPLICATE;
 import static dev.rondo.server.command.CommandFlag.NO_AUTH;
 import static dev.rondo.server.command.CommandFlag.NO_MULTI;
 import static dev.rondo.server.command.CommandFlag.READONLY;
 import static dev.rondo.server.command.CommandFlag.SKIP_MONITOR;
-import static dev.rondo.server.command.CommandFlag.SPEAKS_OF_NEXT;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 
 import dev.rondo.cluster.keyspace.Consistency;
@@ -244,7 +244,7 @@ public final class Dispatcher {
       }
       session.reading(keys);
     }
-    if (!spec.is(SPEAKS_OF_NEXT)) {
+    if (!spec.is(KEEPS_CACHING_FLAG)) {
       session.cachingGiven(false);
     }
   }
@@ -309,8 +309,10 @@ public final class Dispatcher {
   private Consistency consistency(
       Session session, ConsistencyChoice asked, CommandSpec spec, byte[][] arguments) {
     ConsistencyPolicy now = policy.get();
-    ConsistencyChoice said = asked.orElse(session.consistency()).orElse(now.ofUser(session.user()));
-    return now.decide(said, now.dependsOnKeys(said) ? keys(session, spec, arguments) : List.of());
+    ConsistencyChoice requested =
+        asked.orElse(session.consistency()).orElse(now.ofUser(session.user()));
+    return now.decide(
+        requested, now.dependsOnKeys(requested) ? keys(session, spec, arguments) : List.of());
   }
 
   /** The keys a command names; of EXEC those that the queued commands name. */
@@ -461,14 +463,14 @@ public final class Dispatcher {
     if (transaction != null) {
       transaction.rejectOne();
     }
-    String told = error;
+    String replyText = error;
     if (spec != null && spec.is(ENDS_TRANSACTION)) {
       session.transaction(null);
       session.watched(WatchedKeys.NONE);
-      told = "EXECABORT Transaction discarded because of: " + withoutGenericCode(error);
+      replyText = "EXECABORT Transaction discarded because of: " + withoutGenericCode(error);
     }
-    byte[] reply = Bytes.of(told);
-    observer.rejected(spec, told);
+    byte[] reply = Bytes.of(replyText);
+    observer.rejected(spec, replyText);
     target.deliver(out -> out.error(reply));
     return Verdict.ACCEPTED;
   }

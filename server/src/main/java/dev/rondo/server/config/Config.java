@@ -33,7 +33,7 @@ public final class Config {
   public record Change(String name, String value) {}
 
   private record Listener<T>(Setting<T> setting, Consumer<T> consumer) {
-    void tell(SettingValues values) {
+    void notifyOf(SettingValues values) {
       consumer.accept(values.get(setting));
     }
   }
@@ -114,30 +114,30 @@ public final class Config {
     }
     SettingValues after = Assignment.applyAll(assignments, before);
     values = after;
-    tellListeners(named, before, after);
+    notifyListeners(named, before, after);
   }
 
-  private void tellListeners(Set<Setting<?>> named, SettingValues before, SettingValues after) {
-    List<Listener<?>> told = new ArrayList<>();
+  private void notifyListeners(Set<Setting<?>> named, SettingValues before, SettingValues after) {
+    List<Listener<?>> notified = new ArrayList<>();
     for (Listener<?> listener : listeners) {
       if (named.contains(listener.setting()) && !after.sameValue(listener.setting(), before)) {
-        told.add(listener);
+        notified.add(listener);
         try {
-          listener.tell(after);
+          listener.notifyOf(after);
         } catch (RuntimeException e) {
           values = before;
-          tellAgain(told, before, e);
+          rollBack(notified, before, e);
           throw e;
         }
       }
     }
   }
 
-  private static void tellAgain(
-      List<Listener<?>> told, SettingValues before, RuntimeException cause) {
-    for (Listener<?> listener : told) {
+  private static void rollBack(
+      List<Listener<?>> notified, SettingValues before, RuntimeException cause) {
+    for (Listener<?> listener : notified) {
       try {
-        listener.tell(before);
+        listener.notifyOf(before);
       } catch (RuntimeException e) {
         cause.addSuppressed(e);
       }

@@ -18,7 +18,7 @@ final class ReplicationSettings {
   private static final String NO_REPLICAS = "nodes do not replicate as Redis does";
   private static final String EQUALS = "each node is the primary of some slots";
   private static final String ADDRESSES = "clients are given addresses";
-  private static final String SAYS_CONSISTENCY =
+  private static final String REPLACED_BY_LEVELS =
       "consistency-read and consistency-write replace it";
   private static final long NO_LIMIT = Long.MAX_VALUE;
 
@@ -79,7 +79,7 @@ final class ReplicationSettings {
           count("cluster-migration-barrier", 1, EQUALS),
           flag("cluster-allow-replica-migration", true, EQUALS),
           flag("cluster-require-full-coverage", true, "each slot is served while it can be"),
-          flag("cluster-allow-reads-when-down", false, SAYS_CONSISTENCY),
+          flag("cluster-allow-reads-when-down", false, REPLACED_BY_LEVELS),
           flag("cluster-allow-pubsubshard-when-down", true, "messages need no quorum"),
           ignored(
               "cluster-link-sendbuf-limit",

@@ -81,23 +81,23 @@ public final class ConsistencyPolicy {
   }
 
   /** Whether key patterns can affect a request with this choice. */
-  public boolean dependsOnKeys(ConsistencyChoice said) {
-    return hasSerialKeys || (!patterns.isEmpty() && !said.isComplete());
+  public boolean dependsOnKeys(ConsistencyChoice requested) {
+    return hasSerialKeys || (!patterns.isEmpty() && !requested.isComplete());
   }
 
   /**
    * The effective consistency of a request.
    *
-   * @param said the choice of request, connection and user
+   * @param requested the choice of request, connection and user
    * @param keys the request's keys
    */
-  public Consistency decide(ConsistencyChoice said, List<byte[]> keys) {
-    if (!dependsOnKeys(said) || keys.isEmpty()) {
-      return said.orElse(server);
+  public Consistency decide(ConsistencyChoice requested, List<byte[]> keys) {
+    if (!dependsOnKeys(requested) || keys.isEmpty()) {
+      return requested.orElse(server);
     }
     Level read = read(keys).level();
     Level write = write(keys).level();
-    Consistency chosen = said.orElse(new Consistency(read, write));
+    Consistency chosen = requested.orElse(new Consistency(read, write));
     return hasSerialKeys
         ? new Consistency(
             isSerial(read) ? read : chosen.read(), isSerial(write) ? write : chosen.write())

@@ -43,14 +43,14 @@ public final class ExpiryTurns implements ExpiryPublisher {
   private final InstantSource clock;
   private final long[] oursSinceMillis = new long[Slots.COUNT];
   private final Deque<Ended> ofOthers = new ArrayDeque<>();
-  private Set<Told> told = new HashSet<>();
-  private Set<Told> toldBefore = new HashSet<>();
+  private Set<Published> published = new HashSet<>();
+  private Set<Published> publishedBefore = new HashSet<>();
   private long rotatedAtMillis;
   private List<Object> lastView = List.of();
 
   private record Ended(Key key, Entry entry) {}
 
-  private record Told(Key key, long endMillis) {}
+  private record Published(Key key, long endMillis) {}
 
   public ExpiryTurns(ClusterState state, InstantSource clock) {
     this.state = state;
@@ -67,32 +67,32 @@ public final class ExpiryTurns implements ExpiryPublisher {
       ofOthers.addLast(new Ended(key, ended.unloaded()));
       return false;
     }
-    return isToldNow(key, ended);
+    return markPublished(key, ended);
   }
 
-  private boolean isToldNow(Key key, Entry ended) {
+  private boolean markPublished(Key key, Entry ended) {
     long end = ended.endMillis();
     long now = clock.millis();
-    if (now - rotatedAtMillis > MEMORY_MILLIS || told.size() == MAX_REMEMBERED) {
-      toldBefore = told;
-      told = new HashSet<>();
+    if (now - rotatedAtMillis > MEMORY_MILLIS || published.size() == MAX_REMEMBERED) {
+      publishedBefore = published;
+      published = new HashSet<>();
       rotatedAtMillis = now;
     }
-    Told expiry = new Told(key, end);
+    Published expiry = new Published(key, end);
     return end >= oursSinceMillis[key.slot()] - OVERLAP_MILLIS
         && end >= now - MEMORY_MILLIS
-        && !toldBefore.contains(expiry)
-        && told.add(expiry);
+        && !publishedBefore.contains(expiry)
+        && published.add(expiry);
   }
 
   /**
    * Checks for new coordinators; called several times a second.
    *
-   * @param tell receives the expiries that this node has to publish now
+   * @param publish receives the expiries that this node has to publish now
    */
-  public void tick(BiConsumer<Key, Entry> tell) {
+  public void tick(BiConsumer<Key, Entry> publish) {
     for (Ended ended : takenOver()) {
-      tell.accept(ended.key(), ended.entry());
+      publish.accept(ended.key(), ended.entry());
     }
   }
 
@@ -114,7 +114,7 @@ public final class ExpiryTurns implements ExpiryPublisher {
     ofOthers.removeIf(
         ended -> {
           boolean isOurs = oursSinceMillis[ended.key().slot()] != NOT_OURS;
-          if (isOurs && isToldNow(ended.key(), ended.entry())) {
+          if (isOurs && markPublished(ended.key(), ended.entry())) {
             ours.add(ended);
           }
           return isOurs;

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
  */
 public final class Draft {
   private final Supplier<Stamp> stamps;
-  private Known known;
+  private LocalCatalog known;
 
-  Draft(Known known, Supplier<Stamp> stamps) {
+  Draft(LocalCatalog known, Supplier<Stamp> stamps) {
     this.known = known;
     this.stamps = stamps;
   }

@@ -28,7 +28,7 @@ public final class Edit {
 
   /** Transforms a node's catalog; each stamp is later than the one before. */
   private interface Effect {
-    Catalog on(Known known, Supplier<Stamp> stamps);
+    Catalog on(LocalCatalog known, Supplier<Stamp> stamps);
   }
 
   private final Effect effect;
@@ -42,7 +42,7 @@ public final class Edit {
    *
    * @throws CommandException when it cannot be made
    */
-  Known on(Known known, Supplier<Stamp> stamps) {
+  LocalCatalog on(LocalCatalog known, Supplier<Stamp> stamps) {
     return known.with(effect.on(known, stamps));
   }
 
@@ -66,7 +66,7 @@ public final class Edit {
    *
    * @throws CommandException when there is one of that name
    */
-  static void requireNew(String name, byte[] body, Known known) {
+  static void requireNew(String name, byte[] body, LocalCatalog known) {
     if (!known.isNew(name, body)) {
       throw alreadyExists("Library '%s'".formatted(name));
     }

@@ -22,8 +22,8 @@ public final class Libraries implements SharedCatalog {
 
   /** What is known, the catalog's bytes, and their SHA-1 in hexadecimal digits. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Saved(Known known, byte[] bytes, String digest) {
-    static Saved of(Known known) {
+  private record Saved(LocalCatalog known, byte[] bytes, String digest) {
+    static Saved of(LocalCatalog known) {
       byte[] bytes = CatalogCodec.encode(known.catalog());
       return new Saved(known, bytes, LuaState.sha1(bytes));
     }
@@ -42,7 +42,7 @@ public final class Libraries implements SharedCatalog {
     this.node = node;
     byte[] bytes = store.load();
     Catalog catalog = bytes == null ? Catalog.EMPTY : CatalogCodec.decode(bytes);
-    this.saved = Saved.of(new Known(catalog, node, Set.of()));
+    this.saved = Saved.of(new LocalCatalog(catalog, node, Set.of()));
   }
 
   /** All libraries, by name in ascending order. */
@@ -98,11 +98,11 @@ public final class Libraries implements SharedCatalog {
     return new Stamp(lastTime, node);
   }
 
-  private Known merged(Catalog other) {
+  private LocalCatalog merged(Catalog other) {
     return saved.known().with(catalog().merge(other));
   }
 
-  private void keep(Known known) {
+  private void keep(LocalCatalog known) {
     Saved next = Saved.of(known);
     store.save(next.bytes());
     saved = next;
@@ -120,7 +120,7 @@ public final class Libraries implements SharedCatalog {
 
   @Override
   public synchronized void merge(byte[] theirs) {
-    Known merged = merged(CatalogCodec.decode(theirs));
+    LocalCatalog merged = merged(CatalogCodec.decode(theirs));
     if (!Saved.of(merged).digest().equals(saved.digest())) {
       keep(merged);
     }

@@ -13,7 +13,7 @@ public final class InfoReport {
   private record Section(
       String name, boolean byDefault, Function<NodeFigures, InfoSection> renderer) {
     /** Whether an argument of INFO asks for this section. */
-    boolean isMeantBy(String argument) {
+    boolean isSelectedBy(String argument) {
       return switch (argument.toLowerCase(Locale.ROOT)) {
         case "default" -> byDefault;
         case "all", "everything" -> true;
@@ -50,7 +50,7 @@ public final class InfoReport {
   public static String render(NodeFigures figures, List<String> arguments) {
     List<String> wanted = arguments.isEmpty() ? List.of("default") : arguments;
     return SECTIONS.stream()
-        .filter(section -> wanted.stream().anyMatch(section::isMeantBy))
+        .filter(section -> wanted.stream().anyMatch(section::isSelectedBy))
         .filter(section -> !section.name().equals("tls") || figures.certificates() != null)
         .map(section -> section.renderer().apply(figures).text())
         .collect(Collectors.joining("\r\n"));

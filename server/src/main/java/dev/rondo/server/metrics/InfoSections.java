@@ -80,12 +80,12 @@ final class InfoSections {
   }
 
   private static void addCertificate(
-      InfoSection section, String whose, TlsReport.Certificate certificate, NodeFigures figures) {
+      InfoSection section, String role, TlsReport.Certificate certificate, NodeFigures figures) {
     long nowSeconds = figures.nowMicros() / MICROS_A_SECOND;
     section
-        .addText("tls_" + whose + "_cert_serial", certificate.serial())
+        .addText("tls_" + role + "_cert_serial", certificate.serial())
         .add(
-            "tls_" + whose + "_cert_expires_in_seconds",
+            "tls_" + role + "_cert_expires_in_seconds",
             Math.max(0, certificate.expiry().getEpochSecond() - nowSeconds));
   }
 

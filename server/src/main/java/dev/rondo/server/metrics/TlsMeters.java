@@ -19,11 +19,11 @@ public final class TlsMeters {
   }
 
   private static void bind(
-      MeterRegistry registry, String whose, Supplier<TlsReport.@Nullable Certificate> certificate) {
+      MeterRegistry registry, String role, Supplier<TlsReport.@Nullable Certificate> certificate) {
     Function<TlsReport.@Nullable Certificate, Double> expiry =
         found -> found == null ? Double.NaN : found.expiry().getEpochSecond();
     Gauge.builder("rondo.tls.certificate.expiry", () -> expiry.apply(certificate.get()))
-        .tag("certificate", whose)
+        .tag("certificate", role)
         .baseUnit("seconds")
         .description("When the certificate expires, in seconds since 1970.")
         .strongReference(true)

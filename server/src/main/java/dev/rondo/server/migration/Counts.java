@@ -10,7 +10,7 @@ final class Counts {
   private final AtomicLong copied = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
   private volatile Phase phase;
-  private volatile String trouble = "";
+  private volatile String stallReason = "";
 
   Counts(Phase phase) {
     this.phase = phase;
@@ -47,8 +47,8 @@ final class Counts {
   }
 
   /** Why the copy is stalled; empty if it is not. */
-  void trouble(String reason) {
-    trouble = reason;
+  void stallReason(String reason) {
+    stallReason = reason;
   }
 
   /**
@@ -58,6 +58,6 @@ final class Counts {
    */
   Progress progress(long waiting) {
     return new Progress(
-        phase, done.get(), total.get(), copied.get(), bytes.get(), waiting, trouble);
+        phase, done.get(), total.get(), copied.get(), bytes.get(), waiting, stallReason);
   }
 }

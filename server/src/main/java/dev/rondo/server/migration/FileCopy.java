@@ -44,10 +44,10 @@ final class FileCopy implements Copy {
   @Override
   public List<Key> run() throws IOException, InterruptedException {
     boolean writesAll = job.targetIsEmpty();
-    Patience patience = new Patience(job.patienceMillis(), job.clock());
+    RetryPolicy retries = new RetryPolicy(job.retryLimitMillis(), job.clock());
     while (true) {
       try (Server target = Server.openWhole(job.target())) {
-        counts.trouble("");
+        counts.stallReason("");
         if (writesAll) {
           counts.begin(Phase.COPYING, file.size());
           read(target, true);
@@ -60,7 +60,7 @@ final class FileCopy implements Copy {
       } catch (IOException e) {
         batch.clear();
         batchBytes = 0;
-        patience.afterFailure(e, counts);
+        retries.afterFailure(e, counts);
         // what was written by now is compared, and not written again
         writesAll = false;
       }
@@ -72,7 +72,7 @@ final class FileCopy implements Copy {
     KeyWriter writer = new KeyWriter(target, job.problems(), job.clock());
     int rdbVersion = target.info().rdbVersion();
     KeyComparison comparison =
-        new KeyComparison(target, rdbVersion, ValueReader.tellsExpiry(target));
+        new KeyComparison(target, rdbVersion, ValueReader.reportsExactExpiry(target));
     file.read(
         new DumpFile.Receiver() {
           @Override

@@ -49,7 +49,7 @@ final class Functions {
           (keepsOthers ? "REPLACE" : "FLUSH").getBytes(UTF_8));
       connection.flush();
       if (connection.read() instanceof Reply.Failure failure) {
-        if (ServerErrorException.isPassing(failure.message())) {
+        if (ServerErrorException.isTransient(failure.message())) {
           throw new ServerErrorException(failure.message());
         }
         problems.refused(NAME, failure.message());

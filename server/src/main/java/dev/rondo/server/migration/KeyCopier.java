@@ -34,7 +34,7 @@ final class KeyCopier {
         new KeyComparison(
             target,
             Math.min(source.info().rdbVersion(), target.info().rdbVersion()),
-            ValueReader.tellsExpiry(source) && ValueReader.tellsExpiry(target));
+            ValueReader.reportsExactExpiry(source) && ValueReader.reportsExactExpiry(target));
   }
 
   Server source() {

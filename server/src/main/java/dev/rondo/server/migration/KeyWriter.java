@@ -96,7 +96,7 @@ final class KeyWriter {
       try {
         target.select(key.database());
       } catch (ServerErrorException e) {
-        if (e.isPassing()) {
+        if (e.isTransient()) {
           throw e;
         }
         problems.refused(key, "the target has no such database");
@@ -154,7 +154,7 @@ final class KeyWriter {
       if (!(answer instanceof Reply.Failure failure)) {
         continue;
       }
-      if (ServerErrorException.isPassing(failure.message())) {
+      if (ServerErrorException.isTransient(failure.message())) {
         delayed.add(key);
         delay = failure.message();
       } else {

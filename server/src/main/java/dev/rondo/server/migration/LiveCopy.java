@@ -73,7 +73,7 @@ final class LiveCopy implements Copy {
    * @param keepsForeignKeys whether keys stay that the source does not have
    * @param targetIsEmpty whether the target had no keys at the beginning
    * @param copiesFunctions whether this part copies the libraries of functions
-   * @param patienceMillis how long an unreachable server is waited for
+   * @param retryLimitMillis how long an unreachable server is waited for
    */
   record Job(
       ServerAddress target,
@@ -81,7 +81,7 @@ final class LiveCopy implements Copy {
       boolean keepsForeignKeys,
       boolean targetIsEmpty,
       boolean copiesFunctions,
-      long patienceMillis,
+      long retryLimitMillis,
       Pace pace,
       Problems problems,
       InstantSource clock) {}
@@ -138,18 +138,18 @@ final class LiveCopy implements Copy {
   public List<Key> run() throws IOException, InterruptedException {
     feed.start();
     try {
-      Patience patience = new Patience(job.patienceMillis(), job.clock());
+      RetryPolicy retries = new RetryPolicy(job.retryLimitMillis(), job.clock());
       while (true) {
         try (Server source = Server.open(master.address());
             Server target = Server.openWhole(job.target())) {
-          counts.trouble("");
+          counts.stallReason("");
           checkRestart(source, target);
           copyAll(new KeyCopier(source, target, job, counts));
           counts.begin(Phase.ENDED, 0);
           return different;
         } catch (IOException e) {
           suspect(e);
-          patience.afterFailure(e, counts);
+          retries.afterFailure(e, counts);
         }
       }
     } finally {

@@ -34,11 +34,11 @@ public final class Migration {
    *
    * @param databases the only ones to copy; empty for all
    * @param replace whether the target may have other keys, which stay
-   * @param patienceMillis how long an unreachable server is waited for
+   * @param retryLimitMillis how long an unreachable server is waited for
    * @param pace makes the limit of the bandwidth, one for each server that is copied
    */
   public record Options(
-      List<Integer> databases, boolean replace, long patienceMillis, Supplier<Pace> pace) {}
+      List<Integer> databases, boolean replace, long retryLimitMillis, Supplier<Pace> pace) {}
 
   private Migration(
       ServerAddress target, List<Copy> copies, Problems problems, String description) {
@@ -115,7 +115,7 @@ public final class Migration {
         options.replace(),
         isEmpty,
         isFirst,
-        options.patienceMillis(),
+        options.retryLimitMillis(),
         options.pace().get(),
         problems,
         InstantSource.system());

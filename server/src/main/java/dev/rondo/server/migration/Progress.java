@@ -9,10 +9,10 @@ package dev.rondo.server.migration;
  * @param copied keys that were written to the target, repeatedly changed ones each time
  * @param bytes that were read from the source
  * @param waiting changed keys that are not copied yet
- * @param trouble why the copy is stalled; empty if it is not
+ * @param stallReason why the copy is stalled; empty if it is not
  */
 public record Progress(
-    Phase phase, long done, long total, long copied, long bytes, long waiting, String trouble) {
+    Phase phase, long done, long total, long copied, long bytes, long waiting, String stallReason) {
   /** What a copy does, in this order. */
   public enum Phase {
     /** Keys are copied for the first time. */
@@ -34,6 +34,6 @@ public record Progress(
         copied + other.copied,
         bytes + other.bytes,
         waiting + other.waiting,
-        trouble.isEmpty() ? other.trouble : trouble);
+        stallReason.isEmpty() ? other.stallReason : stallReason);
   }
 }

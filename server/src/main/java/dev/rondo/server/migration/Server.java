@@ -108,7 +108,7 @@ final class Server implements Closeable {
       try {
         select(database);
       } catch (ServerErrorException e) {
-        if (e.isPassing() || database == 0) {
+        if (e.isTransient() || database == 0) {
           throw e;
         }
         // there are no more databases

@@ -8,7 +8,7 @@ final class ServerErrorException extends IOException {
   private static final long serialVersionUID = 1L;
 
   /** Codes of permanent errors. Others, such as LOADING, OOM and TIMEOUT, are transient. */
-  private static final Set<String> STAYING =
+  private static final Set<String> PERMANENT =
       Set.of(
           "ERR",
           "WRONGTYPE",
@@ -42,12 +42,12 @@ final class ServerErrorException extends IOException {
   }
 
   /** Whether the same request may succeed later. */
-  boolean isPassing() {
-    return isPassing(error);
+  boolean isTransient() {
+    return isTransient(error);
   }
 
-  static boolean isPassing(String error) {
-    return !STAYING.contains(codeOf(error));
+  static boolean isTransient(String error) {
+    return !PERMANENT.contains(codeOf(error));
   }
 
   /** The first word of an error's text. */

@@ -38,7 +38,7 @@ final class ValueReader {
   private static final byte[] FIELDS = "HGETALL".getBytes(UTF_8);
 
   private final Server server;
-  private final boolean tellsExpiry;
+  private final boolean reportsExactExpiry;
   private final RdbPayload payloads = new RdbPayload();
   private long meanBytes = 1;
 
@@ -55,11 +55,11 @@ final class ValueReader {
 
   ValueReader(Server server) {
     this.server = server;
-    this.tellsExpiry = tellsExpiry(server);
+    this.reportsExactExpiry = reportsExactExpiry(server);
   }
 
   /** Whether a server reports expiries exactly; otherwise they are computed from the time left. */
-  static boolean tellsExpiry(Server server) {
+  static boolean reportsExactExpiry(Server server) {
     return server.info().isAtLeast(7, 0);
   }
 
@@ -95,10 +95,10 @@ final class ValueReader {
   private long readAsked(List<Key> keys, Receiver receiver) throws IOException {
     for (Key key : keys) {
       RespConnection connection = server.of(key);
-      if (!tellsExpiry) {
+      if (!reportsExactExpiry) {
         connection.send(TIME);
       }
-      connection.send(tellsExpiry ? EXPIRY : TIME_LEFT, key.bytes());
+      connection.send(reportsExactExpiry ? EXPIRY : TIME_LEFT, key.bytes());
       connection.send(DUMP, key.bytes());
     }
     server.flush();
@@ -106,7 +106,7 @@ final class ValueReader {
     Map<Key, Long> templateHashes = new LinkedHashMap<>();
     for (Key key : keys) {
       RespConnection connection = server.of(key);
-      long nowMillis = tellsExpiry ? 0 : millis(connection.read());
+      long nowMillis = reportsExactExpiry ? 0 : millis(connection.read());
       Reply expiry = connection.read();
       Reply value = connection.read();
       if (value instanceof Reply.Failure failure && isElsewhere(failure)) {

@@ -200,7 +200,7 @@ public final class Listener implements AutoCloseable {
 
   private void admit(Channel channel, @Nullable Tls tls) {
     if (isProtected.getAsBoolean() && !Addresses.isLocal(channel)) {
-      turnAway(
+      reject(
           channel,
           tls,
           "DENIED Redis is running in protected mode because protected mode is enabled and no"
@@ -209,7 +209,7 @@ public final class Listener implements AutoCloseable {
       return;
     }
     if (!context.sessions().tryConnect(maxClients.getAsInt())) {
-      turnAway(channel, tls, "ERR max number of clients reached");
+      reject(channel, tls, "ERR max number of clients reached");
       return;
     }
     CommitGate gate = gates.get(channel.eventLoop());
@@ -225,7 +225,7 @@ public final class Listener implements AutoCloseable {
     channel.pipeline().addLast(connection);
   }
 
-  private void turnAway(Channel channel, @Nullable Tls tls, String error) {
+  private void reject(Channel channel, @Nullable Tls tls, String error) {
     context.traffic().rejected();
     if (tls != null) {
       ChannelFuture unused = channel.close(); // a handshake is not worth it

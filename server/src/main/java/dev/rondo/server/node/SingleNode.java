@@ -67,7 +67,7 @@ final class SingleNode implements OtherNodes {
 
   @Override
   public Broadcast broadcast() {
-    return Broadcast.NOBODY;
+    return Broadcast.NONE;
   }
 
   @Override

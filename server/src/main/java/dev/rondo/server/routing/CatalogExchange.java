@@ -173,12 +173,12 @@ public final class CatalogExchange implements Exchange {
     AtomicInteger missing = new AtomicInteger(live.size());
     byte[] request = ForwardCodec.encode(kind.shown().apply(shown));
     for (NodeId node : live) {
-      forwarder.forward(node, request, new Shown(kind.name(), node, missing, done));
+      forwarder.forward(node, request, new Delivery(kind.name(), node, missing, done));
     }
   }
 
   /** One of several nodes that received the catalog; a node that failed will ask for it. */
-  private record Shown(String name, NodeId node, AtomicInteger missing, Runnable done)
+  private record Delivery(String name, NodeId node, AtomicInteger missing, Runnable done)
       implements Completion<byte[]> {
     @Override
     public void success(byte[] nothing) {

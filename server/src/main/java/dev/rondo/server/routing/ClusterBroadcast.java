@@ -42,7 +42,7 @@ public final class ClusterBroadcast implements Broadcast {
   @Override
   public void countSubscribers(
       SubscriptionKind kind, List<String> names, Completion<Map<String, Long>> done) {
-    new SubscribersOfAll(state, dependencies, kind, names, done).start();
+    new ClusterSubscriberCount(state, dependencies, kind, names, done).start();
   }
 
   @Override
@@ -50,7 +50,7 @@ public final class ClusterBroadcast implements Broadcast {
     byte[] request = ForwardCodec.encode(new ForwardRequest.Publish(kind, channel, message));
     for (NodeId node : others()) {
       if (state.isLive(node)) {
-        forwarder.forward(node, request, new Unheard(node));
+        forwarder.forward(node, request, new FailureLogger(node));
       }
     }
   }
@@ -66,7 +66,7 @@ public final class ClusterBroadcast implements Broadcast {
   }
 
   /** Logs a failure; no client waits for the result. */
-  private record Unheard(NodeId node) implements Completion<byte[]> {
+  private record FailureLogger(NodeId node) implements Completion<byte[]> {
     @Override
     public void success(byte[] nothing) {}
 

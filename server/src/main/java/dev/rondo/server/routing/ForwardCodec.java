@@ -5,7 +5,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.blocking.Place;
+import dev.rondo.server.blocking.WaitTarget;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.events.KeyNotification;
 import dev.rondo.server.routing.ForwardRequest.Caller;
@@ -121,10 +121,10 @@ final class ForwardCodec {
       flush.databases().forEach(out::u8);
       return out.i64(flush.upTo()).done();
     } else if (request instanceof ForwardRequest.Await await) {
-      Key key = await.place().key();
+      Key key = await.waitTarget().key();
       return begin(AWAIT, HEAD_BYTES + key.bytes().length)
           .u8(key.database())
-          .u8(await.place().type().code())
+          .u8(await.waitTarget().type().code())
           .bytes(key.bytes())
           .i64(await.seen())
           .varint(await.timeoutMillis())
@@ -264,7 +264,8 @@ final class ForwardCodec {
           case TIME -> new ForwardRequest.Time();
           case FLUSH -> new ForwardRequest.Flush(databases(in), in.i64());
           case AWAIT ->
-              new ForwardRequest.Await(place(in, limits), in.i64(), in.varint(MAX_AWAIT_MILLIS));
+              new ForwardRequest.Await(
+                  waitTarget(in, limits), in.i64(), in.varint(MAX_AWAIT_MILLIS));
           case EVENTS -> new ForwardRequest.Events(events(in, limits));
           case EVENT_SETTING -> new ForwardRequest.EventSetting(in.text(MAX_TEXT_BYTES), in.i64());
           case WATCH -> new ForwardRequest.Watch(node(in));
@@ -439,11 +440,12 @@ final class ForwardCodec {
     return keys;
   }
 
-  private static Place place(FieldReader in, RequestLimits limits) {
+  private static WaitTarget waitTarget(FieldReader in, RequestLimits limits) {
     int database = in.u8();
     int type = in.u8();
     try {
-      return new Place(new Key(database, in.bytes(limits.maxBulkBytes())), DataType.ofCode(type));
+      return new WaitTarget(
+          new Key(database, in.bytes(limits.maxBulkBytes())), DataType.ofCode(type));
     } catch (StoreException e) {
       throw new MalformedForwardException(String.valueOf(e.getMessage()));
     }

@@ -4,7 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.ForeignAccounts;
-import dev.rondo.server.blocking.Place;
+import dev.rondo.server.blocking.WaitTarget;
 import dev.rondo.server.events.KeyNotification;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;
@@ -120,7 +120,7 @@ sealed interface ForwardRequest {
    *
    * @param seen the answer to the question before; 0 when there was none
    */
-  record Await(Place place, long seen, int timeoutMillis) implements ForwardRequest {}
+  record Await(WaitTarget waitTarget, long seen, int timeoutMillis) implements ForwardRequest {}
 
   /** What happened to keys, for the clients of the node that subscribed to that; no answer. */
   record Events(List<KeyNotification> notifications) implements ForwardRequest {

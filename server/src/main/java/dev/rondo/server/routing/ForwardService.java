@@ -170,9 +170,9 @@ public final class ForwardService implements ForwardHandler {
       remoteTracking.heard(changed.keys());
       done.success(NOTHING);
     } else if (request instanceof ForwardRequest.Await await) {
-      checkDatabase(await.place().key().database());
+      checkDatabase(await.waitTarget().key().database());
       awaited.await(
-          await.place(),
+          await.waitTarget(),
           await.seen(),
           await.timeoutMillis(),
           Completions.map(done, ForwardReplyCodec::number));

@@ -6,7 +6,7 @@ import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.blocking.AwaitedKeys;
-import dev.rondo.server.blocking.Place;
+import dev.rondo.server.blocking.WaitTarget;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import java.util.HashMap;
@@ -34,12 +34,12 @@ public final class RemoteKeys {
   private final Forwarder forwarder;
   private final Scheduler scheduler;
   private final int awaitMillis;
-  private final Predicate<Place> isAwaited;
-  private final Consumer<Place> wake;
-  private final Map<Place, Long> answers = new HashMap<>();
+  private final Predicate<WaitTarget> isAwaited;
+  private final Consumer<WaitTarget> wake;
+  private final Map<WaitTarget, Long> answers = new HashMap<>();
 
   /**
-   * @param isAwaited whether a client waits for a place
+   * @param isAwaited whether a client waits for a target
    * @param wake lets a client try
    */
   public RemoteKeys(
@@ -47,8 +47,8 @@ public final class RemoteKeys {
       Forwarder forwarder,
       Scheduler scheduler,
       RoutingSettings settings,
-      Predicate<Place> isAwaited,
-      Consumer<Place> wake) {
+      Predicate<WaitTarget> isAwaited,
+      Consumer<WaitTarget> wake) {
     this.state = state;
     this.forwarder = forwarder;
     this.scheduler = scheduler;
@@ -57,72 +57,72 @@ public final class RemoteKeys {
     this.wake = wake;
   }
 
-  /** To be called when a client has begun to wait for a place. */
-  public void awaited(Place place) {
-    if (state.replicas(place.key().slot()).contains(state.self())) {
+  /** To be called when a client has begun to wait for a target. */
+  public void awaited(WaitTarget waitTarget) {
+    if (state.replicas(waitTarget.key().slot()).contains(state.self())) {
       return;
     }
     synchronized (this) {
       if (answers.size() >= MAX_QUESTIONS
-          || answers.putIfAbsent(place, AwaitedKeys.NOTHING) != null) {
+          || answers.putIfAbsent(waitTarget, AwaitedKeys.NOTHING) != null) {
         return;
       }
     }
-    ask(place);
+    ask(waitTarget);
   }
 
-  private void ask(Place place) {
+  private void ask(WaitTarget waitTarget) {
     long seen;
     synchronized (this) {
-      if (!isAwaited.test(place)) {
-        answers.remove(place);
+      if (!isAwaited.test(waitTarget)) {
+        answers.remove(waitTarget);
         return;
       }
-      seen = answers.getOrDefault(place, AwaitedKeys.NOTHING);
+      seen = answers.getOrDefault(waitTarget, AwaitedKeys.NOTHING);
     }
-    NodeId node = state.nearest(place.key().slot(), Level.Named.ONE);
+    NodeId node = state.nearest(waitTarget.key().slot(), Level.Named.ONE);
     if (node == null || node.equals(state.self())) {
-      askAfter(PAUSE_MILLIS, place);
+      askAfter(PAUSE_MILLIS, waitTarget);
       return;
     }
     forwarder.forward(
         node,
-        ForwardCodec.encode(new ForwardRequest.Await(place, seen, awaitMillis)),
+        ForwardCodec.encode(new ForwardRequest.Await(waitTarget, seen, awaitMillis)),
         new Completion<>() {
           @Override
           public void success(byte[] reply) {
-            answered(place, reply);
+            answered(waitTarget, reply);
           }
 
           @Override
           public void failure(Throwable cause) {
-            askAfter(PAUSE_MILLIS, place);
+            askAfter(PAUSE_MILLIS, waitTarget);
           }
         });
   }
 
-  private void answered(Place place, byte[] reply) {
+  private void answered(WaitTarget waitTarget, byte[] reply) {
     long something;
     try {
       something = ForwardReplyCodec.decodeNumber(reply);
     } catch (MalformedForwardException e) {
-      askAfter(PAUSE_MILLIS, place);
+      askAfter(PAUSE_MILLIS, waitTarget);
       return;
     }
     if (something == AwaitedKeys.NOTHING) {
-      ask(place);
+      ask(waitTarget);
     } else {
-      if (place.type() == DataType.STREAM) {
+      if (waitTarget.type() == DataType.STREAM) {
         synchronized (this) {
-          answers.replace(place, something);
+          answers.replace(waitTarget, something);
         }
       }
-      wake.accept(place);
-      askAfter(SHORT_PAUSE_MILLIS, place);
+      wake.accept(waitTarget);
+      askAfter(SHORT_PAUSE_MILLIS, waitTarget);
     }
   }
 
-  private void askAfter(long millis, Place place) {
-    Scheduler.Timer unused = scheduler.schedule(millis, () -> ask(place));
+  private void askAfter(long millis, WaitTarget waitTarget) {
+    Scheduler.Timer unused = scheduler.schedule(millis, () -> ask(waitTarget));
   }
 }

@@ -39,10 +39,10 @@ public final class RemoteTracking implements PutListener {
   private final Map<NodeId, Watcher> watchers = new ConcurrentHashMap<>();
 
   // As a watcher; under the lock of this object.
-  private final Set<NodeId> tellers = new HashSet<>();
+  private final Set<NodeId> notifiers = new HashSet<>();
   private long renewedNanos;
   private long epoch = -1;
-  private boolean wasAway;
+  private boolean wasCatchingUp;
 
   /** A registered watcher, the end of its registration, and its waiting notifications. */
   private record Watcher(long untilNanos, Outbox<byte[]> outbox) {}
@@ -180,7 +180,7 @@ public final class RemoteTracking implements PutListener {
   private void answered(NodeId node, boolean continues) {
     boolean missed;
     synchronized (this) {
-      missed = !tellers.add(node) && !continues;
+      missed = !notifiers.add(node) && !continues;
     }
     if (missed) {
       forgetAll.run();
@@ -193,8 +193,8 @@ public final class RemoteTracking implements PutListener {
   public void tick() {
     if (!clientsHere.isListening()) {
       synchronized (this) {
-        tellers.clear();
-        wasAway = !state.isCaughtUp(state.self());
+        notifiers.clear();
+        wasCatchingUp = !state.isCaughtUp(state.self());
       }
       return;
     }
@@ -203,14 +203,14 @@ public final class RemoteTracking implements PutListener {
     boolean missed;
     boolean renews;
     synchronized (this) {
-      boolean isAway = !state.isCaughtUp(state.self());
+      boolean isCatchingUp = !state.isCaughtUp(state.self());
       boolean isNewRing = epoch != state.epoch();
-      boolean someoneWent = tellers.retainAll(live) && watches;
-      missed = (wasAway && !isAway) || (isNewRing && epoch >= 0) || someoneWent;
-      wasAway = isAway;
+      boolean lostNotifier = notifiers.retainAll(live) && watches;
+      missed = (wasCatchingUp && !isCatchingUp) || (isNewRing && epoch >= 0) || lostNotifier;
+      wasCatchingUp = isCatchingUp;
       epoch = state.epoch();
       long now = nanoClock.getAsLong();
-      renews = watches && (now - renewedNanos > RENEW_NANOS || !tellers.containsAll(live));
+      renews = watches && (now - renewedNanos > RENEW_NANOS || !notifiers.containsAll(live));
       if (renews) {
         renewedNanos = now;
       }

@@ -27,7 +27,7 @@ public final class SharedEventSetting {
   private final Consumer<String> apply;
   private String setting = "";
   private long setAt;
-  private Set<NodeId> told = Set.of();
+  private Set<NodeId> notified = Set.of();
 
   /**
    * @param nextTime a hybrid time later than all that this node knows of
@@ -60,14 +60,14 @@ public final class SharedEventSetting {
             done.run();
           }
         };
-    others.forEach(node -> tell(node, text, time, heard));
+    others.forEach(node -> send(node, text, time, heard));
   }
 
   /** Records and returns the time of the change, which is later than that of any received one. */
   private synchronized long note(String text, List<NodeId> others) {
     setting = text;
     setAt = Math.max(nextTime.getAsLong(), setAt + 1);
-    told = new HashSet<>(others);
+    notified = new HashSet<>(others);
     return setAt;
   }
 
@@ -75,7 +75,7 @@ public final class SharedEventSetting {
     return Members.others(state).stream().filter(state::isLive).toList();
   }
 
-  private void tell(NodeId node, String text, long time, Runnable heard) {
+  private void send(NodeId node, String text, long time, Runnable heard) {
     forwarder.forward(
         node,
         ForwardCodec.encode(new ForwardRequest.EventSetting(text, time)),
@@ -95,7 +95,7 @@ public final class SharedEventSetting {
   }
 
   private synchronized void forget(NodeId node) {
-    told.remove(node);
+    notified.remove(node);
   }
 
   /** Another node sends its setting. */
@@ -117,15 +117,15 @@ public final class SharedEventSetting {
     String text;
     long time;
     synchronized (this) {
-      if (setAt == 0 || live.equals(told)) {
+      if (setAt == 0 || live.equals(notified)) {
         return;
       }
       fresh = new HashSet<>(live);
-      fresh.removeAll(told);
-      told = live;
+      fresh.removeAll(notified);
+      notified = live;
       text = setting;
       time = setAt;
     }
-    fresh.forEach(node -> tell(node, text, time, () -> {}));
+    fresh.forEach(node -> send(node, text, time, () -> {}));
   }
 }

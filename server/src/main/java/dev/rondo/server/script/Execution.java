@@ -50,7 +50,7 @@ public final class Execution {
   }
 
   private final LongPredicate mayUse;
-  private final Runnable onLook;
+  private final Runnable onPoll;
 
   // Of the present attempt.
   private final List<Runnable> afterCommit = new ArrayList<>();
@@ -68,11 +68,11 @@ public final class Execution {
 
   /**
    * @param mayUse whether an interpreter may take so many bytes
-   * @param onLook runs regularly while a script runs, on its thread
+   * @param onPoll runs regularly while a script runs, on its thread
    */
-  Execution(LongPredicate mayUse, Runnable onLook) {
+  Execution(LongPredicate mayUse, Runnable onPoll) {
     this.mayUse = mayUse;
-    this.onLook = onLook;
+    this.onPoll = onPoll;
   }
 
   /** A new attempt begins; the last one has changed nothing. */
@@ -187,7 +187,7 @@ public final class Execution {
 
   /** Why the interpreter must stop the script now; null when it may continue. */
   public @Nullable String interruption(long usedBytes) {
-    onLook.run();
+    onPoll.run();
     if (!mayUse.test(usedBytes)) {
       return TOO_MUCH_MEMORY;
     }

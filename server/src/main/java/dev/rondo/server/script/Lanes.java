@@ -30,14 +30,14 @@ public final class Lanes implements AutoCloseable {
   /** From then on a script is slow: others do not wait for its thread. */
   private static final long SLOW_NANOS = 20 * NANOS_PER_MILLI;
 
-  private static final int MAX_LANES = 32;
+  private static final int MAX_THREADS = 32;
   private static final long MAX_IDLE_MILLIS = 10_000;
 
   private final int usualCount;
   private final String luaVersion;
   private final LongSupplier nanoClock;
   private final LongSupplier busyMillis;
-  private final List<ScriptLane> lanes = new CopyOnWriteArrayList<>();
+  private final List<ScriptThread> lanes = new CopyOnWriteArrayList<>();
   private final Set<Execution> executions = ConcurrentHashMap.newKeySet();
 
   // Guarded by this.
@@ -59,10 +59,10 @@ public final class Lanes implements AutoCloseable {
   }
 
   /** The script thread that calls this; null on any other thread. */
-  public @Nullable ScriptLane current() {
-    for (ScriptLane lane : lanes) {
-      if (lane.isRunningHere()) {
-        return lane;
+  public @Nullable ScriptThread current() {
+    for (ScriptThread scriptThread : lanes) {
+      if (scriptThread.isRunningHere()) {
+        return scriptThread;
       }
     }
     return null;
@@ -102,7 +102,7 @@ public final class Lanes implements AutoCloseable {
     if (running != null) {
       return running.execution();
     }
-    boolean isFull = lanes.size() == MAX_LANES && idle == 0;
+    boolean isFull = lanes.size() == MAX_THREADS && idle == 0;
     return isFull
         ? executions.stream().min(Comparator.comparingLong(this::runNanos)).orElse(null)
         : null;
@@ -117,18 +117,18 @@ public final class Lanes implements AutoCloseable {
       notify();
       return;
     }
-    long slow = lanes.stream().filter(lane -> isSlow(lane.execution())).count();
-    if (lanes.size() < MAX_LANES && lanes.size() - slow < usualCount) {
-      ScriptLane lane = new ScriptLane("rondo-script-" + started++, luaVersion);
-      lanes.add(lane);
-      lane.start(this);
+    long slow = lanes.stream().filter(scriptThread -> isSlow(scriptThread.execution())).count();
+    if (lanes.size() < MAX_THREADS && lanes.size() - slow < usualCount) {
+      ScriptThread scriptThread = new ScriptThread("rondo-script-" + started++, luaVersion);
+      lanes.add(scriptThread);
+      scriptThread.start(this);
     }
   }
 
   /**
    * The next task for a thread, which waits for it; null when the thread is not needed any more.
    */
-  synchronized @Nullable Task take(ScriptLane lane) {
+  synchronized @Nullable Task take(ScriptThread scriptThread) {
     boolean wasIdle = false;
     while (true) {
       Task next = queue.next();
@@ -138,7 +138,7 @@ public final class Lanes implements AutoCloseable {
       }
       boolean isExtra = lanes.size() > usualCount;
       if (closed || (isExtra && wasIdle)) {
-        lanes.remove(lane);
+        lanes.remove(scriptThread);
         return null;
       }
       idle++;
@@ -161,7 +161,7 @@ public final class Lanes implements AutoCloseable {
    * To be called regularly while a task runs: if it is slow, others get a thread of their own, or
    * BUSY if they have to wait for it.
    */
-  void look(Task task) {
+  void checkIfSlow(Task task) {
     if (!isSlow(task.execution())) {
       return;
     }
@@ -182,12 +182,12 @@ public final class Lanes implements AutoCloseable {
    * threads than usual, they share what the usual ones may take.
    */
   boolean mayUse(long usedBytes, long maxBytes) {
-    ScriptLane here = current();
+    ScriptThread here = current();
     if (here == null || usedBytes > maxBytes) {
       return here == null;
     }
     here.usedBytes(usedBytes);
-    long all = lanes.stream().mapToLong(ScriptLane::usedBytes).sum();
+    long all = lanes.stream().mapToLong(ScriptThread::usedBytes).sum();
     long maxAll = maxBytes * usualCount;
     return all <= maxAll || usedBytes <= maxAll / lanes.size();
   }

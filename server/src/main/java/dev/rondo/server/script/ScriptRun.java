@@ -66,7 +66,8 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
     this.work = work;
     this.isOneScript = isOneScript;
     this.done = done;
-    this.execution = new Execution(used -> lanes.mayUse(used, maxLuaBytes), () -> lanes.look(this));
+    this.execution =
+        new Execution(used -> lanes.mayUse(used, maxLuaBytes), () -> lanes.checkIfSlow(this));
   }
 
   void start() {

@@ -86,8 +86,8 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   }
 
   /** Sets what notifies other nodes each time a client of this one begins to cache. */
-  public void others(Consumer<Runnable> tellOthers) {
-    others = tellOthers;
+  public void others(Consumer<Runnable> notifyOthers) {
+    others = notifyOthers;
   }
 
   /** CLIENT TRACKING OFF, RESET, or the client has gone; no effect when it is off. */
@@ -156,7 +156,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     Iterator<Key> any = readers.keySet().iterator();
     while (readers.size() > most && any.hasNext()) {
       Key name = any.next();
-      tellReaders(name, take(name, 0), 0);
+      notifyReaders(name, take(name, 0), 0);
     }
   }
 
@@ -197,12 +197,12 @@ public final class TrackedKeys implements PutListener, ReadTracker {
         List<byte[]> keys = read.computeIfAbsent(id, client -> new ArrayList<>());
         keys.add(name.bytes());
         if (keys.size() == MAX_KEYS_A_MESSAGE) {
-          tellReader(id, keys);
+          notifyReader(id, keys);
           read.remove(id);
         }
       }
     }
-    read.forEach(this::tellReader);
+    read.forEach(this::notifyReader);
     clients.forEach(
         (session, options) -> {
           if (options.broadcast()) {
@@ -211,7 +211,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
         });
   }
 
-  private void tellReader(long id, List<byte[]> keys) {
+  private void notifyReader(long id, List<byte[]> keys) {
     Session session = sessions.find(id);
     TrackingOptions options = session == null ? null : clients.get(session);
     if (session != null && options != null && !options.broadcast()) {
@@ -227,14 +227,14 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   }
 
   private void changedName(Key name, long origin) {
-    tellReaders(name, take(name, lateNanos), origin);
+    notifyReaders(name, take(name, lateNanos), origin);
     if (broadcasting) {
       String text = Bytes.text(name.bytes());
       clients.forEach(
           (session, options) -> {
             if (options.prefixes().stream().anyMatch(text::startsWith)
                 && session.account().mayRead(name.bytes())) {
-              tell(session, options, name, origin);
+              invalidate(session, options, name, origin);
             }
           });
     }
@@ -255,17 +255,17 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     return ids;
   }
 
-  private void tellReaders(Key name, List<Long> ids, long origin) {
+  private void notifyReaders(Key name, List<Long> ids, long origin) {
     for (long id : ids) {
       Session session = sessions.find(id);
       TrackingOptions options = session == null ? null : clients.get(session);
       if (session != null && options != null && !options.broadcast()) {
-        tell(session, options, name, origin);
+        invalidate(session, options, name, origin);
       }
     }
   }
 
-  private void tell(Session session, TrackingOptions options, Key name, long origin) {
+  private void invalidate(Session session, TrackingOptions options, Key name, long origin) {
     if (!options.noLoop() || session.id() != origin) {
       invalidations.send(session, options, List.of(name.bytes()));
     }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class AwaitedKeysTest {
   private static final Key KEY = new Key(0, Bytes.of("k"));
-  private static final Place LIST = new Place(KEY, DataType.LIST);
-  private static final Place SORTED_SET = new Place(KEY, DataType.SORTED_SET);
+  private static final WaitTarget LIST = new WaitTarget(KEY, DataType.LIST);
+  private static final WaitTarget SORTED_SET = new WaitTarget(KEY, DataType.SORTED_SET);
 
   private final SettableClock clock = new SettableClock();
   private final List<Runnable> timers = new ArrayList<>();
@@ -96,7 +96,7 @@ final class AwaitedKeysTest {
     assertThat(awaited.isListening()).isFalse();
   }
 
-  private void await(Place place) {
+  private void await(WaitTarget place) {
     awaited.await(place, AwaitedKeys.NOTHING, 1000, noting());
   }
 

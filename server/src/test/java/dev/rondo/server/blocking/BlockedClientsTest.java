@@ -345,8 +345,8 @@ final class BlockedClientsTest {
     assertThat(timers.armed()).isZero();
   }
 
-  private static Place place(String key) {
-    return new Place(new Key(0, Bytes.of(key)), DataType.LIST);
+  private static WaitTarget place(String key) {
+    return new WaitTarget(new Key(0, Bytes.of(key)), DataType.LIST);
   }
 
   private void pass(long millis) {

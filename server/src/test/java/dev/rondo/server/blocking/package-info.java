@@ -1,4 +1,4 @@
-/** Tests of clients that wait, with timers and attempts in the test's hand. */
+/** Tests of blocked clients, with timers and attempts under the test's control. */
 @NullMarked
 package dev.rondo.server.blocking;
 

@@ -47,11 +47,11 @@ final class AccessControlTest {
                     clients.monitors,
                     clients.subscriptions,
                     clients.pause,
-                    Unblocking.NOBODY,
+                    Unblocking.NONE,
                     clients.clock)
                 .rows(),
             new MonitorCommand(clients.monitors).rows(),
-            new PubSubCommands(clients.subscriptions, Broadcast.NOBODY, () -> false).rows(),
+            new PubSubCommands(clients.subscriptions, Broadcast.NONE, () -> false).rows(),
             new TransactionCommands().rows(),
             new StringCommands(() -> 1 << 20).rows(),
             new SortCommands().rows(),

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs commands on a node without a network: real table, dispatcher, replica and store, one client,
- * and a clock that stands still until it is told to move.
+ * and a clock that stands still until the test advances it.
  */
 public final class CommandHarness implements AutoCloseable {
   /** What the clock says at first, in milliseconds since 1970. */
@@ -203,7 +203,7 @@ public final class CommandHarness implements AutoCloseable {
     return existing(key).expireAtMillis();
   }
 
-  /** Makes a key something that is no string. */
+  /** Makes a key something that is not a string. */
   public void plantList(String key) {
     long time = new HybridClock(clock).next();
     Dot dot = new Dot(store.actor(), 1, time);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes and what stays when a real store holds more than its limit. */
+/** Which keys are evicted when a real store exceeds its limit. */
 @Timeout(120)
 class MaxMemoryTest {
   private static final int DATABASES = 4;

@@ -163,7 +163,10 @@ final class NetFixture implements AutoCloseable {
     gate.run();
   }
 
-  /** Tells the gate how the oldest pending commit went, as the store does: on the loop's thread. */
+  /**
+   * Reports the outcome of the oldest pending commit to the gate, on the loop's thread as the store
+   * does.
+   */
   void decideOldest(@Nullable StoreException failure) {
     store.pending.remove().committed(failure);
     loop.submit(() -> {}).syncUninterruptibly();

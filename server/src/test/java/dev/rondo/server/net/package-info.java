@@ -1,4 +1,4 @@
-/** Tests of the front door without sockets: channels, gate and store are the test's. */
+/** Tests of client connections without sockets: the test controls channels, gate and store. */
 @NullMarked
 package dev.rondo.server.net;
 

@@ -8,7 +8,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.blocking.Place;
+import dev.rondo.server.blocking.WaitTarget;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.events.KeyNotification;
 import dev.rondo.server.routing.ForwardRequest.Caller;
@@ -56,7 +56,8 @@ final class ForwardCodecTest {
 
   private static final ForwardRequest FLUSH = new ForwardRequest.Flush(List.of(0, 5), 258);
   private static final ForwardRequest AWAIT =
-      new ForwardRequest.Await(new Place(new Key(5, Bytes.of("k")), DataType.SORTED_SET), 7, 1000);
+      new ForwardRequest.Await(
+          new WaitTarget(new Key(5, Bytes.of("k")), DataType.SORTED_SET), 7, 1000);
 
   private static final ForwardRequest EVENTS =
       new ForwardRequest.Events(

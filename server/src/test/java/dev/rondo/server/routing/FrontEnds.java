@@ -309,7 +309,7 @@ final class FrontEnds implements AutoCloseable {
                   monitors,
                   new Subscriptions(),
                   pause,
-                  Unblocking.NOBODY,
+                  Unblocking.NONE,
                   clock)
               .rows());
       rows.addAll(

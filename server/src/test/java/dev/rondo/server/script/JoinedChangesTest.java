@@ -46,7 +46,7 @@ class JoinedChangesTest {
   @TempDir Path directory;
   private final long seed = System.nanoTime();
 
-  /** A store with what its listener heard. */
+  /** A store with the changes that its listener received. */
   private static final class Node implements AutoCloseable {
     final RocksStore store;
     final Replica replica;

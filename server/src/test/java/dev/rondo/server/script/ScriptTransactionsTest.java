@@ -260,7 +260,7 @@ class ScriptTransactionsTest {
               CompletableFuture<Boolean> late = startPut(KEY, "late");
               nanos.addAndGet(TimeUnit.MINUTES.toNanos(2));
               lanes.kill(false);
-              ScriptLane here = Objects.requireNonNull(lanes.current());
+              ScriptThread here = Objects.requireNonNull(lanes.current());
               Execution execution = Objects.requireNonNull(here.execution());
               return execution.interruption(0) + " " + late.isDone();
             });

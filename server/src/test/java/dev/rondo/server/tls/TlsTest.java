@@ -109,7 +109,7 @@ class TlsTest {
     assertThatThrownBy(() -> config.set("tls-ca-cert-file", ""))
         .hasMessageContaining("must name the authorities");
     assertThatThrownBy(() -> config.set("tls-ciphers", "nonsense"))
-        .hasMessageContaining("'nonsense' is no cipher");
+        .hasMessageContaining("'nonsense' is not a supported cipher");
     config.set("tls-auth-clients", "no");
     config.set("tls-ca-cert-file", "");
     assertThat(tls.report().authority()).isNull();

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that takes some of the disk as long as there is enough. When the disk is full it is
- * deleted, so that the log has room for deletions, which make more. Safe on any thread.
+ * A file that reserves disk space. When the disk is full it is deleted, so that the log can still
+ * record deletions, which free more space. Thread-safe.
  */
 public final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
@@ -28,7 +28,10 @@ public final class DiskReserve {
     this.bytes = bytes;
   }
 
-  /** Takes the room unless it has it; for when the disk has plenty. Writes all of it. */
+  /**
+   * Reserves the space unless that is done, by writing the whole file. Call it when the disk has
+   * plenty.
+   */
   public synchronized void take() {
     if (held || bytes == 0) {
       return;
@@ -44,7 +47,7 @@ public final class DiskReserve {
       }
       held = true;
     } catch (IOException e) {
-      LOG.warn("no room can be kept on the disk for deletions: {}", e.toString());
+      LOG.warn("cannot reserve disk space for deletions: {}", e.toString());
       release();
     }
   }
@@ -56,7 +59,7 @@ public final class DiskReserve {
     try {
       return Files.deleteIfExists(file) && hadRoom;
     } catch (IOException e) {
-      LOG.warn("the room that was kept on the disk cannot be given back", e);
+      LOG.warn("the reserved disk space cannot be released", e);
       return false;
     }
   }

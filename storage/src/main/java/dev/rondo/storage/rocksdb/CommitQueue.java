@@ -42,7 +42,7 @@ final class CommitQueue implements AutoCloseable {
   private final Thread thread = new Thread(this::writeInBackground, "rondo-commit");
 
   /** How many failures each thread has received. */
-  private final ThreadLocal<Integer> toldOfFailures = ThreadLocal.withInitial(() -> 0);
+  private final ThreadLocal<Integer> reportedFailures = ThreadLocal.withInitial(() -> 0);
 
   /** From before a batch is taken until after it was written. */
   private volatile boolean writing;
@@ -157,8 +157,8 @@ final class CommitQueue implements AutoCloseable {
 
   private void throwOnceAfterFailure() {
     int known = failures;
-    if (known != 0 && toldOfFailures.get() != known) {
-      toldOfFailures.set(known);
+    if (known != 0 && reportedFailures.get() != known) {
+      reportedFailures.set(known);
       StoreException cause = Objects.requireNonNull(latest);
       throw StoreException.io("uncommitted changes are lost: " + cause.getMessage(), cause);
     }
@@ -191,7 +191,7 @@ final class CommitQueue implements AutoCloseable {
       StoreException cause = asFailure(e);
       fail(cause, batch);
       writing = false;
-      toldOfFailures.set(failures);
+      reportedFailures.set(failures);
       throw cause;
     }
   }
@@ -205,11 +205,11 @@ final class CommitQueue implements AutoCloseable {
   private void writeInBackground() {
     while (awaitWork()) {
       OpenBatch.Taken batch;
-      List<CommitListener> told;
+      List<CommitListener> notified;
       lock.lock();
       try {
         asked = false;
-        told = listeners;
+        notified = listeners;
         listeners = new ArrayList<>();
         batch = open.take();
       } finally {
@@ -217,7 +217,7 @@ final class CommitQueue implements AutoCloseable {
       }
       StoreException failed = write(batch);
       outcomes.madeRoom();
-      told.forEach(listener -> tell(listener, failed));
+      notified.forEach(listener -> notifyListener(listener, failed));
     }
   }
 
@@ -270,7 +270,7 @@ final class CommitQueue implements AutoCloseable {
   }
 
   /** A failing listener does not prevent the next ones. */
-  private static void tell(CommitListener listener, @Nullable StoreException failed) {
+  private static void notifyListener(CommitListener listener, @Nullable StoreException failed) {
     try {
       listener.committed(failed);
     } catch (RuntimeException | Error e) {

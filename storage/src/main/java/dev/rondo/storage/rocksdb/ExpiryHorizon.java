@@ -10,11 +10,11 @@ final class ExpiryHorizon {
   private static final long NONE = Long.MAX_VALUE;
 
   private final AtomicLong earliestBehind = new AtomicLong(NONE);
-  private volatile long lookedUntilMillis = Long.MIN_VALUE;
+  private volatile long scannedUntilMillis = Long.MIN_VALUE;
 
   /** Reports a row that was added to the index, once it is readable there. */
   void added(long indexMillis) {
-    if (indexMillis < lookedUntilMillis) {
+    if (indexMillis < scannedUntilMillis) {
       earliestBehind.accumulateAndGet(indexMillis, Math::min);
     }
   }
@@ -30,8 +30,8 @@ final class ExpiryHorizon {
    * @return the earliest time added to the scanned range since the last call; a later time if there
    *     is none
    */
-  long lookUntil(long millis) {
-    lookedUntilMillis = millis;
+  long scanUntil(long millis) {
+    scannedUntilMillis = millis;
     return earliestBehind.getAndSet(NONE);
   }
 }

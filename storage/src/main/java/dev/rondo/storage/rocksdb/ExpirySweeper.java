@@ -82,7 +82,7 @@ final class ExpirySweeper {
       return;
     }
     quietUntilMillis = 0;
-    long behind = parts.horizon().lookUntil(now + LOOK_AHEAD_MILLIS);
+    long behind = parts.horizon().scanUntil(now + LOOK_AHEAD_MILLIS);
     if (now >= restartAtMillis || restartAtMillis - now > RESTART_MILLIS) {
       position = BEGINNING;
       restartAtMillis = now + RESTART_MILLIS;
@@ -141,13 +141,13 @@ final class ExpirySweeper {
       rows.next();
     }
     if (due.isEmpty()) {
-      lookBeyond(rows, now);
+      planNextScan(rows, now);
     }
     return due;
   }
 
   /** Nothing is due before the iterator's position: records when and where to scan next. */
-  private void lookBeyond(RocksIterator rows, long now) {
+  private void planNextScan(RocksIterator rows, long now) {
     long end = now + LOOK_AHEAD_MILLIS;
     if (!rows.isValid() && Damage.stops(rows)) {
       // the expired rows there stay on the disk, invisible to clients

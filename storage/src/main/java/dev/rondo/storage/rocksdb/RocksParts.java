@@ -113,7 +113,9 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     hints.load();
   }
 
-  /** Reads what is said once, and begins another life of the store; answers which one. */
+  /**
+   * Reads the metadata, and increments and returns the number of times that the store was opened.
+   */
   private long prepare() {
     int format = MetaRows.checkFormat(files);
     MetaRows.readCounts(files, counts);
@@ -156,7 +158,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     File disk = directory.toFile();
     if (disk.getTotalSpace() == 0) {
       throw StoreException.io(
-          "cannot tell how much of the disk is free",
+          "cannot determine the free disk space",
           new IOException("no disk space is known for " + directory));
     }
     return disk.getUsableSpace();
@@ -178,7 +180,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     table.logged(batch.operations().size());
   }
 
-  /** Changes are lost: they are taken back, the last one first. */
+  /** Rolls back lost changes, the last one first. */
   @Override
   public void lost(List<OpenBatch.Taken> batches) {
     int[] all = StripedLocks.allStripes();
@@ -212,12 +214,12 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
         changed.restore(before);
       }
     } else if (operation instanceof BatchOperation.SettleSlots settling) {
-      // less than what is true costs nothing but time
+      // a value that is too low costs only time
       settling.slots().stream().forEach(slot -> settled.set(slot, 0));
     }
   }
 
-  /** What waited for room goes on, or will never. */
+  /** Resumes the parked changes, or fails them. */
   @Override
   public void madeRoom() {
     StoreException cause = commits.failure();
@@ -255,7 +257,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
         throw e;
       }
     } catch (IOException e) {
-      throw StoreException.io("cannot make " + target, e);
+      throw StoreException.io("cannot create " + target, e);
     }
   }
 
@@ -374,7 +376,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     files.close();
   }
 
-  /** What is not written down here is counted again. */
+  /** Saves the Merkle leaves; those that are not saved are recomputed after the next start. */
   private void leaveLeaves() {
     try {
       MetaRows.leaveLeaves(files, leaves);

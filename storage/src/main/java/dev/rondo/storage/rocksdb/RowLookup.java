@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * here.
  *
  * <p>What is found without the key's lock is a row as it was at some moment during the call, unless
- * a change was being shown: see {@link StripedLocks#isChanging}.
+ * a change was being made visible: see {@link StripedLocks#isChanging}.
  */
 final class RowLookup {
   /** Keys that are looked up in the table together. */
@@ -58,14 +58,14 @@ final class RowLookup {
   /**
    * A row with the version of its stripe from before it was read.
    *
-   * @param key whose row it is: its database may have got another id before the version was taken,
-   *     and then this is no longer the row to work on
+   * @param key the physical key that was read; if its database got another id before the version
+   *     was taken, this row is stale
    */
   record Loaded(Key key, StoredRow row, long stripeVersion) {}
 
   /**
-   * The row if it can be had without touching the disk, {@link StoredRow#ABSENT} when there is
-   * none, null when only the disk can tell, or the row cannot be read.
+   * The row if it is in memory; {@link StoredRow#ABSENT} if it does not exist; null if the disk
+   * must be read, or the row is unreadable.
    */
   @Nullable StoredRow inMemory(Key physical, boolean needsElements) {
     int stripe = StripedLocks.stripeOf(physical);
@@ -112,7 +112,7 @@ final class RowLookup {
     return new Loaded(physical, isOne ? keep(physical, read, stripe, version) : read, version);
   }
 
-  /** The same for a row that nobody will ask for again: it is not put into the cache. */
+  /** As {@link #load}, but without caching the row. */
   Loaded find(Key physical, boolean needsElements) {
     long version = locks.version(StripedLocks.stripeOf(physical));
     StoredRow row = changedOrCached(physical, needsElements);
@@ -121,7 +121,7 @@ final class RowLookup {
 
   /**
    * What is still known of a row that may be unreadable: its version, its place in the expiry
-   * index, and its tree, so that what takes its place leaves nothing behind.
+   * index, and its tree, so that replacing it leaves no orphans.
    */
   StoredRow remains(Key physical, StoredRow row) {
     return row.isUnreadable() ? find(physical, false).row() : row;
@@ -154,7 +154,7 @@ final class RowLookup {
       Key key = keys.get(i);
       byte[] value = values.get(i);
 
-      // a row that the disk does not give back is missing here, too
+      // a row that the disk fails to return is missing here, too
       into.put(key, value == null ? fromFiles(key, true) : decode(key, value, true));
     }
   }

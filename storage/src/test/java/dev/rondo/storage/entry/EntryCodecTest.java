@@ -237,7 +237,7 @@ class EntryCodecTest {
     assertThat(read.hasRemaining()).isFalse();
   }
 
-  /** Nodes do not tell each other what the contents weigh. */
+  /** The size of the contents is not sent between nodes. */
   private static void assertSameVersion(StoredRow one, StoredRow other) {
     assertThat(one)
         .usingRecursiveComparison()

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A sink that notes what it is asked, and fails or waits when a test says so. */
+/** A sink that records its calls, and fails or blocks on demand. */
 final class CommandedSink implements BatchSink {
   /** What it was asked to write, and by which thread. */
   record Written(int operations, String thread) {}

@@ -22,7 +22,7 @@ import org.springframework.data.redis.serializer.RedisSerializer;
  */
 final class RondoTemplate<V> extends RedisTemplate<String, V> {
   /** Errors with which a node says that it cannot serve at the moment. */
-  private static final Pattern PASSING = Pattern.compile("(CLUSTERDOWN|TIMEOUT|BUSY|LOADING) .*");
+  private static final Pattern TRANSIENT = Pattern.compile("(CLUSTERDOWN|TIMEOUT|BUSY|LOADING) .*");
 
   private static final RetryTemplate REPEATING =
       new RetryTemplate(
@@ -53,6 +53,6 @@ final class RondoTemplate<V> extends RedisTemplate<String, V> {
     Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
     return failure instanceof DataAccessException
         && (!(cause instanceof RedisCommandExecutionException)
-            || PASSING.matcher(String.valueOf(cause.getMessage())).matches());
+            || TRANSIENT.matcher(String.valueOf(cause.getMessage())).matches());
   }
 }

@@ -113,7 +113,7 @@ public final class AclCommands {
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.container("acl", SERVER)
-            .with(forEverybody())
+            .with(forAllUsers())
             .with(showing())
             .with(changing())
             .since("6.0.0")
@@ -121,7 +121,7 @@ public final class AclCommands {
             .summary("Shows and changes users and their permissions."));
   }
 
-  private CommandSpec[] forEverybody() {
+  private CommandSpec[] forAllUsers() {
     return new CommandSpec[] {
       of("cat", -2, AclCommands::categories)
           .summary("Lists the categories, or the commands of one."),

@@ -101,8 +101,8 @@ public final class ClusterCommands {
         ofConnection("readwrite", ClusterCommands::readWrite, "Cancels READONLY.")
             .flags(FAST, LOADING, STALE),
         CommandSpec.container("cluster", CLUSTER)
-            .with(telling())
-            .with(tellingAdmins())
+            .with(queries())
+            .with(adminQueries())
             .with(movingSlots())
             .with(changingMembers())
             .with(new PlanCommands(this::changes, background, this::inCluster).rows())
@@ -119,7 +119,7 @@ public final class ClusterCommands {
         .summary(summary);
   }
 
-  private CommandSpec[] telling() {
+  private CommandSpec[] queries() {
     return new CommandSpec[] {
       of("countkeysinslot", 3, SlotKeys::count, "Counts the keys of a slot.")
           .flags(STALE)
@@ -154,7 +154,7 @@ public final class ClusterCommands {
     };
   }
 
-  private CommandSpec[] tellingAdmins() {
+  private CommandSpec[] adminQueries() {
     return new CommandSpec[] {
       varying(
               "count-failure-reports",

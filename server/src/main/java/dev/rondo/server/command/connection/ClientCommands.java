@@ -1,9 +1,9 @@
 package dev.rondo.server.command.connection;
 
 import static dev.rondo.server.command.CommandFlag.ADMIN;
+import static dev.rondo.server.command.CommandFlag.KEEPS_CACHING_FLAG;
 import static dev.rondo.server.command.CommandFlag.LOADING;
 import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.SPEAKS_OF_NEXT;
 import static dev.rondo.server.command.CommandFlag.STALE;
 import static dev.rondo.server.command.CommandFlag.WHOLE_KEYSPACE;
 import static dev.rondo.server.command.CommandGroup.CONNECTION;
@@ -174,6 +174,6 @@ final class ClientCommands {
 
   private static CommandSpec of(String name, int arity, Handler handler) {
     return CommandSpec.named("client|" + name, arity, CONNECTION, handler)
-        .flags(NOSCRIPT, LOADING, STALE, SPEAKS_OF_NEXT);
+        .flags(NOSCRIPT, LOADING, STALE, KEEPS_CACHING_FLAG);
   }
 }

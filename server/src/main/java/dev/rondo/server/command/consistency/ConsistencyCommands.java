@@ -122,12 +122,13 @@ public final class ConsistencyCommands {
     String byUser = "user " + session.user();
     Decision read =
         firstOf(
-            said(own.read(), CONNECTION),
-            said(session.consistency().read(), "readonly"),
-            said(user.read(), byUser),
+            decision(own.read(), CONNECTION),
+            decision(session.consistency().read(), "readonly"),
+            decision(user.read(), byUser),
             policy.read(keys));
     Decision write =
-        firstOf(said(own.write(), CONNECTION), said(user.write(), byUser), policy.write(keys));
+        firstOf(
+            decision(own.write(), CONNECTION), decision(user.write(), byUser), policy.write(keys));
     call.reply(
         out -> {
           out.map(4);
@@ -142,7 +143,7 @@ public final class ConsistencyCommands {
         });
   }
 
-  private static @Nullable Decision said(@Nullable Level level, String by) {
+  private static @Nullable Decision decision(@Nullable Level level, String by) {
     return level == null ? null : new Decision(level, by);
   }
 

@@ -53,14 +53,14 @@ final class FieldExpiryCommands {
             .repeatable()
             .keys(KeySpec.one("RW", "update"))
             .summary("Removes the expiry of fields."),
-        telling("hexpiretime", at -> (at + 999) / 1000)
+        query("hexpiretime", at -> (at + 999) / 1000)
             .summary("Returns when fields expire, as Unix times in seconds."),
-        telling("hpexpiretime", at -> at)
+        query("hpexpiretime", at -> at)
             .summary("Returns when fields expire, as Unix times in milliseconds."),
-        telling("httl", at -> (at - clock.millis() + 999) / 1000)
+        query("httl", at -> (at - clock.millis() + 999) / 1000)
             .tips("nondeterministic_output")
             .summary("Returns in how many seconds fields expire."),
-        telling("hpttl", at -> Math.max(0, at - clock.millis()))
+        query("hpttl", at -> Math.max(0, at - clock.millis()))
             .tips("nondeterministic_output")
             .summary("Returns in how many milliseconds fields expire."));
   }
@@ -73,8 +73,8 @@ final class FieldExpiryCommands {
         .summary(summary);
   }
 
-  private CommandSpec telling(String name, LongUnaryOperator figure) {
-    return row(name, -5, call -> tell(call, figure))
+  private CommandSpec query(String name, LongUnaryOperator figure) {
+    return row(name, -5, call -> replyExpiries(call, figure))
         .flags(READONLY, FAST)
         .keys(KeySpec.one("RO", "access"));
   }
@@ -165,7 +165,7 @@ final class FieldExpiryCommands {
     return DONE;
   }
 
-  private void tell(Invocation call, LongUnaryOperator figure) {
+  private void replyExpiries(Invocation call, LongUnaryOperator figure) {
     call.read(
         call.key(1),
         (entry, out) -> {

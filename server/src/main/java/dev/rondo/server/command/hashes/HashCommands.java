@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 
 /** Declares the commands on hashes. */
 public final class HashCommands {
-  private static final KeySpec LOOK = KeySpec.one("RO");
+  private static final KeySpec INSPECT = KeySpec.one("RO");
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final String PER_FIELD = "O(N) with N fields in the call";
   private static final String PER_SIZE = "O(N) with N fields in the hash";
@@ -48,7 +48,7 @@ public final class HashCommands {
     return List.of(
         row("hexists", 3, reads::hexists)
             .flags(READONLY, FAST)
-            .keys(LOOK)
+            .keys(INSPECT)
             .summary("Returns whether a hash has a field."),
         row("hget", 3, reads::hget)
             .flags(READONLY, FAST)
@@ -60,7 +60,7 @@ public final class HashCommands {
             .summary("Sets a field unless it exists."),
         row("hstrlen", 3, reads::hstrlen)
             .flags(READONLY, FAST)
-            .keys(LOOK)
+            .keys(INSPECT)
             .since("3.2.0")
             .summary("Returns how many bytes the value of a field has."));
   }
@@ -114,7 +114,7 @@ public final class HashCommands {
         listing("hvals", reads::hvals).summary("Returns the values of all fields."),
         row("hlen", 2, reads::hlen)
             .flags(READONLY, FAST)
-            .keys(LOOK)
+            .keys(INSPECT)
             .summary("Returns how many fields a hash has."),
         row("hrandfield", -2, reads::hrandfield)
             .flags(READONLY)

@@ -9,7 +9,7 @@ import java.util.Map;
 @FunctionalInterface
 public interface Broadcast {
   /** Where there are no other nodes. */
-  Broadcast NOBODY = (kind, channel, message) -> {};
+  Broadcast NONE = (kind, channel, message) -> {};
 
   /**
    * Sends a message to all other live nodes; does not wait, and reports no failures.

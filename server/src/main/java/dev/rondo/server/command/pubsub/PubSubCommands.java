@@ -70,7 +70,7 @@ public final class PubSubCommands {
     List<CommandSpec> rows = new ArrayList<>();
     rows.addAll(subscribing());
     rows.addAll(publishing());
-    rows.add(looking());
+    rows.add(introspection());
     return rows;
   }
 
@@ -134,7 +134,7 @@ public final class PubSubCommands {
             .summary("Sends a message to all subscribers of a shard channel."));
   }
 
-  private CommandSpec looking() {
+  private CommandSpec introspection() {
     return CommandSpec.container(
             "pubsub",
             PUBSUB,

@@ -10,7 +10,7 @@ import dev.rondo.server.lua.ScriptHost;
 import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
 import dev.rondo.server.script.ScriptCache;
-import dev.rondo.server.script.ScriptLane;
+import dev.rondo.server.script.ScriptThread;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -133,14 +133,14 @@ final class EvalCommand {
     Script script = Script.of(call.argument(2));
     Transaction<String> work =
         view -> {
-          ScriptLane lane = lanes.current();
-          if (lane == null) {
+          ScriptThread scriptThread = lanes.current();
+          if (scriptThread == null) {
             throw new IllegalStateException("a script outside of a script thread");
           }
-          compile(lane.lua(), script);
+          compile(scriptThread.lua(), script);
           cache.load(script);
           return script.sha();
         };
-    runner.onLane(call, List.of(), work, (sha, out) -> out.bulk(sha));
+    runner.onScriptThread(call, List.of(), work, (sha, out) -> out.bulk(sha));
   }
 }

@@ -11,7 +11,7 @@ import dev.rondo.server.lua.ScriptHost;
 import dev.rondo.server.script.Execution;
 import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
-import dev.rondo.server.script.ScriptLane;
+import dev.rondo.server.script.ScriptThread;
 import java.util.List;
 import java.util.Set;
 
@@ -50,8 +50,8 @@ final class FunctionCalls {
 
   /** The present attempt of the script thread that calls this. */
   static Execution execution(Lanes lanes) {
-    ScriptLane lane = lanes.current();
-    Execution execution = lane == null ? null : lane.execution();
+    ScriptThread scriptThread = lanes.current();
+    Execution execution = scriptThread == null ? null : scriptThread.execution();
     if (execution == null) {
       throw new IllegalStateException("a function outside of a script thread");
     }

@@ -14,7 +14,7 @@ import dev.rondo.server.rdb.BadPayloadException;
 import dev.rondo.server.rdb.FunctionPayload;
 import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
-import dev.rondo.server.script.ScriptLane;
+import dev.rondo.server.script.ScriptThread;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.server.text.GlobPattern;
@@ -52,7 +52,7 @@ final class FunctionCommands {
   // What changes libraries.
 
   /** Prepares an edit on a script thread, loading libraries as needed. */
-  private interface Making {
+  private interface EditFactory {
     Edit edit();
   }
 
@@ -79,11 +79,11 @@ final class FunctionCommands {
   }
 
   private Library load(LibrarySource source) {
-    ScriptLane lane = lanes.current();
-    if (lane == null) {
+    ScriptThread scriptThread = lanes.current();
+    if (scriptThread == null) {
       throw new IllegalStateException("a library outside of a script thread");
     }
-    return loader.load(lane.lua(), source, FunctionCalls.execution(lanes));
+    return loader.load(scriptThread.lua(), source, FunctionCalls.execution(lanes));
   }
 
   void delete(Invocation call) {
@@ -141,13 +141,13 @@ final class FunctionCommands {
   }
 
   /** Makes a change on a script thread, sends it to all nodes, and replies. */
-  private void change(Invocation call, Making making, Reply reply) {
+  private void change(Invocation call, EditFactory factory, Reply reply) {
     if (!call.mayWait()) {
-      seen.change(making.edit());
+      seen.change(factory.edit());
       call.reply(reply);
       return;
     }
-    Transaction<Edit> work = view -> making.edit();
+    Transaction<Edit> work = view -> factory.edit();
     transactions.transact(
         call.keyspace(),
         List.of(),

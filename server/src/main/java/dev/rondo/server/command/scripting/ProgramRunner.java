@@ -14,7 +14,7 @@ import dev.rondo.server.lua.LuaState;
 import dev.rondo.server.script.Execution;
 import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
-import dev.rondo.server.script.ScriptLane;
+import dev.rondo.server.script.ScriptThread;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Subscriptions;
@@ -98,7 +98,7 @@ final class ProgramRunner {
       throw new CommandException(DataLimit.REFUSAL);
     }
     Rights rights = new Rights(readOnly || !mayWrite, refusesData, inCluster, oneSlot, keys);
-    onLane(
+    onScriptThread(
         call,
         keys,
         view -> runOn(view, call, program, keyCount, rights),
@@ -106,7 +106,7 @@ final class ProgramRunner {
   }
 
   /** Runs work on a script thread, where EXEC already is, and replies with the result. */
-  <T> void onLane(
+  <T> void onScriptThread(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     if (lanes.current() == null) {
       Transaction<T> ofClient = Transaction.by(call.session().origin(), null, work);
@@ -118,12 +118,12 @@ final class ProgramRunner {
 
   private Ended runOn(
       Transaction.View view, Invocation call, Program program, int keyCount, Rights rights) {
-    ScriptLane lane = lanes.current();
-    Execution execution = lane == null ? null : lane.execution();
-    if (lane == null || execution == null) {
+    ScriptThread scriptThread = lanes.current();
+    Execution execution = scriptThread == null ? null : scriptThread.execution();
+    if (scriptThread == null || execution == null) {
       throw new IllegalStateException("a script outside of a script thread");
     }
-    LuaState lua = lane.lua();
+    LuaState lua = scriptThread.lua();
     ScriptCommands commands =
         new ScriptCommands(
             call,

@@ -7,7 +7,7 @@ import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.functions.LibrarySource;
 import dev.rondo.server.script.Execution;
 import dev.rondo.server.script.Lanes;
-import dev.rondo.server.script.ScriptLane;
+import dev.rondo.server.script.ScriptThread;
 import dev.rondo.server.shared.Exchange;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +47,8 @@ final class SeenLibraries {
 
   /** What the transaction that runs on this thread has changed; null when it changed nothing. */
   private @Nullable Draft draft() {
-    ScriptLane lane = lanes.current();
-    Execution execution = lane == null ? null : lane.execution();
+    ScriptThread scriptThread = lanes.current();
+    Execution execution = scriptThread == null ? null : scriptThread.execution();
     return execution == null ? null : execution.attached(Draft.class);
   }
 

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /** Declares the commands on sets. */
 public final class SetCommands {
-  private static final KeySpec LOOK = KeySpec.one("RO");
+  private static final KeySpec INSPECT = KeySpec.one("RO");
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final KeySpec TAKE = KeySpec.one("RW", "access", "delete");
   private static final String PER_MEMBER = "O(N) with N members in the call";
@@ -70,11 +70,11 @@ public final class SetCommands {
     return List.of(
         row("scard", 2, MemberCommands::scard)
             .flags(READONLY, FAST)
-            .keys(LOOK)
+            .keys(INSPECT)
             .summary("Returns how many members a set has."),
         row("sismember", 3, MemberCommands::sismember)
             .flags(READONLY, FAST)
-            .keys(LOOK)
+            .keys(INSPECT)
             .summary("Tests whether a set has a member."),
         row("smembers", 2, MemberCommands::smembers)
             .flags(READONLY)

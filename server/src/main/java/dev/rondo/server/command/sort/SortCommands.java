@@ -67,7 +67,7 @@ public final class SortCommands {
                         "For the optional STORE keyword. It is marked 'unknown' because the"
                             + " keyword can appear anywhere in the argument array"))
             .movableKeys(SortCommands::keyUses)
-            .readsUnnamedKeys(SortCommands::lookingElsewhere)
+            .readsUnnamedKeys(SortCommands::optionReadingOtherKeys)
             .complexity(COMPLEXITY)
             .summary("Sorts a list, a set or a sorted set, and may store the result."),
         CommandSpec.named("sort_ro", -2, CommandGroup.GENERIC, call -> sort(call, false))
@@ -81,7 +81,7 @@ public final class SortCommands {
                         "For the optional BY/GET keyword. It is marked 'unknown' because the key"
                             + " names derive from the content of the key we sort"))
             .movableKeys(args -> List.of(SORTED))
-            .readsUnnamedKeys(SortCommands::lookingElsewhere)
+            .readsUnnamedKeys(SortCommands::optionReadingOtherKeys)
             .since("7.0.0")
             .complexity(COMPLEXITY)
             .summary("Sorts a list, a set or a sorted set."));
@@ -108,7 +108,7 @@ public final class SortCommands {
   }
 
   /** BY with a pattern and every GET name keys by what the sorted key holds. */
-  private static Optional<String> lookingElsewhere(byte[][] arguments) {
+  private static Optional<String> optionReadingOtherKeys(byte[][] arguments) {
     for (int i = 2; i + 1 < arguments.length; i++) {
       switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
         case "LIMIT" -> i += 2;
@@ -129,8 +129,8 @@ public final class SortCommands {
 
   private static void sort(Invocation call, boolean mayStore) {
     SortQuery query = SortQuery.parse(call.arguments(), mayStore);
-    boolean looksElsewhere = query.patterns().stream().anyMatch(SortPattern::hasStar);
-    if (looksElsewhere) {
+    boolean readsOtherKeys = query.patterns().stream().anyMatch(SortPattern::hasStar);
+    if (readsOtherKeys) {
       new Run(call, query).readSource();
     } else {
       new Run(call, query).sortWith(Set.of());

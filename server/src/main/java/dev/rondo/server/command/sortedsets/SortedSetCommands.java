@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Declares the commands on sorted sets. */
 public final class SortedSetCommands {
-  private static final KeySpec LOOK = KeySpec.one("RO");
+  private static final KeySpec INSPECT = KeySpec.one("RO");
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final KeySpec UPDATE = KeySpec.one("RW", "update");
   private static final KeySpec DELETE = KeySpec.one("RW", "delete");
@@ -93,7 +93,7 @@ public final class SortedSetCommands {
     return List.of(
         row("zcard", 2, MemberCommands::zcard)
             .flags(READONLY, FAST)
-            .keys(LOOK)
+            .keys(INSPECT)
             .since("1.2.0")
             .summary("Counts the members of a sorted set."),
         row("zscore", 3, MemberCommands::zscore)

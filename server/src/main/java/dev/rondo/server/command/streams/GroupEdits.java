@@ -88,7 +88,7 @@ final class GroupEdits {
   /** Removes a consumer with its pending entries; returns how many these were. */
   int removeConsumer(byte[] name) {
     int removed = 0;
-    for (StreamId id : group.standingWith(name)) {
+    for (StreamId id : group.storedUnder(name)) {
       StreamDelivery delivery = group.delivery(id);
       if (delivery == null || Arrays.equals(delivery.consumer(), name)) {
         settle(id);

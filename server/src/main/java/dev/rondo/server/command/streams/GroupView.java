@@ -165,7 +165,7 @@ final class GroupView {
   }
 
   /** The ids of all entries stored under a consumer, including those that another one owns. */
-  List<StreamId> standingWith(byte[] consumer) {
+  List<StreamId> storedUnder(byte[] consumer) {
     Span span = ownedSpan(consumer);
     List<StreamId> ids = new ArrayList<>(span.size());
     for (int place = span.from(); place < span.to(); place++) {

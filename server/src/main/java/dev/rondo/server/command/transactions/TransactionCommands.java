@@ -4,10 +4,10 @@ import static dev.rondo.server.command.CommandFlag.ALLOW_BUSY;
 import static dev.rondo.server.command.CommandFlag.CONTROLS_TRANSACTION;
 import static dev.rondo.server.command.CommandFlag.ENDS_TRANSACTION;
 import static dev.rondo.server.command.CommandFlag.FAST;
+import static dev.rondo.server.command.CommandFlag.KEEPS_CACHING_FLAG;
 import static dev.rondo.server.command.CommandFlag.LOADING;
 import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.CommandFlag.SKIP_SLOWLOG;
-import static dev.rondo.server.command.CommandFlag.SPEAKS_OF_NEXT;
 import static dev.rondo.server.command.CommandFlag.STALE;
 import static dev.rondo.server.command.CommandGroup.TRANSACTIONS;
 
@@ -31,7 +31,14 @@ public final class TransactionCommands {
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("multi", 1, TRANSACTIONS, TransactionCommands::multi)
-            .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, CONTROLS_TRANSACTION, SPEAKS_OF_NEXT)
+            .flags(
+                NOSCRIPT,
+                LOADING,
+                STALE,
+                FAST,
+                ALLOW_BUSY,
+                CONTROLS_TRANSACTION,
+                KEEPS_CACHING_FLAG)
             .since("1.2.0")
             .summary("Begins a transaction: what follows is queued until EXEC."),
         CommandSpec.named("exec", 1, TRANSACTIONS, ExecCommand::exec)

@@ -33,7 +33,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A node with all commands of operators, whose background work, timers and machine the test plays.
+ * A node with all commands of operators, whose background work, timers and machine the test
+ * simulates.
  */
 final class AdminClient implements AutoCloseable {
   static final String VERSION = "7.2.5";

@@ -38,7 +38,7 @@ final class CommandCommandsTest {
                     clients.monitors,
                     clients.subscriptions,
                     clients.pause,
-                    Unblocking.NOBODY,
+                    Unblocking.NONE,
                     clients.clock)
                 .rows(),
             new StringCommands(() -> MAX_VALUE_BYTES).rows(),

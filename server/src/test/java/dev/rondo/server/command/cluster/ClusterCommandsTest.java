@@ -87,7 +87,7 @@ final class ClusterCommandsTest {
                 new Monitors(clock),
                 new Subscriptions(),
                 new ClientPause(clock),
-                Unblocking.NOBODY,
+                Unblocking.NONE,
                 clock)
             .rows());
     CommandHarness opened = CommandHarness.open(directory, rows);

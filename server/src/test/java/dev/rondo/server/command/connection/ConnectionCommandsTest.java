@@ -45,7 +45,7 @@ final class ConnectionCommandsTest {
                 clients.monitors,
                 clients.subscriptions,
                 clients.pause,
-                Unblocking.NOBODY,
+                Unblocking.NONE,
                 clients.clock)
             .rows());
     return rows;

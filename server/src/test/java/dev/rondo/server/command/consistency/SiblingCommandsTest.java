@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What two sides of a cut network wrote, and how a client ends it. */
+/** Concurrent writes on both sides of a partition, and how a client resolves them. */
 class SiblingCommandsTest {
   private static final String CONTEXT = "a:1,b:1";
 

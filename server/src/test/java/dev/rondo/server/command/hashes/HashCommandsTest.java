@@ -49,9 +49,7 @@ final class HashCommandsTest {
     return Transcript.tests(getClass(), "hashes.transcript", harness);
   }
 
-  /**
-   * Redis has these commands since 7.4; the replies are those its documentation and source tell.
-   */
+  /** Redis has these commands since 7.4; the replies follow its documentation and source. */
   @TestFactory
   Stream<DynamicTest> fieldsExpire() {
     return Transcript.tests(getClass(), "field-expiry.transcript", harness);

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 /**
  * One client of a node whose commands are those about keys, strings and transactions. Time stands
  * still but for {@link #advanceMillis}, and the log reaches the disk when {@link #sync} is called.
- * For one thread.
+ * Not thread-safe.
  */
 final class KeysClient implements Timer, LogSync {
   private final SettableClock clock = new SettableClock();

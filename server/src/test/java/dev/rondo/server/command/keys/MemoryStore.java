@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A store in memory, so that a test decides how many rows of other databases a scan passes over,
- * and whether pages come at once or when the test says. For one thread.
+ * and whether pages come at once or when the test says. Not thread-safe.
  */
 final class MemoryStore implements Store, StoreTransaction.Rows {
   /** The rows of each position of the ring. */
@@ -42,7 +42,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   private int pagesRead;
 
   /**
-   * @param maxPassedOver how many rows of other databases a page passes over and goes on
+   * @param maxPassedOver how many rows of other databases a page passes over and continues
    */
   MemoryStore(int maxPassedOver) {
     this.maxPassedOver = maxPassedOver;
@@ -57,7 +57,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
     holdsPages = true;
   }
 
-  /** Lets one page come; answers whether there was one. */
+  /** Lets one page come; returns whether there was one. */
   boolean releasePage() {
     Runnable page = heldPages.poll();
     if (page != null) {
@@ -111,9 +111,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
     return StoreTransaction.Held.of(read(key));
   }
 
-  /**
-   * A row; unloaded if that is enough, so that whoever looks at its contents all the same fails.
-   */
+  /** A row; unloaded if that is enough, so that an undeclared use of its contents fails. */
   private @Nullable Entry stored(Key key, boolean needsElements) {
     Entry entry = read(key);
     return entry == null || needsElements ? entry : entry.unloaded();

@@ -69,7 +69,7 @@ final class ListCommandsTest {
     assertThat(harness.runLine("LMOVE missing l LEFT LEFT")).isEqualTo("_\r\n");
   }
 
-  /** What makes no difference makes no version. */
+  /** A write that changes nothing creates no version. */
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -39,7 +39,7 @@ class PubSubCommandsTest {
                 with.monitors,
                 with.subscriptions,
                 with.pause,
-                Unblocking.NOBODY,
+                Unblocking.NONE,
                 with.clock)
             .rows());
     return rows;

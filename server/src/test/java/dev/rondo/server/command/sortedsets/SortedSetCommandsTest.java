@@ -98,7 +98,7 @@ final class SortedSetCommandsTest {
     assertThat(harness.runLine("ZMPOP 1 missing MIN")).isEqualTo("_\r\n");
   }
 
-  /** What makes no difference makes no version. */
+  /** A write that changes nothing creates no version. */
   @ParameterizedTest
   @ValueSource(
       strings = {

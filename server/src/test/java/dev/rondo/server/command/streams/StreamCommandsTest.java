@@ -162,7 +162,7 @@ final class StreamCommandsTest {
     assertThat(harness.runLine("XRANGE s - + COUNT 0")).isEqualTo("_\r\n");
   }
 
-  /** What makes no difference makes no version. */
+  /** A write that changes nothing creates no version. */
   @ParameterizedTest
   @ValueSource(
       strings = {

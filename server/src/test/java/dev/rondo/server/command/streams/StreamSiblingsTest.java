@@ -159,7 +159,7 @@ final class StreamSiblingsTest {
     assertThat(ask("XREADGROUP GROUP g b STREAMS s 0")).contains("1-0");
   }
 
-  /** What a removed group leaves does not come to light when there is one of its name again. */
+  /** Leftovers of a removed group do not appear in a new group of the same name. */
   @Test
   void aNewGroupBeginsEmpty() {
     both("XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g a STREAMS s >");

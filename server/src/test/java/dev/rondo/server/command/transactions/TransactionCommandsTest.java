@@ -78,7 +78,7 @@ final class TransactionCommandsTest {
                     new Monitors(clock),
                     new Subscriptions(),
                     new ClientPause(clock),
-                    Unblocking.NOBODY,
+                    Unblocking.NONE,
                     clock)
                 .rows(),
             new TransactionCommands().rows())

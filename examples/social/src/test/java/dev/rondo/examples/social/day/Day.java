@@ -19,19 +19,16 @@ import java.util.stream.IntStream;
 
 /**
  * Lets users visit the application as its standard input says, one command a line:
- *
  * <pre>
  * open FILE URL ...   new users register at the application, which has these addresses, and log
  *                     in; the file is written when all have
  * hour RATE NAME      so many visits a second from here on
  * mark TEXT           something happens that the picture is to show
  * lose TEXT           likewise, and it is the loss of a data centre
- * night               nobody comes until the next hour
+ * night               no visitors until the next hour
  * close               the day is over
  * </pre>
- *
- * Then it prints a report and draws a picture. Arguments: the seconds after which sessions expire,
- * and the file of the picture. Ends with status 1 if a request failed or a session was lost.
+ *  Then it prints a report and draws a picture. Arguments: the seconds after which sessions expire, and the file of the picture. Ends with status 1 if a request failed or a session was lost.
  */
 final class Day {
   private static final int USERS = 40;

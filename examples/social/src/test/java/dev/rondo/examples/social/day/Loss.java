@@ -33,7 +33,9 @@ final class Loss {
     }
   }
 
-  /** Notes that the data centre is being lost. */
+  /**
+   * Records that the data centre is being lost.
+   */
   void happens() {
     atMillis = System.currentTimeMillis();
   }

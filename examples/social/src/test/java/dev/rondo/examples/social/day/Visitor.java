@@ -101,7 +101,9 @@ final class Visitor {
     read();
   }
 
-  /** Five of six requests read, and now and then somebody logs out. */
+  /**
+   * Five of six requests read, and occasionally a user logs out.
+   */
   private void browse() throws Client.Failure {
     int what = random.nextInt(60);
     if (what == 0) {

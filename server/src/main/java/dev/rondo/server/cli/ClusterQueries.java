@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Reads the state of a cluster from a node, as plain fields: strings and numbers. */
-final class ClusterQuestions {
+final class ClusterQueries {
   private static final String CLUSTER_ENABLED = "cluster_enabled";
 
   private final NodeOptions node;
 
-  ClusterQuestions(NodeOptions node) {
+  ClusterQueries(NodeOptions node) {
     this.node = node;
   }
 
@@ -64,7 +64,7 @@ final class ClusterQuestions {
     return ranges().stream()
         .filter(range -> range.first() <= slot && slot <= range.last())
         .flatMap(range -> range.nodes().stream())
-        .map(ClusterQuestions::address)
+        .map(ClusterQueries::address)
         .toList();
   }
 
@@ -75,7 +75,7 @@ final class ClusterQuestions {
     }
     return members().stream()
         .filter(member -> "live".equals(member.get("status")))
-        .map(ClusterQuestions::address)
+        .map(ClusterQueries::address)
         .toList();
   }
 

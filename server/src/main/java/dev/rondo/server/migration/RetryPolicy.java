@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Decides whether to try again after a failure, and waits a moment before. Not thread-safe. */
-final class Patience {
+final class RetryPolicy {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final long limitMillis;
@@ -17,7 +17,7 @@ final class Patience {
   /**
    * @param limitMillis how long to keep retrying
    */
-  Patience(long limitMillis, InstantSource clock) {
+  RetryPolicy(long limitMillis, InstantSource clock) {
     this.limitMillis = limitMillis;
     this.clock = clock;
   }
@@ -33,11 +33,11 @@ final class Patience {
       failingSinceMillis = nowMillis;
       copiedThen = counts.copied();
     }
-    boolean stays = failure instanceof ServerErrorException error && !error.isPassing();
+    boolean stays = failure instanceof ServerErrorException error && !error.isTransient();
     if (stays || nowMillis - failingSinceMillis > limitMillis) {
       throw failure;
     }
-    counts.trouble(String.valueOf(failure.getMessage()));
+    counts.stallReason(String.valueOf(failure.getMessage()));
     LockSupport.parkNanos(RETRY_NANOS);
   }
 }

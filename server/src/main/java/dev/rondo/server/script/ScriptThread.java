@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
  * A thread that runs scripts one after the other with its own interpreter, which is created with
  * the first script.
  */
-public final class ScriptLane {
-  private static final Logger LOG = LoggerFactory.getLogger(ScriptLane.class);
+public final class ScriptThread {
+  private static final Logger LOG = LoggerFactory.getLogger(ScriptThread.class);
 
   /** Matching a pattern may recurse deeply in native code. */
   private static final long STACK_BYTES = 32L << 20;
@@ -23,7 +23,7 @@ public final class ScriptLane {
   private volatile @Nullable Thread thread;
   private volatile long usedBytes;
 
-  ScriptLane(String name, String luaVersion) {
+  ScriptThread(String name, String luaVersion) {
     this.name = name;
     this.luaVersion = luaVersion;
   }

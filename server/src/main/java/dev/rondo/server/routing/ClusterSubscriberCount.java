@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * meanwhile has no clients any more. If a live node does not answer, the count fails, because it
  * would be wrong.
  */
-final class SubscribersOfAll {
+final class ClusterSubscriberCount {
   private final ClusterState state;
   private final Attempts.Dependencies dependencies;
   private final byte[] request;
@@ -28,7 +28,7 @@ final class SubscribersOfAll {
   /**
    * @param names empty for all names with subscribers
    */
-  SubscribersOfAll(
+  ClusterSubscriberCount(
       ClusterState state,
       Attempts.Dependencies dependencies,
       SubscriptionKind kind,
@@ -38,11 +38,11 @@ final class SubscribersOfAll {
     this.dependencies = dependencies;
     this.request = ForwardCodec.encode(new ForwardRequest.Subscribers(kind, names));
     this.done = done;
-    this.asked = Members.others(state).stream().filter(this::canTell).toList();
+    this.asked = Members.others(state).stream().filter(this::supportsRequest).toList();
     this.missing = asked.size();
   }
 
-  private boolean canTell(NodeId node) {
+  private boolean supportsRequest(NodeId node) {
     return state.isLive(node) && state.messageLevelOf(node) >= ForwardRequest.Subscribers.LEVEL;
   }
 
@@ -81,14 +81,14 @@ final class SubscribersOfAll {
 
     @Override
     public void answered(byte[] reply) {
-      Map<String, Long> told;
+      Map<String, Long> reported;
       try {
-        told = ForwardReplyCodec.decodeCounts(reply);
+        reported = ForwardReplyCodec.decodeCounts(reply);
       } catch (MalformedForwardException e) {
         failed(e);
         return;
       }
-      ended(told, null);
+      ended(reported, null);
     }
 
     @Override
@@ -108,10 +108,10 @@ final class SubscribersOfAll {
     }
   }
 
-  private void ended(Map<String, Long> told, @Nullable Throwable cause) {
+  private void ended(Map<String, Long> reported, @Nullable Throwable cause) {
     Throwable failed;
     synchronized (this) {
-      told.forEach((name, count) -> counts.merge(name, count, Long::sum));
+      reported.forEach((name, count) -> counts.merge(name, count, Long::sum));
       failure = failure == null ? cause : failure;
       missing--;
       if (missing > 0) {

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param fromOthers names whose last change came from another node, and was not asked for here
  *     since
  */
-record Known(Catalog catalog, long node, Set<String> fromOthers) {
-  Known {
+record LocalCatalog(Catalog catalog, long node, Set<String> fromOthers) {
+  LocalCatalog {
     fromOthers = Set.copyOf(fromOthers);
   }
 
   /** What is known after a change, be it made here or by another node. */
-  Known with(Catalog next) {
+  LocalCatalog with(Catalog next) {
     Set<String> names = new HashSet<>();
     next.all()
         .forEach(
@@ -33,7 +33,7 @@ record Known(Catalog catalog, long node, Set<String> fromOthers) {
                 names.add(name);
               }
             });
-    return new Known(next, node, names);
+    return new LocalCatalog(next, node, names);
   }
 
   private boolean isFromOthers(String name, Held held) {

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** PUBSUB on three nodes, each with a client that listens. */
-final class SubscribersOfAllTest {
+final class ClusterSubscriberCountTest {
   private final FrontEnds cluster;
 
-  SubscribersOfAllTest(@TempDir Path directory) {
+  ClusterSubscriberCountTest(@TempDir Path directory) {
     cluster = new FrontEnds(directory, 3, 3);
   }
 
