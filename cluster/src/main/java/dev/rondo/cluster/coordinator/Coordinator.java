@@ -123,14 +123,7 @@ public final class Coordinator implements Keyspace {
   @Override
   public void read(
       Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
-    reads.read(
-        new Reads.Request(key, needsElements, consistency.read(), deadline()),
-        Completions.map(done, this::visible));
-  }
-
-  @SuppressWarnings("NullAway") // NullAway ignores type arguments
-  private @Nullable Entry visible(@Nullable Entry stored) {
-    return local.visible(stored);
+    reads.readLive(new Reads.Request(key, needsElements, consistency.read(), deadline()), done);
   }
 
   /** Reads the stored entries of several keys, in the order of the keys. */

@@ -5,6 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -69,6 +70,69 @@ final class Reads {
   void read(Request request, Completion<@Nullable Entry> done) {
     extraReads.earn();
     new Read(request, true, done).attempt();
+  }
+
+  /**
+   * Reads what clients see: null for a key that is deleted, or had expired when the read began. A
+   * later time would not do, because the key may have been renewed since it was read.
+   */
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  void readLive(Request request, Completion<@Nullable Entry> done) {
+    long beganMillis = local.nowMillis();
+    read(
+        request,
+        Completions.<@Nullable Entry>then(
+            done,
+            stored -> {
+              if (stored == null || stored.isLive(beganMillis)) {
+                done.success(stored);
+              } else if (stored.isExpired(beganMillis)
+                  && !stored.isExpired(beganMillis - SlotLeases.LONGEST_MILLIS)) {
+                confirmExpiry(request, stored.clock(), done);
+              } else {
+                done.success(null);
+              }
+            }));
+  }
+
+  /**
+   * Answers that a key has just expired, unless its coordinator renewed it at the last moment: that
+   * write may not have reached the replicas that were read.
+   */
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private void confirmExpiry(
+      Request request, VectorClock expired, Completion<@Nullable Entry> done) {
+    NodeId coordinator = state.readCoordinator(request.slot(), request.level());
+    if (coordinator == null) {
+      done.success(null);
+      return;
+    }
+    client.read(
+        coordinator,
+        request.key(),
+        ReadKind.VERSION,
+        request.deadlineNanos(),
+        new ReplicaClient.ReadOutcome() {
+          @Override
+          public void answered(@Nullable Entry latest) {
+            boolean hasTime = requests.deadlineIn(0) - request.deadlineNanos() < 0;
+            if (latest != null && !expired.covers(latest.clock()) && hasTime) {
+              requests.later(1, () -> readLive(request, done));
+            } else {
+              done.success(null);
+            }
+          }
+
+          @Override
+          public void failed() {
+            done.success(null);
+          }
+
+          @Override
+          public void slow() {
+            // only this node can know of such a write
+          }
+        });
   }
 
   /** A request with its attempts, one at a time. */

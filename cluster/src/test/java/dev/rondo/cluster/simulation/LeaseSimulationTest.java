@@ -242,6 +242,7 @@ final class LeaseSimulationTest {
           s.isolate(s.a);
           s.begin(s.a, Kind.SET, "2");
           Operation waiting = s.begin(s.a, Kind.SET_NX, "3");
+          s.simulation.runUntil("B has the lease", LONG_ENOUGH, () -> holds(s.b));
           s.done(s.b, Kind.INCR, "");
           s.done(s.b, Kind.DEL, "");
           s.cluster.network.heal();
@@ -391,6 +392,23 @@ final class LeaseSimulationTest {
             s.pass(3);
           }
           s.simulation.runFor(LONG_ENOUGH);
+        });
+  }
+
+  @Test
+  void keyThatIsRenewedAtTheLastMomentIsNeverAbsent() {
+    play(
+        3,
+        s -> {
+          s.done(s.a, Kind.SET_PX, "2");
+          s.pass(450);
+          LinkQuality slow = new LinkQuality(Duration.ofMillis(200), Duration.ofMillis(200), 0, 0);
+          s.cluster.network.setQuality(s.a.machine, s.b.machine, slow);
+          s.cluster.network.setQuality(s.a.machine, s.c.machine, slow);
+          s.begin(s.a, Kind.PEXPIRE, "");
+          s.pass(60);
+          s.cluster.network.setQuality(s.a.machine, s.b.machine, LinkQuality.PERFECT);
+          assertThat(s.get(s.b)).isEqualTo("2");
         });
   }
 
