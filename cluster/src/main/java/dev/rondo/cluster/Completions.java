@@ -9,6 +9,22 @@ import org.jspecify.annotations.Nullable;
 public final class Completions {
   private Completions() {}
 
+  /** A completion made of its two methods. */
+  public static <A extends @Nullable Object> Completion<A> of(
+      Consumer<A> succeeded, Consumer<Throwable> failed) {
+    return new Completion<>() {
+      @Override
+      public void success(A value) {
+        succeeded.accept(value);
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        failed.accept(cause);
+      }
+    };
+  }
+
   /** A completion that passes on the result of a function. */
   public static <A extends @Nullable Object, B extends @Nullable Object> Completion<A> map(
       Completion<B> done, Function<A, B> function) {

@@ -17,6 +17,7 @@ import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
@@ -138,11 +139,21 @@ public final class Coordinator implements Keyspace {
           Completions.<@Nullable Entry>then(
               all,
               stored -> {
-                // used after this call has returned
-                entries[at] = stored == null ? null : stored.inMemory();
+                try {
+                  entries[at] = stored == null ? null : lasting(stored);
+                } catch (StoreException e) {
+                  all.failure(e);
+                  return;
+                }
                 all.success(true);
               }));
     }
+  }
+
+  /** An entry that can be used after the call that passed it has returned. */
+  private static Entry lasting(Entry stored) {
+    Replica.requireFitsMemory(stored);
+    return stored.inMemory();
   }
 
   // Writes.

@@ -46,11 +46,19 @@ final class LateAnswers {
     } else if (stored != null && stored.isLoaded()) {
       spread(node, stored);
     } else {
-      client.read(node, key, ReadKind.FULL, deadlineNanos, new Fetched(node));
+      client.read(
+          node,
+          key,
+          client.local().usesRanges() ? ReadKind.FULL_OR_OFFER : ReadKind.FULL,
+          deadlineNanos,
+          new Fetched(node));
     }
   }
 
   private void spread(NodeId from, Entry stored) {
+    if (!stored.isLoaded() || client.local().isLarge(stored)) {
+      return; // left to hints and anti-entropy
+    }
     Entry merged = result == null ? stored : result.merge(stored);
     if (!merged.clock().equals(stored.clock())) {
       write(from, merged);

@@ -3,11 +3,13 @@ package dev.rondo.cluster.coordinator;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.OtherCopies;
+import dev.rondo.cluster.replica.RangeSource;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,9 @@ public final class PeerCopies implements OtherCopies {
     }
     Gathering gathering = new Gathering(others.size(), done);
     long deadlineNanos = requests.deadlineIn(timeoutMillis);
-    others.forEach(node -> client.read(node, key, ReadKind.FULL, deadlineNanos, gathering));
+    ReadKind kind = client.local().usesRanges() ? ReadKind.FULL_OR_OFFER : ReadKind.FULL;
+    others.forEach(
+        node -> client.read(node, key, kind, deadlineNanos, gathering.of(client.copy(node, key))));
   }
 
   private static ClusterException unavailable() {
@@ -62,7 +66,8 @@ public final class PeerCopies implements OtherCopies {
   }
 
   /** Merges the copies. */
-  private static final class Gathering implements ReplicaClient.ReadOutcome {
+  private static final class Gathering {
+    private final List<RangeSource> large = new ArrayList<>();
     private final Completion<Found> done;
     private int missing;
     private @Nullable Entry merged;
@@ -75,35 +80,44 @@ public final class PeerCopies implements OtherCopies {
       this.done = done;
     }
 
-    @Override
-    public void answered(@Nullable Entry stored) {
-      synchronized (this) {
-        anyReadable = true;
-        everywhere &= stored != null;
-        if (stored != null) {
-          merged = merged == null ? stored : merged.merge(stored);
+    ReplicaClient.ReadOutcome of(RangeSource copy) {
+      return new ReplicaClient.ReadOutcome() {
+        @Override
+        public void answered(@Nullable Entry stored) {
+          add(stored, copy);
+          ended();
         }
+
+        /** That replica's row is damaged as well; it recovers it from the others. */
+        @Override
+        public void unreadable() {
+          ended();
+        }
+
+        @Override
+        public void failed() {
+          synchronized (Gathering.this) {
+            failed = true;
+          }
+          ended();
+        }
+
+        @Override
+        public void slow() {
+          // no other node can answer
+        }
+      };
+    }
+
+    private synchronized void add(@Nullable Entry stored, RangeSource copy) {
+      anyReadable = true;
+      if (stored == null) {
+        everywhere = false;
+      } else if (stored.isLoaded()) {
+        merged = merged == null ? stored : merged.merge(stored);
+      } else {
+        large.add(copy);
       }
-      ended();
-    }
-
-    /** That replica's row is damaged as well; it recovers it from the others. */
-    @Override
-    public void unreadable() {
-      ended();
-    }
-
-    @Override
-    public void failed() {
-      synchronized (this) {
-        failed = true;
-      }
-      ended();
-    }
-
-    @Override
-    public void slow() {
-      // no other node can answer
     }
 
     private void ended() {
@@ -112,7 +126,7 @@ public final class PeerCopies implements OtherCopies {
         if (--missing > 0) {
           return;
         }
-        found = failed || !anyReadable ? null : new Found(merged, everywhere);
+        found = failed || !anyReadable ? null : new Found(merged, large, everywhere);
       }
       if (found == null) {
         done.failure(unavailable());

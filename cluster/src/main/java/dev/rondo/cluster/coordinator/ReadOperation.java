@@ -1,6 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large collection of this node is not held in memory while others are asked. Its version is
  * compared, and if all agree it is read again, and returned if it has not changed. While it is
- * being written, versions differ for the moment in which a delta is under way. Then the whole
- * operation is {@linkplain Ended#again repeated} a little later, before whole entries are fetched.
+ * being written, versions differ for the moment in which a delta is under way. Then a {@link
+ * LargeRead} finishes the operation. With older nodes it is {@linkplain Ended#again repeated} a
+ * little later, before whole entries are fetched.
  *
  * <p>If a reply takes longer than usual for its node, or does not come, one more replica is asked,
  * within the budgets for that. {@link LateAnswers} uses replies that arrive too late.
@@ -56,6 +58,11 @@ final class ReadOperation {
   private final Map<NodeId, Answer> answers = new TreeMap<>();
 
   private final boolean wantsElements;
+  private final ReadKind contents;
+
+  /** Whether a copy is exchanged in ranges. */
+  private volatile boolean isLarge;
+
   private ReadKind firstKind;
   private int nextSpare;
   private int outstanding;
@@ -104,7 +111,8 @@ final class ReadOperation {
     this.deadlineNanos = request.deadlineNanos();
     this.key = request.key();
     this.wantsElements = request.needsElements();
-    this.firstKind = wantsElements ? ReadKind.FULL : ReadKind.VERSION;
+    this.contents = client.contentsOf(key);
+    this.firstKind = wantsElements ? contents : ReadKind.VERSION;
     this.quorum = new Quorum(requirement);
 
     this.extraReads = extraReads;
@@ -142,6 +150,7 @@ final class ReadOperation {
         new ReplicaClient.ReadOutcome() {
           @Override
           public void answered(@Nullable Entry stored) {
+            noteSize(stored, kind);
             LateAnswers tooLate;
             synchronized (ReadOperation.this) {
               if (!resolved) {
@@ -167,6 +176,14 @@ final class ReadOperation {
             askAnother(kind, extraReads.hedges());
           }
         });
+  }
+
+  private void noteSize(@Nullable Entry stored, ReadKind asked) {
+    if (stored != null
+        && contents == ReadKind.FULL_OR_OFFER
+        && (stored.isLoaded() ? client.local().isLarge(stored) : asked == contents)) {
+      isLarge = true;
+    }
   }
 
   private void askAnother(ReadKind kind, RetryBudget budget) {
@@ -208,6 +225,10 @@ final class ReadOperation {
    * Enough replicas have answered: returns the result if they agree, or fetches what is missing.
    */
   private void resolve() {
+    if (isLarge && !allEqual()) {
+      readLarge();
+      return;
+    }
     List<NodeId> unread = new ArrayList<>();
     Entry merged;
     boolean equal;
@@ -236,6 +257,18 @@ final class ReadOperation {
     }
   }
 
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private void readLarge() {
+    Map<NodeId, VectorClock> others = new TreeMap<>();
+    synchronized (this) {
+      answers.forEach((node, answer) -> others.put(node, answer.clock()));
+    }
+    others.remove(state.self());
+    new LargeRead(
+            client, key, others, deadlineNanos, Completions.of(this::succeed, cause -> repeat()))
+        .start();
+  }
+
   /** Returns this node's entry if it still has the version on which all agreed. */
   private void succeedFromHere(boolean equal) {
     if (!equal) {
@@ -250,7 +283,11 @@ final class ReadOperation {
           @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
           public void success(@Nullable Entry stored) {
             if (stored == null || agreed == null || !stored.clock().equals(agreed.clock())) {
-              repeat();
+              if (isLarge) {
+                readLarge();
+              } else {
+                repeat();
+              }
             } else if (finishes()) {
               done.success(stored);
             }
@@ -283,7 +320,7 @@ final class ReadOperation {
   }
 
   /** Whether all answers agree, and the contents are loaded if they are needed. */
-  private boolean allEqual() {
+  private synchronized boolean allEqual() {
     VectorClock clock = null;
     boolean sufficient = !wantsElements;
     for (Answer answer : answers.values()) {
@@ -306,16 +343,19 @@ final class ReadOperation {
 
   /** Fetches the contents from a replica whose version is newer. */
   private void fetch(NodeId node) {
-    client.readWhole(
+    client.read(
         node,
         key,
+        contents,
         deadlineNanos,
         new ReplicaClient.ReadOutcome() {
           @Override
           public void answered(@Nullable Entry stored) {
+            noteSize(stored, contents);
+            Answer answer = Answer.of(stored == null || isLarge ? stored : stored.inMemory());
             boolean all;
             synchronized (ReadOperation.this) {
-              answers.put(node, Answer.of(stored));
+              answers.put(node, answer);
               all = --fetching == 0;
             }
             if (all) {
@@ -387,7 +427,7 @@ final class ReadOperation {
   }
 
   private synchronized void expectLateAnswers(@Nullable Entry result) {
-    if (outstanding > 0 && (result == null || result.isLoaded())) {
+    if (outstanding > 0 && !isLarge && (result == null || result.isLoaded())) {
       late = new LateAnswers(client, key, deadlineNanos, List.copyOf(answers.keySet()), result);
     }
   }

@@ -3,9 +3,10 @@ package dev.rondo.cluster.coordinator;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replica.IncomingRow;
+import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
@@ -13,12 +14,11 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +40,21 @@ final class ReplicaClient implements RowWriter {
     this.state = state;
     this.local = local;
     this.requests = requests;
+  }
+
+  Replica local() {
+    return local;
+  }
+
+  /** How to ask for contents: only a replica of the key can use an offer. */
+  ReadKind contentsOf(Key key) {
+    return local.usesRanges() && state.replicas(key.slot()).contains(state.self())
+        ? ReadKind.FULL_OR_OFFER
+        : ReadKind.FULL;
+  }
+
+  RemoteCopy copy(NodeId node, Key key) {
+    return new RemoteCopy(state, requests, node, key, RemoteCopy.Pace.UNLIMITED);
   }
 
   /** A whole entry as other replicas receive it. */
@@ -100,7 +115,7 @@ final class ReplicaClient implements RowWriter {
   private void readHere(Key key, ReadKind kind, ReadOutcome outcome) {
     local.stored(
         key,
-        kind == ReadKind.FULL,
+        kind != ReadKind.VERSION,
         new Completion<>() {
           @Override
           @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
@@ -111,31 +126,6 @@ final class ReplicaClient implements RowWriter {
           @Override
           public void failure(Throwable cause) {
             outcome.failed();
-          }
-        });
-  }
-
-  /** As {@link #read} of the whole entry, which may be used for any time. */
-  void readWhole(NodeId node, Key key, long deadlineNanos, ReadOutcome outcome) {
-    read(
-        node,
-        key,
-        ReadKind.FULL,
-        deadlineNanos,
-        new ReadOutcome() {
-          @Override
-          public void answered(@Nullable Entry stored) {
-            outcome.answered(stored == null ? null : stored.inMemory());
-          }
-
-          @Override
-          public void failed() {
-            outcome.failed();
-          }
-
-          @Override
-          public void slow() {
-            outcome.slow();
           }
         });
   }
@@ -160,10 +150,9 @@ final class ReplicaClient implements RowWriter {
   }
 
   private static Entry decode(byte[] row, ReadKind kind) {
-    ByteBuffer bytes = ByteBuffer.wrap(row);
-    return kind == ReadKind.FULL
-        ? EntryCodec.decode(bytes).entry()
-        : EntryCodec.decodeVersion(bytes).entry();
+    return kind == ReadKind.VERSION
+        ? EntryCodec.decodeVersion(ByteBuffer.wrap(row)).entry()
+        : EntryCodec.decodeRowOrOffer(row);
   }
 
   /** Writes something that no client waits for. */
@@ -256,28 +245,8 @@ final class ReplicaClient implements RowWriter {
                 node,
                 key,
                 deadlineNanos,
-                new Completion<>() {
-                  @Override
-                  public void success(Boolean merged) {
-                    end.written();
-                  }
-
-                  @Override
-                  public void failure(Throwable cause) {
-                    end.failed();
-                  }
-                }),
-        new Outcome() {
-          @Override
-          public void written() {
-            done.success(true);
-          }
-
-          @Override
-          public void failed() {
-            done.failure(unavailable());
-          }
-        });
+                Completions.of(merged -> end.written(), cause -> end.failed())),
+        Outcome.of(done));
   }
 
   private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
@@ -319,7 +288,7 @@ final class ReplicaClient implements RowWriter {
           @Override
           public void replied(Message.Reply reply) {
             if (reply instanceof Message.ReadReply read && read.status() == Status.OK) {
-              merge(key, read.row(), done);
+              merge(node, key, read.row(), done);
             } else {
               done.failure(unavailable());
             }
@@ -332,31 +301,42 @@ final class ReplicaClient implements RowWriter {
         });
   }
 
-  private void merge(Key key, byte @Nullable [] row, Completion<Boolean> done) {
+  private void merge(NodeId node, Key key, byte @Nullable [] bytes, Completion<Boolean> done) {
+    if (bytes == null) {
+      done.success(true);
+      return;
+    }
+    IncomingRow row;
     try {
-      if (row == null) {
-        done.success(true);
-      } else if (EntryDeltaCodec.isDelta(row)) {
-        local
-            .merges()
-            .merge(
-                key,
-                EntryDeltaCodec.decode(row),
-                Completions.then(
-                    done,
-                    merged -> {
-                      if (merged) {
-                        done.success(true);
-                      } else {
-                        done.failure(unavailable());
-                      }
-                    }));
-      } else {
-        Entry entry = EntryCodec.decode(ByteBuffer.wrap(row)).entry();
-        local.merges().merge(key, entry, Completions.map(done, changed -> true));
-      }
+      row = IncomingRow.decode(key, bytes);
     } catch (StoreException corrupt) {
       done.failure(corrupt);
+      return;
+    }
+    Entry entry = row.entry();
+    EntryDelta delta = row.delta();
+    if (entry != null) {
+      copy(node, key).mergeInto(local, entry, Merges.NOT_COMPARED, done);
+    } else if (delta != null) {
+      local
+          .merges()
+          .merge(
+              key,
+              delta,
+              Completions.then(
+                  done,
+                  merged -> {
+                    if (merged) {
+                      done.success(true);
+                    } else if (local.usesRanges()) {
+                      local
+                          .merges()
+                          .mergeRanges(
+                              key, copy(node, key), delta.clock(), Merges.NOT_COMPARED, done);
+                    } else {
+                      done.failure(unavailable());
+                    }
+                  }));
     }
   }
 
@@ -397,6 +377,7 @@ final class ReplicaClient implements RowWriter {
       Outcome outcome) {
     local.encoded(
         key,
+        hintFor == null && local.usesRanges(),
         new Completion<>() {
           @Override
           public void success(Optional<byte[]> row) {
@@ -459,40 +440,8 @@ final class ReplicaClient implements RowWriter {
         answered(
             node,
             outcome,
-            () -> writeAllOwn(node, changes, new ArrayList<>(), lease, deadlineNanos, outcome)));
-  }
-
-  /** As {@link #writeAll}, with this node's present entries instead of deltas. */
-  private void writeAllOwn(
-      NodeId node,
-      TransactionRows changes,
-      List<KeyedRow> own,
-      long lease,
-      long deadlineNanos,
-      Outcome outcome) {
-    if (own.size() == changes.rows().size()) {
-      writeAll(node, new TransactionRows(changes.flushed(), own), lease, deadlineNanos, outcome);
-      return;
-    }
-    Key key = changes.rows().get(own.size()).key();
-    local.encoded(
-        key,
-        new Completion<>() {
-          @Override
-          public void success(Optional<byte[]> row) {
-            if (row.isEmpty()) {
-              outcome.failed();
-            } else {
-              own.add(new KeyedRow(key, row.get()));
-              writeAllOwn(node, changes, own, lease, deadlineNanos, outcome);
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            outcome.failed();
-          }
-        });
+            () ->
+                new TransactionResend(this, node, changes, lease, deadlineNanos, outcome).next()));
   }
 
   /**

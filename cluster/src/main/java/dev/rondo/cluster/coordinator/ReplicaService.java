@@ -1,8 +1,10 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.IncomingRow;
+import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -45,6 +47,7 @@ public final class ReplicaService {
 
   private final ClusterState state;
   private final Replica local;
+  private final Requests requests;
   private final Hints hints;
   private final EarlyWrites earlyWrites;
   private final SlotLeases leases;
@@ -54,10 +57,12 @@ public final class ReplicaService {
   private final MissedChanges missed;
 
   /** One of a node that grants no leases. */
-  public ReplicaService(ClusterState state, Replica local, Hints hints, EarlyWrites earlyWrites) {
+  public ReplicaService(
+      ClusterState state, Replica local, Requests requests, Hints hints, EarlyWrites earlyWrites) {
     this(
         state,
         local,
+        requests,
         hints,
         earlyWrites,
         SlotLeases.NONE,
@@ -70,6 +75,7 @@ public final class ReplicaService {
   public ReplicaService(
       ClusterState state,
       Replica local,
+      Requests requests,
       Hints hints,
       EarlyWrites earlyWrites,
       SlotLeases leases,
@@ -80,6 +86,7 @@ public final class ReplicaService {
     this.missed = new MissedChanges(local);
     this.state = state;
     this.local = local;
+    this.requests = requests;
     this.hints = hints;
     this.earlyWrites = earlyWrites;
   }
@@ -98,16 +105,15 @@ public final class ReplicaService {
       replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
       return;
     }
-    boolean full = read.kind() == ReadKind.FULL;
     local.storedHere(
         read.key(),
-        full,
+        read.kind() != ReadKind.VERSION,
         new Completion<>() {
           @Override
           public void success(@Nullable Entry stored) {
             byte[] row;
             try {
-              row = encode(stored, full);
+              row = stored == null ? null : encode(stored, read.kind(), local);
             } catch (StoreException lacksPages) {
               failure(lacksPages);
               return;
@@ -161,11 +167,13 @@ public final class ReplicaService {
     return Status.FAILED;
   }
 
-  private byte @Nullable [] encode(@Nullable Entry stored, boolean full) {
-    if (stored == null) {
-      return null;
-    }
-    return full ? local.encode(stored) : EntryCodec.encodeVersion(stored);
+  /** Encodes the part of an entry that another node has asked for. */
+  public static byte[] encode(Entry stored, ReadKind kind, Replica local) {
+    return switch (kind) {
+      case FULL -> local.encode(stored);
+      case FULL_OR_OFFER -> local.encodeOrOffer(stored);
+      case VERSION -> EntryCodec.encodeVersion(stored);
+    };
   }
 
   /** Carries out a write, or keeps it as a hint for another node. */
@@ -185,13 +193,16 @@ public final class ReplicaService {
       return;
     }
     if (write.hintFor() != null && !write.hintFor().equals(state.self())) {
-      boolean kept = row.delta() == null && hints.add(write.hintFor(), write.key(), write.row());
+      boolean kept =
+          row.delta() == null
+              && !EntryCodec.isOffer(write.row())
+              && hints.add(write.hintFor(), write.key(), write.row());
       sender.reply(kept ? Status.OK : Status.OVERLOADED, replyTo);
       return;
     }
     List<Key> keys = List.of(write.key());
     if (begin(sender, keys, replyTo)) {
-      merge(row, ended(sender, keys, replyTo));
+      merge(from, row, ended(sender, keys, replyTo));
     }
   }
 
@@ -229,11 +240,17 @@ public final class ReplicaService {
     return merged;
   }
 
-  private void merge(IncomingRow row, Completion<Boolean> done) {
+  private void merge(NodeId from, IncomingRow row, Completion<Boolean> done) {
     EntryDelta delta = row.delta();
-    if (delta == null) {
-      local.merges().merge(row, Completions.map(done, merged -> noted(List.of(row.key()), merged)));
-    } else {
+    Entry entry = row.entry();
+    if (entry != null) {
+      new RemoteCopy(state, requests, from, row.key(), RemoteCopy.Pace.UNLIMITED)
+          .mergeInto(
+              local,
+              entry,
+              Merges.NOT_COMPARED,
+              Completions.map(done, changed -> noted(List.of(row.key()), true)));
+    } else if (delta != null) {
       early.merge(row.key(), delta, done);
     }
   }
@@ -299,8 +316,14 @@ public final class ReplicaService {
 
       @Override
       public void failure(Throwable cause) {
-        LOG.warn("a write for another node failed", cause);
-        sender.reply(Status.FAILED, replyTo);
+        if (cause instanceof ClusterException) {
+          // it needs other nodes, so the sender keeps its hint
+          LOG.debug("a write for another node has to wait", cause);
+          sender.reply(Status.NOT_READY, replyTo);
+        } else {
+          LOG.warn("a write for another node failed", cause);
+          sender.reply(Status.FAILED, replyTo);
+        }
       }
     };
   }

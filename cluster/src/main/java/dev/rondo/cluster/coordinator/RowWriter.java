@@ -1,7 +1,9 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,23 @@ interface RowWriter {
     void written();
 
     void failed();
+
+    /** Passes on whether the copy was written. */
+    static Outcome of(Completion<Boolean> done) {
+      return new Outcome() {
+        @Override
+        public void written() {
+          done.success(true);
+        }
+
+        @Override
+        public void failed() {
+          done.failure(
+              new ClusterException(
+                  ClusterException.Kind.UNAVAILABLE, "a replica could not be brought up to date"));
+        }
+      };
+    }
 
     /** The replica has granted the slot's lease to another node since: it did nothing. */
     default void superseded() {

@@ -5,7 +5,6 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
@@ -52,10 +51,11 @@ final class RowPage {
     try {
       while (in.hasRemaining()) {
         KeyedRow next = KeyedRow.read(in);
-        ByteBuffer row = ByteBuffer.wrap(next.bytes());
-        StoredRow read =
-            kind == ReadKind.FULL ? EntryCodec.decode(row) : EntryCodec.decodeVersion(row);
-        rows.add(new Row(next.key(), read.entry()));
+        Entry entry =
+            kind == ReadKind.VERSION
+                ? EntryCodec.decodeVersion(ByteBuffer.wrap(next.bytes())).entry()
+                : EntryCodec.decodeRowOrOffer(next.bytes());
+        rows.add(new Row(next.key(), entry));
       }
     } catch (BufferUnderflowException | StoreException e) {
       throw new IllegalArgumentException("a page of rows is malformed", e);

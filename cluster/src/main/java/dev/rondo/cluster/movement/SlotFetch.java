@@ -2,7 +2,9 @@ package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.RemoteCopy;
 import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -16,7 +18,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store.Commit;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,7 @@ final class SlotFetch {
   private int slotsDone;
   private long bytesTaken;
   private long rowsTaken;
+  private long rangesDueMillis;
   private boolean complete;
   private boolean stopped;
 
@@ -188,7 +190,7 @@ final class SlotFetch {
             new Message.FetchRows(
                 id,
                 dependencies.state().epoch(),
-                part.kind(),
+                part.kind() == ReadKind.FULL ? contentsFrom(part.sender()) : part.kind(),
                 part.run().firstSlot(),
                 part.run().lastSlot(),
                 part.cursor(),
@@ -203,6 +205,12 @@ final class SlotFetch {
           }
         },
         () -> again(part));
+  }
+
+  private ReadKind contentsFrom(NodeId sender) {
+    return dependencies.state().messageLevelOf(sender) >= Message.ReadRanges.LEVEL
+        ? ReadKind.FULL_OR_OFFER
+        : ReadKind.FULL;
   }
 
   private void ask(
@@ -278,7 +286,7 @@ final class SlotFetch {
         };
     for (RowPage.Row row : rows) {
       if (isFull) {
-        dependencies.local().merges().merge(row.key(), row.entry(), merged);
+        mergeEntry(part.sender(), row.key(), row.entry(), merged);
       } else {
         compare(part.sender(), row, merged);
       }
@@ -312,29 +320,47 @@ final class SlotFetch {
   private void fetchRow(NodeId sender, Key key, Completion<Boolean> merged) {
     ask(
         sender,
-        id -> new Message.Read(id, dependencies.state().epoch(), key, ReadKind.FULL),
+        id -> new Message.Read(id, dependencies.state().epoch(), key, contentsFrom(sender)),
         reply -> {
           if (!(reply instanceof Message.ReadReply read) || read.status() != Status.OK) {
             merged.failure(new IllegalStateException("node " + sender + " does not send " + key));
           } else if (read.row() == null) {
             merged.success(false);
           } else {
-            mergeRow(key, read.row(), merged);
+            mergeRow(sender, key, read.row(), merged);
           }
         },
         () -> merged.failure(new IllegalStateException("node " + sender + " does not answer")));
   }
 
-  private void mergeRow(Key key, byte[] row, Completion<Boolean> merged) {
+  private void mergeRow(NodeId sender, Key key, byte[] row, Completion<Boolean> merged) {
     Entry entry;
     try {
-      entry = EntryCodec.decode(ByteBuffer.wrap(row)).entry();
+      entry = EntryCodec.decodeRowOrOffer(row);
     } catch (StoreException malformed) {
       merged.failure(malformed);
       return;
     }
     count(row.length, 1);
-    dependencies.local().merges().merge(key, entry, merged);
+    mergeEntry(sender, key, entry, merged);
+  }
+
+  private void mergeEntry(NodeId sender, Key key, Entry entry, Completion<Boolean> merged) {
+    new RemoteCopy(
+            dependencies.state(),
+            dependencies.requests(),
+            sender,
+            key,
+            (bytes, next) -> later(pauseAfterRanges(bytes), next))
+        .mergeInto(dependencies.local(), entry, Merges.NOT_COMPARED, merged);
+  }
+
+  /** The large collections of a page share the bandwidth. */
+  private synchronized long pauseAfterRanges(long bytes) {
+    count(bytes, 0);
+    long now = dependencies.requests().monotonicMillis() - startedMillis;
+    rangesDueMillis = Math.max(now, rangesDueMillis + bytes * 1000 / dependencies.bytesPerSecond());
+    return rangesDueMillis - now;
   }
 
   /** Records a run as fetched only when its rows are durable. */

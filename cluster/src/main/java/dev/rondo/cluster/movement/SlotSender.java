@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.cluster.coordinator.ReplicaService;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -8,7 +9,6 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
 import java.util.List;
@@ -90,8 +90,7 @@ public final class SlotSender {
       this.replyTo = replyTo;
       this.rows = page.rows();
       this.endCursor = page.nextCursor();
-      this.filled =
-          new RowPage(pull.kind() == ReadKind.FULL ? local::encode : EntryCodec::encodeVersion);
+      this.filled = new RowPage(entry -> ReplicaService.encode(entry, pull.kind(), local));
     }
 
     void next() {
@@ -102,7 +101,7 @@ public final class SlotSender {
           return;
         }
         Row row = new Row();
-        local.stored(rows.get(at).key(), pull.kind() == ReadKind.FULL, row);
+        local.stored(rows.get(at).key(), pull.kind() != ReadKind.VERSION, row);
         if (!row.endsHere()) {
           return;
         }

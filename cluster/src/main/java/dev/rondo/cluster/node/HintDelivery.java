@@ -11,6 +11,7 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.hint.Hint;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Key;
@@ -232,7 +233,7 @@ final class HintDelivery {
       if (placement.contains(target)) {
         return Outcome.LATE; // the target has a newer ring, which this node will receive
       }
-      boolean isHere = placement.contains(state.self());
+      boolean isHere = placement.contains(state.self()) || EntryCodec.isOffer(row);
       Stream.concat(placement.replicas().stream(), placement.others().stream())
           .distinct()
           .filter(node -> !node.equals(state.self()))

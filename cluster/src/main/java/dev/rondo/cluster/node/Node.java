@@ -12,6 +12,7 @@ import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.coordinator.Hints;
 import dev.rondo.cluster.coordinator.PeerCopies;
 import dev.rondo.cluster.coordinator.PeerForwarder;
+import dev.rondo.cluster.coordinator.RangeService;
 import dev.rondo.cluster.coordinator.ReplicaService;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.coordinator.SlotLeases;
@@ -76,6 +77,7 @@ public final class Node implements Inbox {
   private final Membership membership;
   private final NodeState state;
   private final ReplicaService service;
+  private final RangeService ranges;
   private final PeerForwarder forwarder;
   private final Leases leases;
   private final CopyComparison copies;
@@ -231,7 +233,9 @@ public final class Node implements Inbox {
                 settings.moveBytesPerSecond()));
     state.beingCleared(receiver::isBeingCleared);
     this.service =
-        new ReplicaService(state, local, hints, receiver::writtenEarly, leases, unconfirmed);
+        new ReplicaService(
+            state, local, requests, hints, receiver::writtenEarly, leases, unconfirmed);
+    this.ranges = new RangeService(local, world.nanoClock());
     this.sender = new SlotSender(world.store(), local);
     this.plans = new Plans(self, rings);
     this.driver =
@@ -339,6 +343,8 @@ public final class Node implements Inbox {
     repair.tick();
     notifyCaughtUp(view);
     local.usesNewRows(allHaveLevel(Member.KNOWS_NEW_ROWS, view));
+    local.usesRanges(allHaveLevel(Message.ReadRanges.LEVEL, view));
+    ranges.tick();
   }
 
   /** The ring is asked, too: after a start, gossip has not named all members yet. */
@@ -507,6 +513,8 @@ public final class Node implements Inbox {
       forwarder.run(forward, replyTo);
     } else if (message instanceof Message.TopologyUpdate shown) {
       replyTo.send(driver.adopt(shown));
+    } else if (message instanceof Message.ReadRanges read) {
+      ranges.answer(from, read, replyTo);
     } else if (message instanceof Message.FetchRows pull) {
       sender.pull(pull, replyTo);
     } else if (message instanceof Message.LeaseRequest request) {

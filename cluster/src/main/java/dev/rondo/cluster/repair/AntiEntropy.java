@@ -133,7 +133,7 @@ public final class AntiEntropy {
     this.promises =
         new Promises(
             state, local, hints, requests, client, members, isMoving, settings.settleAgeMillis());
-    this.service = new RepairService(state, store, local, promises, purge);
+    this.service = new RepairService(state, store, client, promises, purge);
     this.nextPassNanos = nanoClock.getAsLong() + settings.firstPassMillis() * NANOS_PER_MILLI;
     this.lastBehindNanos = nanoClock.getAsLong() - BEHIND_MILLIS * NANOS_PER_MILLI;
     // events that were settled before a restart must stay in the past, whatever the clock shows now

@@ -3,6 +3,7 @@ package dev.rondo.cluster.repair;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.coordinator.RemoteCopy;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -93,12 +94,17 @@ final class RepairClient {
         });
   }
 
-  /** Requests an entry with its contents; null when there is none. */
+  /** Requests an entry with its contents, or the offer of a large one; null when there is none. */
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   void entry(NodeId peer, Key key, Completion<@Nullable Entry> done) {
     ask(
         peer,
-        id -> new Message.Read(id, state.epoch(), key, Message.ReadKind.FULL),
+        id ->
+            new Message.Read(
+                id,
+                state.epoch(),
+                key,
+                local.usesRanges() ? Message.ReadKind.FULL_OR_OFFER : Message.ReadKind.FULL),
         new Answer(done) {
           @Override
           void reply(Message.Reply reply) {
@@ -106,7 +112,7 @@ final class RepairClient {
               Entry entry;
               try {
                 byte[] row = read.row();
-                entry = row == null ? null : EntryCodec.decode(ByteBuffer.wrap(row)).entry();
+                entry = row == null ? null : EntryCodec.decodeRowOrOffer(row);
               } catch (StoreException malformed) {
                 done.failure(malformed);
                 return;
@@ -117,9 +123,25 @@ final class RepairClient {
         });
   }
 
+  /** Merges an entry or an offer of another node into this node's copy. */
+  void merge(NodeId peer, Key key, Entry sent, long settledUpTo, Completion<Boolean> done) {
+    RemoteCopy.Pace pace =
+        (bytes, next) -> {
+          bandwidth.spend(bytes);
+          bandwidth.whenFree(next);
+        };
+    new RemoteCopy(state, requests, peer, key, pace).mergeInto(local, sent, settledUpTo, done);
+  }
+
   /** Merges a loaded entry into the other node's copy. */
   void repairRow(NodeId peer, Key key, Entry entry, long settledUpTo, Completion<Boolean> done) {
-    byte[] row = local.encode(entry);
+    byte[] row;
+    try {
+      row = local.usesRanges() ? local.encodeOrOffer(entry) : local.encode(entry);
+    } catch (StoreException e) {
+      done.failure(e);
+      return;
+    }
     demand(peer, id -> new Message.RepairRow(id, state.epoch(), settledUpTo, key, row), done);
   }
 

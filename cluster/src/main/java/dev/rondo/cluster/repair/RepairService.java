@@ -2,7 +2,6 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
@@ -13,6 +12,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
@@ -30,15 +30,16 @@ final class RepairService {
 
   private final ClusterState state;
   private final Store store;
-  private final Replica local;
+  private final RepairClient client;
   private final LeafPages pages;
   private final Promises promises;
   private final Purge purge;
 
-  RepairService(ClusterState state, Store store, Replica local, Promises promises, Purge purge) {
+  RepairService(
+      ClusterState state, Store store, RepairClient client, Promises promises, Purge purge) {
     this.state = state;
     this.store = store;
-    this.local = local;
+    this.client = client;
     this.pages = new LeafPages(store);
     this.promises = promises;
     this.purge = purge;
@@ -140,19 +141,18 @@ final class RepairService {
     }
     Entry entry;
     try {
-      entry = EntryCodec.decode(ByteBuffer.wrap(repairRow.row())).entry();
+      entry = EntryCodec.decodeRowOrOffer(repairRow.row());
     } catch (StoreException corrupt) {
       LOG.warn("node {} sent an entry that cannot be decoded", from, corrupt);
       answer.accept(Status.FAILED);
       return;
     }
-    local
-        .merges()
-        .mergeLive(
-            repairRow.key(),
-            entry,
-            repairRow.settledUpTo(),
-            orFailing(answer, changed -> answer.accept(Status.OK)));
+    client.merge(
+        from,
+        repairRow.key(),
+        entry,
+        repairRow.settledUpTo(),
+        orFailing(answer, changed -> answer.accept(Status.OK)));
   }
 
   private void purgeRow(Message.PurgeRow purgeRow, ReplyTo replyTo) {

@@ -70,9 +70,9 @@ final class RowRepair {
                 done.run(); // it was deleted meanwhile
               } else {
                 parts
-                    .local()
-                    .merges()
-                    .mergeLive(
+                    .client()
+                    .merge(
+                        peer,
                         different.key(),
                         entry,
                         different.mySettledUpTo(),

@@ -3,7 +3,9 @@ package dev.rondo.cluster.replica;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.Store;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +22,16 @@ import org.jspecify.annotations.Nullable;
  *     event
  * @param nowMillis since 1970
  * @param needsElements whether the row is passed with its contents
+ * @param isLarge whether a stored entry is too large to merge it in memory
  */
 record EntryMerge(
-    Entry incoming, Store store, Key key, long liveUpTo, long nowMillis, boolean needsElements)
+    Entry incoming,
+    Store store,
+    Key key,
+    long liveUpTo,
+    long nowMillis,
+    boolean needsElements,
+    Predicate<Entry> isLarge)
     implements Mutation<EntryMerge.Result> {
   /** Nothing is known about whether the entry is live. */
   static final long UNKNOWN = -1;
@@ -32,7 +41,9 @@ record EntryMerge(
     UNCHANGED,
     CHANGED,
     /** Nothing was done: both sides have seen writes that the other has not. */
-    NEEDS_ELEMENTS
+    NEEDS_ELEMENTS,
+    /** The same, and the row needs a {@link RangeMerge}. */
+    NEEDS_RANGES
   }
 
   private boolean wasPurged() {
@@ -64,10 +75,14 @@ record EntryMerge(
               : Outcome.keep(Result.UNCHANGED);
       case AFTER -> Outcome.keep(Result.UNCHANGED);
       case BEFORE -> Outcome.put(Result.CHANGED, incoming);
-      case CONCURRENT ->
-          stored.isLoaded()
-              ? Outcome.put(Result.CHANGED, stored.merge(incoming))
-              : Outcome.keep(Result.NEEDS_ELEMENTS);
+      case CONCURRENT -> {
+        if (!stored.isLoaded()) {
+          yield Outcome.keep(Result.NEEDS_ELEMENTS);
+        }
+        yield isLarge.test(stored)
+            ? Outcome.keep(Result.NEEDS_RANGES)
+            : Outcome.put(Result.CHANGED, stored.merge(incoming));
+      }
     };
   }
 }

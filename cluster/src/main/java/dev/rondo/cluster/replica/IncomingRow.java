@@ -5,13 +5,12 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A row that another replica has written.
  *
- * @param entry the whole entry; null if there is a delta
+ * @param entry the whole entry, or the version of an offer; null if there is a delta
  * @param delta the changed part of a large entry; null if there is the entry
  */
 public record IncomingRow(Key key, @Nullable Entry entry, @Nullable EntryDelta delta) {
@@ -24,7 +23,7 @@ public record IncomingRow(Key key, @Nullable Entry entry, @Nullable EntryDelta d
   public static IncomingRow decode(Key key, byte[] bytes) {
     return EntryDeltaCodec.isDelta(bytes)
         ? new IncomingRow(key, null, EntryDeltaCodec.decode(bytes))
-        : new IncomingRow(key, EntryCodec.decode(ByteBuffer.wrap(bytes)).entry(), null);
+        : new IncomingRow(key, EntryCodec.decodeRowOrOffer(bytes), null);
   }
 
   /** Later than every write that the row has seen. */

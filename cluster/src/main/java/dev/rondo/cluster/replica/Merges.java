@@ -5,7 +5,9 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.VectorClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +15,14 @@ import java.util.function.Function;
 
 /** Merges what other replicas have written into this node's copies. Thread-safe. */
 public final class Merges {
+  /** The {@code settledUpTo} of an entry that was not found by comparing replicas. */
+  public static final long NOT_COMPARED = EntryMerge.UNKNOWN;
+
   private final Replica replica;
   private final Store store;
   private final InstantSource clock;
   private final RecentDeltas recent;
+  private final RangeMergeQueue queue = new RangeMergeQueue();
 
   /**
    * @param replica has the copies
@@ -28,22 +34,6 @@ public final class Merges {
     this.store = store;
     this.clock = clock;
     this.recent = recent;
-  }
-
-  /**
-   * Merges a row of another replica into this node's copy.
-   *
-   * @param done receives false if this copy has not seen all writes before those of a delta:
-   *     nothing was done, and the whole entry is needed
-   */
-  public void merge(IncomingRow row, Completion<Boolean> done) {
-    Entry entry = row.entry();
-    EntryDelta delta = row.delta();
-    if (entry != null) {
-      merge(row.key(), entry, Completions.map(done, changed -> true));
-    } else if (delta != null) {
-      merge(row.key(), delta, done);
-    }
   }
 
   /**
@@ -81,11 +71,19 @@ public final class Merges {
     Entry entry = row.entry();
     EntryDelta delta = row.delta();
     if (entry != null) {
-      EntryMerge merge = new EntryMerge(entry, store, key, EntryMerge.UNKNOWN, nowMillis, true);
+      EntryMerge merge =
+          new EntryMerge(
+              entry, store, key, EntryMerge.UNKNOWN, nowMillis, true, Merges::refuseIfTooLarge);
       attempt.write(key, RowWrite.ofMerge(merge, nowMillis, attempt.isObserved()));
     } else if (delta != null) {
       attempt.write(key, RowWrite.ofMerge(deltaMerge(key, delta), nowMillis, false));
     }
+  }
+
+  /** A transaction has no steps. If it fails, hints deliver its rows. */
+  private static boolean refuseIfTooLarge(Entry stored) {
+    Replica.requireFitsMemory(stored);
+    return false;
   }
 
   private DeltaMerge deltaMerge(Key key, EntryDelta delta) {
@@ -111,28 +109,38 @@ public final class Merges {
    */
   public void mergeLive(Key key, Entry incoming, long settledUpTo, Completion<Boolean> done) {
     replica.observe(incoming.latestHybridTime());
-    long now = clock.millis();
-    mergeOnce(
-        key,
-        new EntryMerge(incoming, store, key, settledUpTo, now, false),
-        new Completion<>() {
-          @Override
-          public void success(EntryMerge.Result result) {
-            if (result == EntryMerge.Result.NEEDS_ELEMENTS) {
-              mergeOnce(
-                  key,
-                  new EntryMerge(incoming, store, key, settledUpTo, now, true),
-                  Completions.map(done, EntryMerge::changed));
-            } else {
-              done.success(EntryMerge.changed(result));
-            }
-          }
+    mergeEntry(key, incoming, settledUpTo, false, done);
+  }
 
-          @Override
-          public void failure(Throwable cause) {
-            done.failure(cause);
-          }
-        });
+  private void mergeEntry(
+      Key key, Entry incoming, long settledUpTo, boolean needsElements, Completion<Boolean> done) {
+    write(
+        key,
+        new EntryMerge(
+            incoming, store, key, settledUpTo, clock.millis(), needsElements, replica::isLarge),
+        Completions.then(
+            done,
+            result -> {
+              switch (result) {
+                case CHANGED, UNCHANGED -> done.success(EntryMerge.changed(result));
+                case NEEDS_ELEMENTS -> mergeEntry(key, incoming, settledUpTo, true, done);
+                case NEEDS_RANGES ->
+                    mergeRanges(key, RangeSource.of(incoming), incoming.clock(), settledUpTo, done);
+              }
+            }));
+  }
+
+  /**
+   * As {@link #mergeLive}, of a copy of which only the ranges that differ are read. That may take
+   * long.
+   *
+   * @param wanted what that copy is known to have seen
+   */
+  public void mergeRanges(
+      Key key, RangeSource source, VectorClock wanted, long settledUpTo, Completion<Boolean> done) {
+
+    queue.run(
+        key, ended -> new RangeMerge(replica, key, settledUpTo, ended).start(source, wanted), done);
   }
 
   /**
@@ -143,7 +151,7 @@ public final class Merges {
    */
   public void merge(Key key, EntryDelta delta, Completion<Boolean> done) {
     replica.observe(delta.latestHybridTime());
-    write(
+    start(
         key,
         RowWrite.ofMerge(deltaMerge(key, delta), clock.millis(), false),
         Completions.map(
@@ -156,11 +164,11 @@ public final class Merges {
             }));
   }
 
-  private void mergeOnce(Key key, EntryMerge merge, Completion<EntryMerge.Result> done) {
-    write(key, RowWrite.ofMerge(merge, merge.nowMillis(), replica.events().isListening()), done);
+  <T> void write(Key key, Mutation<T> merge, Completion<T> done) {
+    start(key, RowWrite.ofMerge(merge, clock.millis(), replica.events().isListening()), done);
   }
 
-  private <T> void write(Key key, RowWrite<T> write, Completion<T> done) {
+  private <T> void start(Key key, RowWrite<T> write, Completion<T> done) {
     new SingleWrite<>(replica, SingleWrite.Kind.MERGED, key, write, 0, done).start();
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.cluster.replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the other replicas have of this node's keys. Thread-safe. */
@@ -24,10 +25,11 @@ public interface OtherCopies {
   /**
    * The merged copies of a key.
    *
-   * @param merged all copies merged; null when there is none
+   * @param merged all small copies merged; null when there is none
+   * @param large the other copies
    * @param everywhere whether every replica that can read its row has one
    */
-  record Found(@Nullable Entry merged, boolean everywhere) {}
+  record Found(@Nullable Entry merged, List<RangeSource> large, boolean everywhere) {}
 
   /** Whether other nodes should have copies of a key. */
   boolean exist(Key key);

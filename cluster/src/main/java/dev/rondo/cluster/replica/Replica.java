@@ -12,12 +12,17 @@ import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -46,6 +51,11 @@ public final class Replica implements Keyspace {
 
   /** Whether all nodes can read strings in parts, and rows with a time of creation. */
   private volatile boolean usesNewRows;
+
+  /** Whether all nodes can exchange large collections in ranges. */
+  private volatile boolean usesRanges;
+
+  private volatile RangeLimits rangeLimits = RangeLimits.DEFAULT;
 
   private final Claims claims = new Claims();
   private final Merges merges;
@@ -77,8 +87,9 @@ public final class Replica implements Keyspace {
     this.clock = clock;
     this.usesNewRows = deletions == Deletions.PURGE;
     this.versioning =
-        new Versioning(store.actor(), hybridClock, deletions, pruning, () -> usesNewRows);
-    this.lost = new RowRecovery(store, hybridClock);
+        new Versioning(
+            store.actor(), hybridClock, deletions, pruning, () -> usesNewRows, () -> usesRanges);
+    this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
   }
 
@@ -87,8 +98,52 @@ public final class Replica implements Keyspace {
     usesNewRows = allCanRead;
   }
 
-  /** Encodes a whole entry for other nodes, in the newest form that all of them can read. */
+  /** Sets whether all nodes can exchange large collections in ranges. */
+  public void usesRanges(boolean allCan) {
+    usesRanges = allCan;
+  }
+
+  public boolean usesRanges() {
+    return usesRanges;
+  }
+
+  /** Replaces the default limits. */
+  public void rangeLimits(RangeLimits limits) {
+    rangeLimits = limits;
+  }
+
+  public RangeLimits rangeLimits() {
+    return rangeLimits;
+  }
+
+  /** Whether a loaded entry is exchanged in ranges. */
+  public boolean isLarge(Entry entry) {
+    return rangeLimits.isLarge(entry);
+  }
+
+  /** Encodes an offer of a large entry, and any other entry whole. */
+  public byte[] encodeOrOffer(Entry entry) {
+    return isLarge(entry) ? EntryCodec.encodeOffer(entry) : encode(entry);
+  }
+
+  /** Fails with TOO_LARGE instead of exhausting the heap with the pages of a collection. */
+  public static void requireFitsMemory(Entry entry) {
+    if (entry.isTemporary()) {
+      ((MapElements) entry.elements()).requireFitsMemory();
+    }
+  }
+
+  /**
+   * Encodes a whole entry for other nodes, in the newest form that all of them can read.
+   *
+   * @throws StoreException TOO_LARGE
+   */
   public byte[] encode(Entry entry) {
+    if (usesRanges) {
+      requireFitsMemory(entry);
+    } else if (entry.elements() instanceof TreeElements tree) {
+      tree.requireFitsFrame();
+    }
     StoredRow row = StoredRow.of(entry.inMemory());
     return usesNewRows ? EntryCodec.encodeStored(row) : EntryCodec.encode(row);
   }
@@ -117,7 +172,7 @@ public final class Replica implements Keyspace {
     return listener;
   }
 
-  Store store() {
+  public Store store() {
     return store;
   }
 
@@ -284,13 +339,36 @@ public final class Replica implements Keyspace {
     store.read(key, needsElements, done);
   }
 
-  /** The whole entry as other nodes receive it; empty when there is none. */
+  /** The entry as other replicas receive it, whole or as an offer; empty when there is none. */
   public void encoded(Key key, Completion<Optional<byte[]>> done) {
+    encoded(key, usesRanges, done);
+  }
+
+  /** As the other method; a node without a copy of its own cannot use an offer. */
+  public void encoded(Key key, boolean mayOffer, Completion<Optional<byte[]>> done) {
     stored(
         key,
         true,
-        Completions.<@Nullable Entry, Optional<byte[]>>map(
-            done, stored -> Optional.ofNullable(stored).map(this::encode)));
+        Completions.<@Nullable Entry>then(
+            done,
+            stored -> {
+              Optional<byte[]> row;
+              try {
+                row =
+                    Optional.ofNullable(stored).map(mayOffer ? this::encodeOrOffer : this::encode);
+              } catch (StoreException e) {
+                done.failure(e);
+                return;
+              }
+              done.success(row);
+            }));
+  }
+
+  /**
+   * Takes a snapshot of a row, which the caller must close. Use it within {@link Store#execute}.
+   */
+  public void hold(Key key, Completion<StoreTransaction.Held> done) {
+    store.transact(List.of(key), rows -> rows.hold(key), done);
   }
 
   /**

@@ -7,8 +7,11 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +30,17 @@ final class RowRecovery {
   /** How many known rows are recovered at a time. */
   private static final int WIDTH = 16;
 
+  /** Not that of other merges, which may wait for a recovery. */
+  private final RangeMergeQueue rebuilds = new RangeMergeQueue();
+
+  private final Replica replica;
   private final Store store;
   private final HybridClock clock;
   private final Set<Key> underWay = ConcurrentHashMap.newKeySet();
   private volatile OtherCopies others = OtherCopies.NONE;
 
-  RowRecovery(Store store, HybridClock clock) {
+  RowRecovery(Replica replica, Store store, HybridClock clock) {
+    this.replica = replica;
     this.store = store;
     this.clock = clock;
   }
@@ -123,12 +131,30 @@ final class RowRecovery {
               if (merged != null) {
                 clock.observe(merged.latestHybridTime());
               }
-              store.mutate(key, new Replacement(store, key, found), done);
+              if (found.large().isEmpty()) {
+                store.mutate(key, new Replacement(store, key, merged, found.everywhere()), done);
+              } else {
+                rebuilds.run(key, ended -> rebuild(key, found, ended), done);
+              }
             }));
   }
 
+  private void rebuild(Key key, Found found, Completion<Boolean> done) {
+    if (!store.unreadable().contains(key)) {
+      done.success(false); // by the rebuild for which this one has waited
+      return;
+    }
+    List<RangeSource> copies = new ArrayList<>(found.large());
+    if (found.merged() != null) {
+      copies.add(RangeSource.of(found.merged()));
+    }
+    new RangeMerge(replica, key, EntryMerge.UNKNOWN, done)
+        .rebuild(copies, merged -> new Replacement(store, key, merged, found.everywhere()));
+  }
+
   /** Replaces a row by the copies of other replicas, if it is still unreadable. */
-  private record Replacement(Store store, Key key, Found found) implements Mutation<Boolean> {
+  private record Replacement(Store store, Key key, @Nullable Entry merged, boolean everywhere)
+      implements Mutation<Boolean> {
     @Override
     public boolean needsVersion() {
       return false;
@@ -139,7 +165,6 @@ final class RowRecovery {
       if (stored == null || isReadable(stored)) {
         return Outcome.keep(false);
       }
-      Entry merged = found.merged();
       boolean isThere = merged != null && !isDead(merged);
       LOG.info("{} is replaced by what other replicas have: {}", key, isThere ? "it" : "nothing");
       return merged != null && isThere ? Outcome.put(true, merged) : Outcome.purge(true);
@@ -150,7 +175,8 @@ final class RowRecovery {
         return false;
       }
       try {
-        return stored.inMemory().isLoaded();
+        stored.readAllPages();
+        return true;
       } catch (StoreException e) {
         if (e.kind() != StoreException.Kind.UNREADABLE) {
           throw e;
@@ -163,7 +189,7 @@ final class RowRecovery {
     private boolean isDead(Entry merged) {
       long latest = merged.clock().latest();
       return latest <= store.flushedUpTo(key.database())
-          || (!found.everywhere() && latest <= store.settledUpTo(key.slot()));
+          || (!everywhere && latest <= store.settledUpTo(key.slot()));
     }
   }
 }

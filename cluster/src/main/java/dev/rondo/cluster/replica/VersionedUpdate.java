@@ -12,6 +12,8 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StringParts;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
@@ -221,9 +223,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
             left);
   }
 
-  /** Other nodes receive whole collections in some cases; a single node sends none. */
+  /** Only trees are sent in ranges, and older nodes receive all collections whole. */
   private void requireFitsFrame(MapElements collection) {
-    if (versioning.deletions() == Deletions.KEEP_TOMBSTONE) {
+    if (versioning.deletions() == Deletions.KEEP_TOMBSTONE
+        && !(collection instanceof TreeElements && versioning.sendsRanges().getAsBoolean())) {
       collection.requireFitsFrame();
     }
   }

@@ -13,15 +13,18 @@ import java.util.function.BooleanSupplier;
  * @param pruning when vector clocks are shortened; unused on a single node, because it depends on
  *     the time of writes
  * @param dividesStrings whether long strings may be stored in parts: all nodes must know them
+ * @param sendsRanges whether all nodes can exchange collections in ranges, so that their size needs
+ *     no limit
  */
 record Versioning(
     long actor,
     HybridClock clock,
     Deletions deletions,
     ClockPruning pruning,
-    BooleanSupplier dividesStrings) {
+    BooleanSupplier dividesStrings,
+    BooleanSupplier sendsRanges) {
   Versioning(long actor, HybridClock clock, Deletions deletions) {
-    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> true);
+    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> true, () -> true);
   }
 
   /**

@@ -39,8 +39,33 @@ public sealed interface Message {
     /** The entry with its contents. */
     FULL,
     /** Its version alone: type, clock, expiry. */
-    VERSION
+    VERSION,
+    /** As FULL, but an offer if the entry is large; needs {@link ReadRanges#LEVEL}. */
+    FULL_OR_OFFER
   }
+
+  /**
+   * Reads ranges of a large collection from a snapshot of the receiver's copy.
+   *
+   * @param snapshot its number; {@link #OPEN} to take one
+   * @param ranges as {@link dev.rondo.storage.entry.ElementRange} encodes them; nothing to take or
+   *     release the snapshot
+   */
+  record ReadRanges(long id, long snapshot, Key key, byte[] ranges) implements Request {
+    /** The {@code messageLevel} of nodes that understand it, and offers. */
+    public static final int LEVEL = 6;
+
+    /** The number of no snapshot. */
+    public static final long OPEN = 0;
+  }
+
+  /**
+   * The reply to {@link ReadRanges}.
+   *
+   * @param snapshot the number of the snapshot; 0 if the entry is small and needs none
+   * @param contents the ranges; for a new snapshot its offer, or the whole entry
+   */
+  record RangesReply(long id, Status status, long snapshot, byte[] contents) implements Reply {}
 
   /**
    * The reply to a {@link Read} or a {@link ReadChanges}.

@@ -15,9 +15,11 @@ import dev.rondo.cluster.transport.Message.LeaseReply;
 import dev.rondo.cluster.transport.Message.LeaseRequest;
 import dev.rondo.cluster.transport.Message.Promise;
 import dev.rondo.cluster.transport.Message.PurgeRow;
+import dev.rondo.cluster.transport.Message.RangesReply;
 import dev.rondo.cluster.transport.Message.Read;
 import dev.rondo.cluster.transport.Message.ReadChanges;
 import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.Message.ReadRanges;
 import dev.rondo.cluster.transport.Message.ReadReply;
 import dev.rondo.cluster.transport.Message.RepairRow;
 import dev.rondo.cluster.transport.Message.Settle;
@@ -76,6 +78,8 @@ public final class MessageCodec {
   private static final int SETTLE = 25;
   private static final int REPAIR_ROW = 26;
   private static final int PURGE_ROW = 27;
+  private static final int READ_RANGES = 28;
+  private static final int RANGES_REPLY = 29;
 
   private static final byte[] NO_TAIL = {};
 
@@ -178,6 +182,10 @@ public final class MessageCodec {
       return frame(SETTLE, null, m.slots(), m.id(), m.epoch(), m.upTo());
     } else if (message instanceof RepairRow m) {
       return frame(REPAIR_ROW, m.key(), m.row(), m.id(), m.epoch(), m.settledUpTo());
+    } else if (message instanceof ReadRanges m) {
+      return frame(READ_RANGES, m.key(), m.ranges(), m.id(), m.snapshot());
+    } else if (message instanceof RangesReply m) {
+      return frame(RANGES_REPLY, null, m.contents(), m.id(), number(m.status()), m.snapshot());
     } else if (message instanceof PurgeRow m) {
       return frame(PURGE_ROW, m.key(), NO_TAIL, m.id(), m.epoch(), m.upTo());
     }
@@ -190,7 +198,7 @@ public final class MessageCodec {
       case WRITE, CLIENT_WRITE, WRITE_ALL, READ, READ_CHANGES -> true;
       case FORWARD, CLOCK, LEASE_REQUEST -> true;
       case TOPOLOGY_UPDATE, FETCH_ROWS -> true;
-      case HASHES, VERSIONS, PROMISE, SETTLE, REPAIR_ROW, PURGE_ROW -> true;
+      case HASHES, VERSIONS, PROMISE, SETTLE, REPAIR_ROW, PURGE_ROW, READ_RANGES -> true;
       default -> false;
     };
   }
@@ -288,6 +296,8 @@ public final class MessageCodec {
         long settledUpTo = Varint.read(head);
         yield new RepairRow(id, epoch, settledUpTo, readKey(head), tail);
       }
+      case READ_RANGES -> new ReadRanges(id, Varint.read(head), readKey(head), tail);
+      case RANGES_REPLY -> new RangesReply(id, readStatus(head), Varint.read(head), tail);
       case PURGE_ROW -> {
         long epoch = Varint.read(head);
         long upTo = Varint.read(head);
@@ -439,6 +449,7 @@ public final class MessageCodec {
     return switch (kind) {
       case FULL -> 0;
       case VERSION -> 1;
+      case FULL_OR_OFFER -> 2;
     };
   }
 

@@ -64,7 +64,12 @@ class EarlyDeltasTest {
     try (TestPeers peers = new TestPeers(directory, LIMITS)) {
       peers.replicas = List.of(TestPeers.SELF);
       ReplicaService service =
-          new ReplicaService(peers, peers.replica, (target, key, row) -> true, (slot, epoch) -> {});
+          new ReplicaService(
+              peers,
+              peers.replica,
+              peers.requests,
+              (target, key, row) -> true,
+              (slot, epoch) -> {});
       List<Entry> versions = versions(5);
       write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
       write(service, 5, delta(versions, 3));
@@ -82,7 +87,12 @@ class EarlyDeltasTest {
     try (TestPeers peers = new TestPeers(directory, LIMITS)) {
       peers.replicas = List.of(TestPeers.SELF);
       ReplicaService service =
-          new ReplicaService(peers, peers.replica, (target, key, row) -> true, (slot, epoch) -> {});
+          new ReplicaService(
+              peers,
+              peers.replica,
+              peers.requests,
+              (target, key, row) -> true,
+              (slot, epoch) -> {});
       List<Entry> versions = versions(5);
       write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
       write(service, 3, delta(versions, 1));

@@ -65,7 +65,11 @@ class SlotReceiverTest {
                 1 << 20));
     service =
         new ReplicaService(
-            peers, peers.replica, (target, key, row) -> false, receiver::writtenEarly);
+            peers,
+            peers.replica,
+            peers.requests,
+            (target, key, row) -> false,
+            receiver::writtenEarly);
     receiver.follow(null, WITHOUT);
   }
 

@@ -52,6 +52,7 @@ class ClockPruningTest {
               new HybridClock(() -> Instant.ofEpochMilli(now[0])),
               Deletions.KEEP_TOMBSTONE,
               pruning,
+              () -> true,
               () -> true);
     }
 

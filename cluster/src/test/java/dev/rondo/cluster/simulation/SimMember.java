@@ -15,11 +15,13 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Contact;
 import dev.rondo.cluster.transport.Inbox;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
@@ -49,6 +51,9 @@ final class SimMember implements Inbox {
   private static final long REPLY_NANOS = 5_000_000_000L;
 
   private static final int SWEEP_MILLIS = 200;
+
+  /** So small that a dozen elements need several steps, and drafts. */
+  private static final RangeLimits RANGES = new RangeLimits(0, 2, 4, 1000, 2500);
 
   private record Sent(Key key, long atNanos) {}
 
@@ -185,6 +190,7 @@ final class SimMember implements Inbox {
           ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
           Replica replica =
               new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
+          replica.rangeLimits(RANGES);
           clock = time;
           store = opened;
           node =

@@ -239,6 +239,7 @@ public final class SimNetwork {
     Inbox.ReplyTo replyTo =
         reply -> {
           if (from.isRunning() && from.life() == fromLife && to.isRunning()) {
+            taps.forEach(tap -> tap.sent(to, from.address(), connectionClass, reply));
             transmit(to, from, connectionClass, reply);
           }
         };

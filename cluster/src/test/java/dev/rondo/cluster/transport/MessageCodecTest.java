@@ -62,6 +62,9 @@ final class MessageCodecTest {
         new Golden(
             new Write(-1, 9, key, ascii("row"), null), "0104ffffffffffffffffff010900026b31/726f77"),
         new Golden(new Write(1, 9, key, ascii("r"), new NodeId(130)), "010401098201026b31/72"),
+        new Golden(new Message.ReadRanges(1, 9, key, ascii("r")), "011c0109026b31/72"),
+        new Golden(new Message.RangesReply(1, Status.OK, 9, ascii("r")), "011d010009/72"),
+        new Golden(new Read(1, 9, key, ReadKind.FULL_OR_OFFER), "0102010902026b31/"),
         new Golden(new Message.ReadChanges(1, 9, key, ascii("v")), "010f0109026b31/76"),
         new Golden(
             new Write(1, 9, key, ascii("r"), null, Write.WITHOUT_LEASE), "010b01090000026b31/72"),
@@ -177,7 +180,7 @@ final class MessageCodecTest {
         "0105010a/", // no such status
         "0105010000/", // a byte too many
         "01050100/00", // a tail where none belongs
-        "0102010002026b/", // no such kind
+        "0102010003026b/", // no such kind
         "0102010000/", // no database
         "0103010002/", // neither found nor not
         "0103010000/61", // not found, and yet a row

@@ -90,7 +90,7 @@ public final class ClusterRouting implements CommandRouting {
             forward.to(),
             new ForwardedCommand(call, router, request, earlierAttempts(call)));
       } else {
-        ForwardedRead.start(call, dependencies, forward.to(), request);
+        ForwardedRead.start(call, router, dependencies, forward.to(), request);
       }
       return true;
     }

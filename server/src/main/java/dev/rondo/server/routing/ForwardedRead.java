@@ -1,36 +1,52 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.storage.Completion;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A read that the coordinator of its slot answers. If that node fails, or takes longer than usual,
- * this node answers from the replicas instead: a read may run twice.
+ * this node answers from the replicas instead: a read may run twice. Without a copy of its own it
+ * would need a whole collection for that, so it asks another replica first.
  */
 final class ForwardedRead implements Completion<byte[]> {
   private final RoutedCall call;
   private final AtomicBoolean isAnswered = new AtomicBoolean();
 
-  private ForwardedRead(RoutedCall call) {
+  private final AtomicBoolean isRepeated = new AtomicBoolean();
+  private final Router router;
+  private final Forwarder forwarder;
+  private final NodeId to;
+  private final byte[] request;
+
+  private ForwardedRead(
+      RoutedCall call, Router router, Forwarder forwarder, NodeId to, byte[] request) {
     this.call = call;
+    this.router = router;
+    this.forwarder = forwarder;
+    this.to = to;
+    this.request = request;
   }
 
   static void start(
-      RoutedCall call, Attempts.Dependencies dependencies, NodeId to, byte[] request) {
+      RoutedCall call,
+      Router router,
+      Attempts.Dependencies dependencies,
+      NodeId to,
+      byte[] request) {
     dependencies.repetitions().earn();
-    ForwardedRead read = new ForwardedRead(call);
-    dependencies
-        .forwarder()
-        .forwardRead(
-            to,
-            request,
-            () -> {
-              if (dependencies.repetitions().tryTake()) {
-                read.runHere();
-              }
-            },
-            read);
+    ForwardedRead read = new ForwardedRead(call, router, dependencies.forwarder(), to, request);
+    read.forwarder.forwardRead(
+        to,
+        request,
+        () -> {
+          if (dependencies.repetitions().tryTake()) {
+            read.repeat();
+          }
+        },
+        read);
   }
 
   @Override
@@ -42,7 +58,20 @@ final class ForwardedRead implements Completion<byte[]> {
 
   @Override
   public void failure(Throwable cause) {
-    runHere();
+    repeat();
+  }
+
+  private void repeat() {
+    if (isRepeated.compareAndSet(false, true)) {
+      NodeId other =
+          router.otherReader(call.spec(), call.arguments(), call.consistency().read(), to);
+      if (other == null) {
+        runHere();
+      } else {
+        forwarder.forwardRead(
+            other, request, () -> {}, Completions.of(this::success, cause -> runHere()));
+      }
+    }
   }
 
   private void runHere() {

@@ -13,6 +13,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where a command runs, from the present view of the cluster and the command's flags.
@@ -49,7 +50,7 @@ public final class Router {
   /** Whether a command may read a small part of a large value. */
   private static boolean readsCollection(CommandSpec spec) {
     return switch (spec.group()) {
-      case HASH, SET, SORTED_SET, LIST, STREAM, GEO -> true;
+      case HASH, SET, SORTED_SET, LIST, STREAM, GEO, BITMAP -> true;
       default -> false;
     };
   }
@@ -92,6 +93,18 @@ public final class Router {
       return coordinator.equals(state.self()) ? Route.HERE : new Route.Forward(coordinator);
     }
     return readsCollection(spec) ? toReplica(slot, level) : Route.HERE;
+  }
+
+  /** The replica that runs a read of a collection instead of a slow one; null to run it here. */
+  @Nullable NodeId otherReader(CommandSpec spec, byte[][] arguments, Level level, NodeId slow) {
+    int slot = slotOf(spec.keyPositions(arguments), arguments);
+    if (!readsCollection(spec) || slot < 0 || state.replicas(slot).contains(state.self())) {
+      return null;
+    }
+    return state.readers(state.replicasOfLevel(level, state.replicas(slot))).stream()
+        .filter(node -> !node.equals(slow))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Runs a read here if this node has a copy, or no better node can be reached. */

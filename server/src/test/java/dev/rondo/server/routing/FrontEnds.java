@@ -42,6 +42,7 @@ import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.keys.KeyCommands;
 import dev.rondo.server.command.keys.LogSync;
+import dev.rondo.server.command.keys.Timer;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.strings.StringCommands;
@@ -218,7 +219,8 @@ final class FrontEnds implements AutoCloseable {
           new ClusterRouting(this, this, this, nanos::get, replica, RoutingSettings.DEFAULT);
       CommandObserver observer = observer();
       replicaService =
-          new ReplicaService(this, replica, (target, key, row) -> true, (slot, epoch) -> {});
+          new ReplicaService(
+              this, replica, requests, (target, key, row) -> true, (slot, epoch) -> {});
       dispatcher =
           new Dispatcher(
               table,

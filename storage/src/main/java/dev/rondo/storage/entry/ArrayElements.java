@@ -317,7 +317,7 @@ public final class ArrayElements extends MapElements {
     return 0;
   }
 
-  private static ArrayElements inMemory(Elements other) {
+  static ArrayElements inMemory(Elements other) {
     if (other instanceof SingleElement string && !string.isEmpty()) {
       return StringParts.divided(string);
     }

@@ -200,22 +200,31 @@ public record Entry(
     if (!isLoaded() || !other.isLoaded()) {
       throw new IllegalStateException("elements are not loaded");
     }
-    VectorClock merged = clock.merge(other.clock);
-    Entry expiry = laterExpiry(other);
-    long created = earliest(createdMillis, other.createdMillis);
     if (hasOneType() && other.hasOneType() && type == other.type) {
-      Elements contents = elements.merge(clock, other.elements, other.clock);
-      return new Entry(
-          type, merged, expiry.expireAtMillis, expiry.expiryHybridTime, created, contents);
+      return mergedVersion(other, type, elements.merge(clock, other.elements, other.clock));
     }
     ConflictingElements all = byType().merge(clock, other.byType(), other.clock);
+    return mergedVersion(other, all.shownType(), all.simplified());
+  }
+
+  /** The version that has seen this one and a concurrent one, with contents that were merged. */
+  Entry mergedVersion(Entry other, DataType shown, Elements contents) {
+    Entry expiry = laterExpiry(other);
     return new Entry(
-        all.shownType(),
-        merged,
+        shown,
+        clock.merge(other.clock),
         expiry.expireAtMillis,
         expiry.expiryHybridTime,
-        created,
-        all.simplified());
+        earliest(createdMillis, other.createdMillis),
+        contents);
+  }
+
+  /** The elements of one type, visible or not. */
+  Elements elementsOf(DataType wanted) {
+    if (elements instanceof ConflictingElements several) {
+      return several.of(wanted);
+    }
+    return type == wanted ? elements : Elements.NONE;
   }
 
   /** The earlier of two times of creation; a tombstone has none. */
@@ -238,6 +247,15 @@ public record Entry(
   /** The same entry with all elements in memory, which can be used for any time. */
   public Entry inMemory() {
     return elements instanceof TreeElements tree ? with(tree.inMemory()) : this;
+  }
+
+  /** Reads all elements of a tree without keeping them; fails if a page is unreadable. */
+  public void readAllPages() {
+    if (elements instanceof TreeElements tree) {
+      for (int i = 0; i < tree.size(); i++) {
+        var unused = tree.element(i);
+      }
+    }
   }
 
   /** The tombstone that replaces an expired entry. It has the same version. */

@@ -26,6 +26,7 @@ public final class EntryCodec {
   private static final int STORED = 3;
   private static final int STORED_TREE = 4;
 
+  private static final byte OFFER = (byte) 0x82;
   private static final long UNKNOWN = -1;
 
   private static final int EMPTY = 1;
@@ -47,7 +48,7 @@ public final class EntryCodec {
   /** How many bytes {@link #encodeStored} writes. */
   public static int sizeOfStored(StoredRow row) {
     Entry entry = row.entry();
-    int more = Varint.sizeOf(entry.createdMillis()) + Varint.sizeOf(entry.elements().weightBytes());
+    int more = sizeOfStoredFields(entry);
     return entry.elements() instanceof TreeElements tree
         ? sizeOfVersion(row) + more + Long.BYTES + tree.rootsSizeBytes()
         : Math.addExact(sizeOf(row), more);
@@ -89,6 +90,31 @@ public final class EntryCodec {
     byte[] bytes = new byte[sizeOfVersion(row)];
     encodeVersion(row, SENT, ByteBuffer.wrap(bytes));
     return bytes;
+  }
+
+  private static int sizeOfStoredFields(Entry entry) {
+    return Varint.sizeOf(entry.createdMillis()) + Varint.sizeOf(entry.elements().weightBytes());
+  }
+
+  /**
+   * Encodes an <i>offer</i>: the version of a large entry, whose receiver fetches what it misses.
+   */
+  public static byte[] encodeOffer(Entry entry) {
+    StoredRow row = StoredRow.of(entry);
+    ByteBuffer into = ByteBuffer.allocate(1 + sizeOfVersion(row) + sizeOfStoredFields(entry));
+    encodeVersion(row, STORED, into.put(OFFER));
+    return into.array();
+  }
+
+  /** Whether bytes are those of an offer. */
+  public static boolean isOffer(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == OFFER;
+  }
+
+  /** Decodes a whole row, or an offer, whose entry is unloaded. */
+  public static Entry decodeRowOrOffer(byte[] bytes) {
+    ByteBuffer from = ByteBuffer.wrap(bytes);
+    return (isOffer(bytes) ? decodeVersion(from.position(1)) : decode(from)).entry();
   }
 
   private static long sizeOfContents(Entry entry) {

@@ -104,7 +104,7 @@ public final class EntryDeltaCodec {
     }
   }
 
-  private static byte[] readBytes(ByteBuffer from) {
+  static byte[] readBytes(ByteBuffer from) {
     byte[] bytes = new byte[Varint.readCount(from, 1)];
     from.get(bytes);
     return bytes;

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class MapElements implements Elements
     permits ArrayElements, EditedElements, TreeElements {
-  /** The largest size of a collection; less than half of the longest frame between nodes. */
+  /**
+   * The largest collection that is sent whole; less than half of the longest frame between nodes.
+   */
   static final long MAX_WEIGHT_BYTES = 256L << 20;
 
   /** What of a collection can be held in memory, several times, without harm to other clients. */
@@ -69,7 +71,11 @@ public abstract sealed class MapElements implements Elements
    * @throws StoreException TOO_LARGE
    */
   public void requireFitsMemory() {
-    if (weightBytes() > MAX_COPIED_BYTES) {
+    requireFitsMemory(weightBytes());
+  }
+
+  static void requireFitsMemory(long bytes) {
+    if (bytes > MAX_COPIED_BYTES) {
       throw StoreException.tooLarge(
           "a collection of more than "
               + (MAX_COPIED_BYTES >> 20)

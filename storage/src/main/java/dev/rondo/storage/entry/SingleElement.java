@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,6 +160,12 @@ public final class SingleElement implements Elements {
       }
     }
     return keptDots.isEmpty() ? NOTHING : ofSiblings(keptDots, keptValues);
+  }
+
+  /** Whether both have the values of the same writes. */
+  boolean hasDotsOf(SingleElement other) {
+    return siblings() == other.siblings()
+        && IntStream.range(0, siblings()).allMatch(i -> other.has(dot(i)));
   }
 
   private boolean has(Dot dot) {

@@ -80,6 +80,13 @@ public final class TreeElements extends MapElements {
     return new TreeElements(type, UNSTORED, empty.edit(inOrder), byValue, true, NO_CHANGES);
   }
 
+  /** Any elements of one type in a tree, which may be empty. A whole string is divided. */
+  static TreeElements asTree(DataType type, Elements elements) {
+    return elements instanceof TreeElements tree
+        ? tree
+        : of(type, ArrayElements.inMemory(elements));
+  }
+
   private static PageTree rankTree(ArrayElements array) {
     MapElements.Ranked ranked = array.ranked();
     List<PageTree.Edit> all = new ArrayList<>(array.size());
@@ -256,7 +263,11 @@ public final class TreeElements extends MapElements {
         : key;
   }
 
-  private byte[] keyOf(byte[] placeKey) {
+  PageTree tree() {
+    return elements;
+  }
+
+  byte[] keyOf(byte[] placeKey) {
     return isHashed() ? Arrays.copyOfRange(placeKey, HASH_BYTES, placeKey.length) : placeKey;
   }
 

@@ -99,7 +99,10 @@ final class TreePages {
   boolean areWhole(Key physical, StoredRow row) {
     try (StoreTransaction.Held held = hold(physical, row)) {
       Entry entry = held.entry();
-      return entry == null || entry.inMemory().isLoaded();
+      if (entry != null) {
+        entry.readAllPages();
+      }
+      return true;
     } catch (StoreException e) {
       if (e.kind() != StoreException.Kind.UNREADABLE) {
         throw e;

@@ -2,6 +2,8 @@ package dev.rondo.storage.version;
 
 import dev.rondo.storage.StoreException;
 import java.util.Arrays;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * The writes that a version of an entry has seen, as one counter for each node that ever
@@ -179,6 +181,15 @@ public final class VectorClock {
       }
     }
     return true;
+  }
+
+  /** Whether this version has seen every write that both others have seen. */
+  public boolean coversCommon(VectorClock one, VectorClock other) {
+    return LongStream.concat(
+            IntStream.range(0, one.size()).mapToLong(one::actor),
+            IntStream.range(0, other.size()).mapToLong(other::actor))
+        .allMatch(
+            actor -> counterOf(actor) >= Math.min(one.counterOf(actor), other.counterOf(actor)));
   }
 
   @Override

@@ -1,0 +1,98 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the read of a large collection on which the replicas disagree, without moving all of it.
+ * This node, a replica, fetches what it misses, takes a snapshot, and returns that once the others
+ * that were asked have it, too. So later writes do not disturb it.
+ */
+final class LargeRead {
+  private final ReplicaClient client;
+  private final Replica local;
+  private final Key key;
+  private final Map<NodeId, VectorClock> others;
+  private final long deadlineNanos;
+  private final Completion<@Nullable Entry> done;
+
+  /**
+   * @param others the versions of the other replicas that have answered
+   */
+  LargeRead(
+      ReplicaClient client,
+      Key key,
+      Map<NodeId, VectorClock> others,
+      long deadlineNanos,
+      Completion<@Nullable Entry> done) {
+    this.client = client;
+    this.local = client.local();
+    this.key = key;
+    this.others = others;
+    this.deadlineNanos = deadlineNanos;
+    this.done = done;
+  }
+
+  void start() {
+    local.stored(key, false, Completions.<@Nullable Entry>then(done, this::fetch));
+  }
+
+  private void fetch(@Nullable Entry mine) {
+    List<NodeId> ahead = those(theirs -> !clockOf(mine).covers(theirs));
+    AllOf<Boolean> all =
+        new AllOf<>(
+            ahead.size(),
+            true,
+            Completions.then(
+                done, fetched -> local.hold(key, Completions.then(done, this::repair))));
+    ahead.forEach(node -> client.fetchMissed(node, key, deadlineNanos, all));
+  }
+
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private void repair(StoreTransaction.Held held) {
+    Completion<Boolean> answer =
+        Completions.of(
+            ready -> {
+              try (held) {
+                done.success(held.entry());
+              }
+            },
+            cause -> {
+              held.close();
+              done.failure(cause);
+            });
+    List<NodeId> stale = those(theirs -> !theirs.covers(clockOf(held.entry())));
+    // the reader may need pages from the disk
+    AllOf<Boolean> all =
+        new AllOf<>(
+            stale.size(),
+            true,
+            Completions.then(answer, repaired -> local.store().execute(() -> true, answer)));
+    for (NodeId node : stale) {
+      client.writeOwn(
+          node, key, null, Message.Write.NO_CLIENT, deadlineNanos, RowWriter.Outcome.of(all));
+    }
+  }
+
+  private List<NodeId> those(Predicate<VectorClock> condition) {
+    return others.entrySet().stream()
+        .filter(other -> condition.test(other.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static VectorClock clockOf(@Nullable Entry entry) {
+    return entry == null ? VectorClock.EMPTY : entry.clock();
+  }
+}

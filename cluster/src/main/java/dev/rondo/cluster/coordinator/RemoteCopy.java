@@ -1,0 +1,160 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replica.RangeSource;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.ElementRange;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Another node's copy of a key, read in ranges from its {@link RangeService}. */
+public final class RemoteCopy implements RangeSource {
+  private static final long TIMEOUT_MILLIS = 2000;
+
+  /** A request is repeated with more time, because a failure wastes the whole transfer. */
+  private static final int ATTEMPTS = 4;
+
+  private static final byte[] NO_RANGES = {};
+
+  /** Limits the bandwidth of a transfer. */
+  public interface Pace {
+    /** For transfers that clients may wait for. */
+    Pace UNLIMITED = (bytes, next) -> next.run();
+
+    /** Counts bytes that were transferred, and continues when the limit allows it. */
+    void after(long bytes, Runnable next);
+  }
+
+  private final ClusterState state;
+  private final Requests requests;
+  private final NodeId node;
+  private final Key key;
+  private final Pace pace;
+  private final long epoch;
+  private long snapshot = Message.ReadRanges.OPEN;
+
+  public RemoteCopy(ClusterState state, Requests requests, NodeId node, Key key, Pace pace) {
+    this.state = state;
+    this.requests = requests;
+    this.node = node;
+    this.key = key;
+    this.pace = pace;
+    this.epoch = state.epoch();
+  }
+
+  /**
+   * Merges what the node has sent into this node's copy.
+   *
+   * @param sent a whole entry, or the version of an offer
+   * @param settledUpTo as in {@link Merges#mergeLive}
+   */
+  public void mergeInto(Replica local, Entry sent, long settledUpTo, Completion<Boolean> done) {
+    if (sent.isLoaded()) {
+      local.merges().mergeLive(key, sent, settledUpTo, done);
+    } else {
+      local.merges().mergeRanges(key, this, sent.clock(), settledUpTo, done);
+    }
+  }
+
+  @Override
+  public void open(Completion<Entry> done) {
+    ask(NO_RANGES, 1, EntryCodec::decodeRowOrOffer, done);
+  }
+
+  @Override
+  public void read(List<ElementRange> asked, Completion<List<ElementRange>> done) {
+    if (state.epoch() != epoch && !state.placement(key.slot()).contains(state.self())) {
+      done.failure(unavailable("the slot has moved"));
+    } else {
+      ask(ElementRange.encode(asked), 1, ElementRange::decode, done);
+    }
+  }
+
+  /** If the request is lost, the snapshot expires. */
+  @Override
+  public void close() {
+    if (snapshot != Message.ReadRanges.OPEN) {
+      send(NO_RANGES, TIMEOUT_MILLIS, reply -> {}, failure -> {});
+      snapshot = Message.ReadRanges.OPEN;
+    }
+  }
+
+  private <T> void ask(
+      byte[] ranges, int attempt, Function<byte[], T> decoder, Completion<T> done) {
+    send(
+        ranges,
+        attempt * TIMEOUT_MILLIS,
+        reply -> {
+          if (reply instanceof Message.RangesReply answer && answer.status() == Message.Status.OK) {
+            snapshot = answer.snapshot();
+            pace.after(
+                (long) ranges.length + answer.contents().length,
+                () -> decode(answer.contents(), decoder, done));
+          } else {
+            done.failure(unavailable("refused"));
+          }
+        },
+        failure -> {
+          if (attempt < ATTEMPTS && state.isLive(node)) {
+            ask(ranges, attempt + 1, decoder, done);
+          } else {
+            done.failure(unavailable(failure.toString()));
+          }
+        });
+  }
+
+  private static <T> void decode(byte[] bytes, Function<byte[], T> decoder, Completion<T> done) {
+    T decoded;
+    try {
+      decoded = decoder.apply(bytes);
+    } catch (StoreException malformed) {
+      done.failure(malformed);
+      return;
+    }
+    done.success(decoded);
+  }
+
+  private void send(
+      byte[] ranges,
+      long timeoutMillis,
+      Consumer<Message.Reply> replied,
+      Consumer<Requests.Failure> failed) {
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.BULK,
+        requests.deadlineIn(timeoutMillis),
+        id -> new Message.ReadRanges(id, snapshot, key, ranges),
+        new Requests.Outcome() {
+          @Override
+          public void replied(Message.Reply reply) {
+            replied.accept(reply);
+          }
+
+          @Override
+          public void failed(Requests.Failure failure) {
+            failed.accept(failure);
+          }
+
+          @Override
+          public boolean isPatient() {
+            return state.isLive(node);
+          }
+        });
+  }
+
+  private ClusterException unavailable(String reason) {
+    return new ClusterException(
+        ClusterException.Kind.UNAVAILABLE,
+        "a large collection cannot be read from node " + node + ": " + reason);
+  }
+}

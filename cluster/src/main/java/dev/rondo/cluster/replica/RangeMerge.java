@@ -1,0 +1,379 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.RangeDifference;
+import dev.rondo.storage.entry.RangeLimits;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges another copy of a large collection into this node's, within bounded memory. The row
+ * changes once, at the end, so no reader and no crash sees a part of the merge.
+ *
+ * <p>A small difference is collected in memory and applied like a write. Otherwise both copies are
+ * merged into a {@link Draft}, which then replaces the row. One step runs at a time, on a thread of
+ * the store.
+ */
+final class RangeMerge {
+  private static final Logger LOG = LoggerFactory.getLogger(RangeMerge.class);
+
+  /** How often a copy that is being written is compared again. */
+  private static final int MAX_ROUNDS = 5;
+
+  /** A newer copy that is so many times smaller is fetched rather than made from the old one. */
+  private static final int SHRUNK = 8;
+
+  private static final Entry ABSENT = StoredRow.ABSENT.entry();
+
+  private final Replica replica;
+  private final Store store;
+  private final RangeLimits limits;
+  private final Key key;
+  private final long liveUpTo;
+  private final Completion<Boolean> done;
+  private final OwnCopy own = new OwnCopy();
+  private RangeSource source = own;
+  private @Nullable Draft draft;
+  private Claims.@Nullable Claim claim;
+
+  /** What was merged into the draft so far. */
+  private Entry built = ABSENT;
+
+  /**
+   * @param liveUpTo as in {@link EntryMerge}
+   * @param done receives whether the row has changed
+   */
+  RangeMerge(Replica replica, Key key, long liveUpTo, Completion<Boolean> done) {
+    this.replica = replica;
+    this.store = replica.store();
+    this.limits = replica.rangeLimits();
+    this.key = key;
+    this.liveUpTo = liveUpTo;
+    this.done = done;
+  }
+
+  /** Merges a copy that has seen some writes, unless this node's has seen them, too. */
+  void start(RangeSource other, VectorClock wanted) {
+    replica.stored(
+        key,
+        false,
+        this.<@Nullable Entry>then(
+            mine -> {
+              if (mine != null && hasAll(mine, wanted)) {
+                finish(false);
+              } else {
+                compare(other, 1);
+              }
+            }));
+  }
+
+  /** A tombstone with the version of a live entry was made by a fast clock. */
+  private static boolean hasAll(Entry mine, VectorClock wanted) {
+    return mine.clock().covers(wanted) && !(mine.isTombstone() && mine.clock().equals(wanted));
+  }
+
+  /** Merges other copies without this node's, and gives the result to a mutation of the row. */
+  void rebuild(List<RangeSource> others, Function<Entry, Mutation<Boolean>> replacement) {
+    if (others.isEmpty()) {
+      seal(() -> store.mutate(key, replacement.apply(built), then(this::finish)));
+    } else {
+      addToDraft(others.get(0), bytes -> rebuild(others.subList(1, others.size()), replacement));
+    }
+  }
+
+  // In memory.
+
+  private void compare(RangeSource other, int round) {
+    if (round > MAX_ROUNDS) {
+      fail(keepsChanging());
+      return;
+    }
+    open(other, theirs -> own.open(then(mine -> compare(other, mine, theirs, round))));
+  }
+
+  private void compare(RangeSource other, Entry mine, Entry theirs, int round) {
+    Runnable again = () -> compare(other, round + 1);
+    long myBytes = mine.elements().weightBytes();
+    long theirBytes = theirs.elements().weightBytes();
+    boolean needsMine =
+        !theirs.clock().covers(mine.clock())
+            || (mine.type() == theirs.type() && theirBytes > myBytes / SHRUNK);
+    if (hasAll(mine, theirs.clock())) {
+      finish(false);
+    } else if (!RangeDifference.isNeeded(mine, theirs)) {
+      install(theirs.merge(mine), again);
+    } else if (theirBytes - myBytes > limits.memoryBytes()) {
+      build(other, needsMine);
+    } else {
+      walk(
+          needsMine ? mine : ABSENT,
+          theirs,
+          difference -> {
+            if (difference.isComplete()) {
+              apply(difference, again);
+            } else {
+              build(other, needsMine);
+            }
+          });
+    }
+  }
+
+  private void apply(RangeDifference difference, Runnable again) {
+    store.execute(
+        difference::result,
+        then(
+            result -> {
+              if (result.elements().collection() == 0) {
+                install(result, again);
+              } else {
+                edit(difference, result, again);
+              }
+            }));
+  }
+
+  /** Changes the row's own tree. */
+  private void edit(RangeDifference difference, Entry result, Runnable again) {
+    Mutation<Boolean> edit =
+        stored -> {
+          Entry merged = stored == null ? null : difference.applyTo(stored, result);
+          return merged == null ? Mutation.Outcome.keep(false) : Mutation.Outcome.put(true, merged);
+        };
+    replica
+        .merges()
+        .write(
+            key,
+            edit,
+            then(
+                fits -> {
+                  if (fits) {
+                    finish(true);
+                  } else {
+                    again.run();
+                  }
+                }));
+  }
+
+  /** Replaces the row, unless it has seen a write meanwhile that the result misses. */
+  private void install(Entry result, Runnable again) {
+    EntryMerge merge =
+        new EntryMerge(result, store, key, liveUpTo, replica.nowMillis(), false, stored -> true);
+    replica
+        .merges()
+        .write(
+            key,
+            merge,
+            then(
+                outcome -> {
+                  switch (outcome) {
+                    case CHANGED, UNCHANGED -> finish(EntryMerge.changed(outcome));
+                    case NEEDS_ELEMENTS, NEEDS_RANGES -> again.run();
+                  }
+                }));
+  }
+
+  // On the disk.
+
+  private void build(RangeSource other, boolean needsMine) {
+    own.close();
+    if (needsMine) {
+      addToDraft(own, bytes -> catchUp(other, 1));
+    } else {
+      catchUp(other, 1);
+    }
+  }
+
+  /** A long round leaves many new writes; the rest must be small enough for the memory. */
+  private void catchUp(RangeSource other, int round) {
+    addToDraft(
+        other,
+        bytes -> {
+          if (bytes > limits.memoryBytes() && round < MAX_ROUNDS) {
+            catchUp(other, round + 1);
+          } else {
+            attach(1);
+          }
+        });
+  }
+
+  private void attach(int round) {
+    if (round > MAX_ROUNDS) {
+      fail(keepsChanging());
+      return;
+    }
+    seal(
+        () ->
+            install(
+                built,
+                () -> {
+                  if (round > 1 && claim == null) {
+                    // this node's clients would always be one write ahead
+                    claim = replica.claims().open();
+                    claim.add(List.of(key));
+                  }
+                  addToDraft(own, bytes -> attach(round + 1));
+                }));
+  }
+
+  private void seal(Runnable next) {
+    source.close();
+    run(() -> Objects.requireNonNull(draft).seal(), next);
+  }
+
+  /**
+   * @param next receives the weight of what has changed
+   */
+  private void addToDraft(RangeSource copy, LongConsumer next) {
+    if (draft == null) {
+      run(() -> draft = store.draft(key), () -> addToDraft(copy, next));
+      return;
+    }
+    open(
+        copy,
+        theirs -> {
+          if (hasAll(built, theirs.clock())) {
+            next.accept(0);
+          } else if (RangeDifference.isNeeded(built, theirs)) {
+            walk(
+                built,
+                theirs,
+                difference ->
+                    run(
+                        () -> built = difference.result(),
+                        () -> next.accept(difference.weightBytes())));
+          } else {
+            built = theirs.merge(built);
+            next.accept(0);
+          }
+        });
+  }
+
+  // Steps.
+
+  private void open(RangeSource copy, Consumer<Entry> next) {
+    source.close();
+    source = copy;
+    copy.open(
+        then(
+            entry -> {
+              replica.observe(entry.latestHybridTime());
+              next.accept(entry);
+            }));
+  }
+
+  /** Compares until the difference is complete or, without a draft, too large. */
+  private void walk(Entry mine, Entry theirs, Consumer<RangeDifference> next) {
+    store.execute(
+        () -> new RangeDifference(mine, theirs, limits),
+        then(difference -> step(difference, theirs.isLoaded(), next)));
+  }
+
+  private void step(RangeDifference difference, boolean isLocal, Consumer<RangeDifference> next) {
+    Consumer<Runnable> doStep =
+        comparison ->
+            run(
+                () -> {
+                  comparison.run();
+                  if (draft != null) {
+                    difference.flush(draft::store);
+                  }
+                },
+                () -> step(difference, isLocal, next));
+    if (difference.isComplete()
+        || (draft == null && difference.weightBytes() > limits.memoryBytes())) {
+      next.accept(difference);
+    } else if (isLocal) {
+      doStep.accept(difference::compareLocally);
+    } else {
+      source.read(difference.ask(), then(answer -> doStep.accept(() -> difference.accept(answer))));
+    }
+  }
+
+  private void run(Runnable work, Runnable next) {
+    store.execute(
+        () -> {
+          work.run();
+          return true;
+        },
+        then(ran -> next.run()));
+  }
+
+  private <T extends @Nullable Object> Completion<T> then(Consumer<T> next) {
+    return Completions.of(next, this::fail);
+  }
+
+  private static ClusterException keepsChanging() {
+    return new ClusterException(
+        ClusterException.Kind.UNAVAILABLE, "a collection keeps changing while it is merged");
+  }
+
+  private void finish(boolean changed) {
+    release();
+    done.success(changed);
+  }
+
+  private void fail(Throwable cause) {
+    release();
+    done.failure(cause);
+  }
+
+  private void release() {
+    source.close();
+    own.close();
+    if (claim != null) {
+      claim.close();
+    }
+    Draft finished = draft;
+    if (finished != null) {
+      store.execute(
+          () -> {
+            finished.close();
+            return true;
+          },
+          Completions.of(
+              closed -> {},
+              cause -> LOG.warn("a draft stays on the disk until the next start", cause)));
+    }
+  }
+
+  /** This node's copy; an entry that has seen nothing if there is no row. */
+  private final class OwnCopy implements RangeSource {
+    private StoreTransaction.@Nullable Held held;
+
+    @Override
+    public void open(Completion<Entry> opened) {
+      close();
+      replica.hold(
+          key,
+          Completions.map(
+              opened,
+              snapshot -> {
+                held = snapshot;
+                return Objects.requireNonNullElse(snapshot.entry(), ABSENT);
+              }));
+    }
+
+    @Override
+    public void close() {
+      if (held != null) {
+        held.close();
+        held = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a few {@link RangeMerge}s at a time, because each needs memory, and one for each key,
+ * because the next one usually finds nothing left to do. Thread-safe.
+ */
+final class RangeMergeQueue {
+  static final int MAX_RUNNING = 4;
+  static final int MAX_WAITING_PER_KEY = 32;
+  private static final int MAX_WAITING = 4096;
+
+  private record Task(Key key, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {}
+
+  private final Set<Key> running = new HashSet<>();
+  private final Deque<Task> waiting = new ArrayDeque<>();
+
+  /** Above 0 while a thread starts merges; those that end at once must not nest. */
+  private final AtomicInteger starts = new AtomicInteger();
+
+  /** Runs a merge in its turn; fails with UNAVAILABLE if too many wait. */
+  void run(Key key, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {
+    if (enter(new Task(key, merge, done))) {
+      startNext();
+    } else {
+      done.failure(
+          new ClusterException(
+              ClusterException.Kind.UNAVAILABLE, "a large collection is being transferred"));
+    }
+  }
+
+  private synchronized boolean enter(Task task) {
+    return waiting.size() < MAX_WAITING
+        && waiting.stream().filter(other -> other.key().equals(task.key())).count()
+            < MAX_WAITING_PER_KEY
+        && waiting.add(task);
+  }
+
+  private void startNext() {
+    if (starts.getAndIncrement() > 0) {
+      return;
+    }
+    do {
+      for (Task task = take(); task != null; task = take()) {
+        start(task);
+      }
+    } while (starts.decrementAndGet() > 0);
+  }
+
+  private synchronized @Nullable Task take() {
+    Iterator<Task> tasks = waiting.iterator();
+    while (running.size() < MAX_RUNNING && tasks.hasNext()) {
+      Task task = tasks.next();
+      if (running.add(task.key())) {
+        tasks.remove();
+        return task;
+      }
+    }
+    return null;
+  }
+
+  private void start(Task task) {
+    task.merge()
+        .accept(
+            Completions.of(
+                changed -> {
+                  ended(task);
+                  task.done().success(changed);
+                },
+                cause -> {
+                  ended(task);
+                  task.done().failure(cause);
+                }));
+  }
+
+  private void ended(Task task) {
+    synchronized (this) {
+      running.remove(task.key());
+    }
+    startNext();
+  }
+}

@@ -1,0 +1,29 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.ElementRange;
+import dev.rondo.storage.entry.Entry;
+import java.util.List;
+
+/** A copy of an entry that is read in ranges, from a snapshot. For one caller at a time. */
+public interface RangeSource {
+  /**
+   * Takes a snapshot of the copy as it is now; fails if there is no entry.
+   *
+   * @param done receives the entry; only its version if it has to be {@linkplain #read read}
+   */
+  void open(Completion<Entry> done);
+
+  /** As {@link dev.rondo.storage.entry.RangeReader#answer}, of the snapshot. */
+  default void read(List<ElementRange> asked, Completion<List<ElementRange>> done) {
+    done.failure(new IllegalStateException("the entry is loaded"));
+  }
+
+  /** Releases the snapshot, if there is one. The source may be opened again. */
+  default void close() {}
+
+  /** An entry in memory. */
+  static RangeSource of(Entry entry) {
+    return done -> done.success(entry);
+  }
+}

@@ -1,0 +1,108 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.tree.PageTree;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one copy of a collection has between two keys of its tree.
+ *
+ * @param from the first key
+ * @param to the key after the last; empty for the end
+ * @param digest of the elements; 0 if there are none, or if they are listed
+ * @param elements all of them, ascending, as the tree has them; null if only the digest is given
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record ElementRange(
+    byte[] from, byte[] to, long digest, @Nullable List<PageTree.Element> elements) {
+  private static final byte VERSION = 1;
+  private static final int MIN_RANGE_BYTES = 3;
+  private static final int MIN_ELEMENT_BYTES = 2;
+
+  /** How many bytes it takes when it is encoded. */
+  int sizeBytes() {
+    int size = sizeOf(from) + sizeOf(to);
+    if (elements == null) {
+      return size + 1 + Long.BYTES;
+    }
+    for (PageTree.Element element : elements) {
+      size = Math.addExact(size, sizeOf(element.key()) + sizeOf(element.value()));
+    }
+    return size + 1 + Varint.sizeOf(elements.size());
+  }
+
+  private static int sizeOf(byte[] bytes) {
+    return Varint.sizeOf(bytes.length) + bytes.length;
+  }
+
+  /** Encodes ranges as {@code cluster/PROTOCOL.md} specifies. */
+  public static byte[] encode(List<ElementRange> ranges) {
+    int size = ranges.stream().mapToInt(ElementRange::sizeBytes).sum();
+    ByteBuffer into = ByteBuffer.allocate(1 + Varint.sizeOf(ranges.size()) + size).put(VERSION);
+    Varint.write(ranges.size(), into);
+    ranges.forEach(range -> range.write(into));
+    return into.array();
+  }
+
+  private void write(ByteBuffer into) {
+    write(from, into);
+    write(to, into);
+    if (elements == null) {
+      into.put((byte) 0).putLong(digest);
+      return;
+    }
+    Varint.write(elements.size(), into.put((byte) 1));
+    for (PageTree.Element element : elements) {
+      write(element.key(), into);
+      write(element.value(), into);
+    }
+  }
+
+  private static void write(byte[] bytes, ByteBuffer into) {
+    Varint.write(bytes.length, into);
+    into.put(bytes);
+  }
+
+  /**
+   * Decodes ranges.
+   *
+   * @throws StoreException CORRUPT when the bytes are malformed
+   */
+  public static List<ElementRange> decode(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    try {
+      if (in.get() != VERSION) {
+        throw StoreException.corrupt("ranges of unknown version " + bytes[0]);
+      }
+      List<ElementRange> ranges = new ArrayList<>();
+      for (int i = Varint.readCount(in, MIN_RANGE_BYTES); i > 0; i--) {
+        ranges.add(read(in));
+      }
+      if (in.hasRemaining()) {
+        throw StoreException.corrupt("ranges do not end where they should");
+      }
+      return ranges;
+    } catch (BufferUnderflowException tooShort) {
+      throw StoreException.corrupt("ranges end early");
+    }
+  }
+
+  private static ElementRange read(ByteBuffer in) {
+    byte[] from = EntryDeltaCodec.readBytes(in);
+    byte[] to = EntryDeltaCodec.readBytes(in);
+    if (in.get() == 0) {
+      return new ElementRange(from, to, in.getLong(), null);
+    }
+    List<PageTree.Element> elements = new ArrayList<>();
+    for (int i = Varint.readCount(in, MIN_ELEMENT_BYTES); i > 0; i--) {
+      elements.add(
+          new PageTree.Element(EntryDeltaCodec.readBytes(in), EntryDeltaCodec.readBytes(in)));
+    }
+    return new ElementRange(from, to, 0, elements);
+  }
+}

@@ -1,0 +1,262 @@
+package dev.rondo.storage.entry;
+
+import dev.rondo.storage.tree.PageTree;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes {@link Entry#merge} of two copies in steps, and reads only the ranges of elements in
+ * which they differ. A range whose digests differ is divided until it is small, depth first, so few
+ * ranges wait (range-based set reconciliation).
+ *
+ * <p>Both copies must stay readable and unchanged meanwhile. Not thread-safe.
+ */
+public final class RangeDifference {
+  private static final byte[] UNBOUNDED = {};
+
+  /** The memory of a changed element besides its bytes. */
+  private static final int ELEMENT_BYTES = 200;
+
+  /** The same in a tree ordered by hashes, where most changed elements need a new page. */
+  private static final int SCATTERED_ELEMENT_BYTES = 2048;
+
+  private final Entry mine;
+  private final Entry theirs;
+  private final RangeLimits limits;
+
+  /** Whether the other copy has seen everything, so that its elements are taken as they are. */
+  private final boolean replaces;
+
+  /** The type that is compared in ranges. */
+  private final DataType type;
+
+  /** The merged elements of other types, which concurrent writes may leave. */
+  private final Map<DataType, Elements> otherTypes = new EnumMap<>(DataType.class);
+
+  private final @Nullable RangeReader local;
+  private final Deque<ElementRange> different = new ArrayDeque<>();
+  private TreeElements tree;
+  private SortedMap<byte[], SingleElement> changes = new TreeMap<>(Arrays::compareUnsigned);
+  private long weightBytes;
+
+  /** How many more elements the present step may read that only this copy has. */
+  private int unmatchedLeft;
+
+  /**
+   * @param mine loaded; has not seen more than the other copy, or is concurrent with it
+   * @param theirs only the version if it is a tree on another node
+   */
+  public RangeDifference(Entry mine, Entry theirs, RangeLimits limits) {
+    this.mine = mine;
+    this.theirs = theirs;
+    this.limits = limits;
+    this.replaces = theirs.clock().covers(mine.clock());
+    this.type = isTree(theirs) ? theirs.type() : mine.type();
+    this.tree = TreeElements.asTree(type, mine.elementsOf(type));
+    this.local =
+        theirs.isLoaded()
+            ? new RangeReader(TreeElements.asTree(type, theirs.elementsOf(type)), limits)
+            : null;
+    for (DataType other : DataType.values()) {
+      Elements merged = replaces || other == type ? Elements.NONE : mergeInMemory(other);
+      if (!merged.isEmpty()) {
+        otherTypes.put(other, merged);
+      }
+    }
+    different.add(new RangeReader(tree, limits).digest(UNBOUNDED, UNBOUNDED));
+  }
+
+  /** Whether merging two copies needs the elements of a tree; if not, use {@link Entry#merge}. */
+  public static boolean isNeeded(Entry mine, Entry theirs) {
+    return isTree(theirs) || (isTree(mine) && !theirs.clock().covers(mine.clock()));
+  }
+
+  private static boolean isTree(Entry entry) {
+    return !entry.isLoaded() || entry.elements() instanceof TreeElements;
+  }
+
+  private Elements mergeInMemory(DataType other) {
+    Elements own = mine.elementsOf(other);
+    if (!(own instanceof TreeElements large)) {
+      return own.merge(mine.clock(), theirs.elementsOf(other), theirs.clock());
+    }
+    // the other copy is a tree of another type: only what it has not seen stays
+    SortedMap<byte[], SingleElement> unseen = new TreeMap<>(Arrays::compareUnsigned);
+    long bytes = 0;
+    for (int i = 0; i < large.size(); i++) {
+      SingleElement kept = merge(large.element(i), SingleElement.NOTHING);
+      if (!kept.isEmpty()) {
+        unseen.put(large.key(i), kept);
+        bytes += ELEMENT_BYTES + large.key(i).length + kept.weightBytes();
+        MapElements.requireFitsMemory(bytes);
+      }
+    }
+    return ArrayElements.EMPTY.with(unseen);
+  }
+
+  private SingleElement merge(SingleElement own, SingleElement other) {
+    return replaces ? other : own.mergeOne(mine.clock(), other, theirs.clock());
+  }
+
+  /** Whether all ranges were compared. */
+  public boolean isComplete() {
+    return different.isEmpty();
+  }
+
+  /** Takes the next ranges to ask the other copy for; {@link #accept} must get the answer. */
+  public List<ElementRange> ask() {
+    List<ElementRange> asked = new ArrayList<>();
+    long bytes = 0;
+    while (!different.isEmpty()
+        && asked.size() * limits.fanout() < limits.stepElements()
+        && bytes < limits.stepBytes()) {
+      bytes += different.element().sizeBytes();
+      asked.add(different.remove());
+    }
+    return asked;
+  }
+
+  /** Does a step with another copy that is loaded. */
+  public void compareLocally() {
+    accept(Objects.requireNonNull(local).answer(ask()));
+  }
+
+  /** Compares what {@link RangeReader#answer} has returned with this copy. */
+  public void accept(List<ElementRange> answer) {
+    RangeReader own = new RangeReader(tree, limits);
+    Deque<ElementRange> open = new ArrayDeque<>();
+    unmatchedLeft = limits.stepElements();
+    for (ElementRange range : answer) {
+      List<PageTree.Element> elements = range.elements();
+      byte[] rest =
+          elements == null
+              ? range.from()
+              : mergeElements(own.start(range.from()), own.end(range.to()), elements);
+      if (rest != null) {
+        ElementRange here = own.digest(rest, range.to());
+        if (elements != null || here.digest() != range.digest()) {
+          open.push(here);
+        }
+      }
+    }
+    open.forEach(different::push);
+  }
+
+  /** Merges one range; returns the key at which the step's limit ended that, or null. */
+  private byte @Nullable [] mergeElements(int start, int end, List<PageTree.Element> others) {
+    PageTree own = tree.tree();
+    int i = start;
+    int j = 0;
+    while (i < end || j < others.size()) {
+      int order =
+          i == end
+              ? 1
+              : j == others.size()
+                  ? -1
+                  : Arrays.compareUnsigned(own.at(i).key(), others.get(j).key());
+      byte[] key = order <= 0 ? own.at(i).key() : others.get(j).key();
+      if (order < 0 && unmatchedLeft-- <= 0) {
+        return key;
+      }
+      mergeElement(
+          key,
+          order <= 0 ? own.at(i++).value() : null,
+          order >= 0 ? others.get(j++).value() : null);
+    }
+    return null;
+  }
+
+  private void mergeElement(byte[] key, byte @Nullable [] own, byte @Nullable [] other) {
+    if (Arrays.equals(own, other)) {
+      return;
+    }
+    SingleElement before = own == null ? SingleElement.NOTHING : StoredElement.decode(own);
+    SingleElement after =
+        merge(before, other == null ? SingleElement.NOTHING : StoredElement.decode(other));
+    if (!after.hasDotsOf(before)) {
+      changes.put(tree.keyOf(key), after);
+      weightBytes += key.length + Math.max(before.weightBytes(), after.weightBytes());
+      weightBytes += TreeElements.isHashed(type) ? SCATTERED_ELEMENT_BYTES : ELEMENT_BYTES;
+    }
+  }
+
+  /** About how much memory it takes to apply all changes that were found so far at once. */
+  public long weightBytes() {
+    return weightBytes;
+  }
+
+  /**
+   * Applies the changes that were found, and keeps none of them in memory.
+   *
+   * @param store writes a tree, and returns it as stored
+   */
+  public void flush(UnaryOperator<TreeElements> store) {
+    tree =
+        tree.with(changes) instanceof TreeElements changed
+            ? store.apply(changed)
+            : TreeElements.asTree(type, Elements.NONE);
+    changes = new TreeMap<>(Arrays::compareUnsigned);
+  }
+
+  /**
+   * The merged entry.
+   *
+   * @throws dev.rondo.storage.StoreException TOO_LARGE if several types stay, and do not fit the
+   *     memory
+   */
+  public Entry result() {
+    Elements elements = changes.isEmpty() && !tree.isEmpty() ? tree : tree.with(changes);
+    if (replaces) {
+      return theirs.with(elements);
+    }
+    if (otherTypes.isEmpty()) {
+      return mine.mergedVersion(theirs, type, elements);
+    }
+    Map<DataType, Elements> byType = new EnumMap<>(otherTypes);
+    if (elements instanceof MapElements map) {
+      map.requireFitsMemory();
+      byType.put(type, map.inMemory());
+    }
+    ConflictingElements all = ConflictingElements.ofAll(byType);
+    return mine.mergedVersion(theirs, all.shownType(), all.simplified());
+  }
+
+  /**
+   * Applies the difference to this copy as it is now; nothing may have been flushed.
+   *
+   * @param result the {@link #result}, with elements of one type
+   * @return null if the copy has changed so that the difference does not fit
+   */
+  public @Nullable Entry applyTo(Entry present, Entry result) {
+    if (present.type() != type || !(present.elements() instanceof MapElements elements)) {
+      return null;
+    }
+    if (present.clock().equals(mine.clock())) {
+      return result.with(elements.with(changes));
+    }
+    // An element that arrived meanwhile, and that the other copy has removed, is not in the
+    // changes.
+    if (!present.clock().covers(mine.clock())
+        || !mine.clock().coversCommon(present.clock(), theirs.clock())) {
+      return null;
+    }
+    return new EntryDelta(
+            type,
+            mine.clock(),
+            result.clock(),
+            result.expireAtMillis(),
+            result.expiryHybridTime(),
+            changes)
+        .mergeInto(present);
+  }
+}
