@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
  */
 public final class ClusterClock implements InstantSource {
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final int MAX_READINGS = 5;
 
   private final InstantSource machine;
   private final LongSupplier nanoClock;
@@ -62,10 +63,19 @@ public final class ClusterClock implements InstantSource {
     originNanos = newOriginNanos;
   }
 
-  /** The offset of the machine's wall clock. */
+  /**
+   * The offset of the machine's wall clock. A pause between reading the two clocks would look like
+   * a jump, so they are read again then.
+   */
   long machineOriginNanos() {
-    Instant now = machine.instant();
-    return now.getEpochSecond() * 1000 * NANOS_PER_MILLI + now.getNano() - nanoClock.getAsLong();
+    for (int attempt = 1; ; attempt++) {
+      long before = nanoClock.getAsLong();
+      Instant now = machine.instant();
+      long after = nanoClock.getAsLong();
+      if (after - before < NANOS_PER_MILLI || attempt == MAX_READINGS) {
+        return now.getEpochSecond() * 1000 * NANOS_PER_MILLI + now.getNano() - after;
+      }
+    }
   }
 
   /**

@@ -34,7 +34,7 @@ final class Patience {
     long leftMillis = timeoutMillis - Math.min(MAX_MILLIS, timeoutMillis * 3 / 4);
     return obstacle.kind() == ClusterException.Kind.UNAVAILABLE
         && requests.deadlineIn(leftMillis) - deadlineNanos < 0
-        && (!state.isReady()
+        && (obstacle instanceof UnknownTimeException
             || replicas.stream()
                 .anyMatch(node -> !state.isLive(node) && state.wasLiveRecently(node)));
   }

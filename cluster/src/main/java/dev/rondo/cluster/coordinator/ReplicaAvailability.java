@@ -91,7 +91,7 @@ final class ReplicaAvailability {
   private @Nullable ClusterException enough(
       Level level, Requirement requirement, String verb, List<NodeId> all, List<NodeId> live) {
     if (!state.isReady()) {
-      return new ClusterException(Kind.UNAVAILABLE, "this node does not know the time yet");
+      return new UnknownTimeException();
     }
     int reachable = live.size();
     boolean full = false;
