@@ -47,7 +47,7 @@ public final class Completions {
     };
   }
 
-  /** A completion that passes on everything but one kind of failure. */
+  /** A completion that passes on everything except one kind of failure. */
   public static <A extends @Nullable Object, E extends Throwable> Completion<A> orElseOn(
       Class<E> kind, Completion<A> done, Consumer<E> otherwise) {
     return new Completion<>() {

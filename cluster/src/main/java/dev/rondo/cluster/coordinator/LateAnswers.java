@@ -67,10 +67,10 @@ final class LateAnswers {
   }
 
   private void write(NodeId node, Entry entry) {
-    client.write(node, key, client.encode(entry), null, deadlineNanos, NOBODY_WAITS);
+    client.write(node, key, client.encode(entry), null, deadlineNanos, IGNORED);
   }
 
-  private static final RowWriter.Outcome NOBODY_WAITS =
+  private static final RowWriter.Outcome IGNORED =
       new RowWriter.Outcome() {
         @Override
         public void written() {}

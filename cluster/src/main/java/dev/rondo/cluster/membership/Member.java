@@ -129,7 +129,7 @@ public record Member(
    * keeps counting heartbeats and raises the incarnation a little. A new run starts heartbeats at
    * zero, and the incarnation at the clock's milliseconds.
    */
-  public boolean isLaterLifeOf(Member other) {
+  public boolean isRestartOf(Member other) {
     long steps = incarnation - other.incarnation;
     return steps > MAX_REFUTATION_STEPS || (steps != 0 && heartbeat < other.heartbeat);
   }

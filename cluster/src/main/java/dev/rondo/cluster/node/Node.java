@@ -86,7 +86,7 @@ public final class Node implements Inbox {
   private final HintDelivery replay;
   private final Transfer transfer;
   private final RingKeeper keeper;
-  private final MemberLife life;
+  private final MemberLifecycle lifecycle;
   private final NodeRemoval forgetting;
   private final Plans plans;
   private final PlanDriver driver;
@@ -247,7 +247,7 @@ public final class Node implements Inbox {
             requests,
             plans,
             new Readiness(membership, coordinator, replay, receiver)::isReady,
-            settings.joinPatienceMillis() * NANOS_PER_MILLI);
+            settings.joinTimeoutMillis() * NANOS_PER_MILLI);
     this.keeper =
         new RingKeeper(
             self,
@@ -272,8 +272,8 @@ public final class Node implements Inbox {
             settings.repair(),
             this::ringMembers,
             this::isMoving);
-    this.life =
-        new MemberLife(
+    this.lifecycle =
+        new MemberLifecycle(
             settings.catchUpMillis() * NANOS_PER_MILLI,
             NANOS_PER_MILLI * ROUNDS_TO_ALL * settings.membership().intervalMillis(),
             startedNanos);
@@ -360,8 +360,8 @@ public final class Node implements Inbox {
     MembershipView view = membership.view();
     Topology topology = rings.topology(); // before the flags, which may only be newer
     enter(
-        life.next(
-            new MemberLife.Situation(
+        lifecycle.next(
+            new MemberLifecycle.Situation(
                 view,
                 topology,
                 rings.isDeclaredLost(),
@@ -429,7 +429,9 @@ public final class Node implements Inbox {
     if (before.ring().contains(self)
         && after.ring().contains(self)
         && !before.ring().nodes().stream().allMatch(node -> after.ring().contains(node.id()))) {
-      enter(life.nodeWasRemoved(membership.view().self().state(), world.nanoClock().getAsLong()));
+      enter(
+          lifecycle.nodeWasRemoved(
+              membership.view().self().state(), world.nanoClock().getAsLong()));
     }
   }
 
@@ -442,7 +444,7 @@ public final class Node implements Inbox {
       // a node that was never in the ring gets no requests, and would be added again while it waits
       long answeredWithinMillis =
           before.origin().contains(self) ? settings.coordinator().requestTimeoutMillis() : 0;
-      life.leave(world.nanoClock().getAsLong(), answeredWithinMillis * NANOS_PER_MILLI);
+      lifecycle.leave(world.nanoClock().getAsLong(), answeredWithinMillis * NANOS_PER_MILLI);
     }
   }
 
@@ -473,11 +475,11 @@ public final class Node implements Inbox {
   private void viewChanged(MembershipView before, MembershipView after) {
     leases.membersChanged();
     if (after.self().incarnation() != before.self().incarnation()) {
-      enter(life.refuted(after.self().state(), world.nanoClock().getAsLong()));
+      enter(lifecycle.refuted(after.self().state(), world.nanoClock().getAsLong()));
     }
     for (Member member : before.live()) {
       Member now = after.member(member.id());
-      boolean restarted = now != null && now.isLaterLifeOf(member);
+      boolean restarted = now != null && now.isRestartOf(member);
       if (restarted || !after.isLive(member.id())) {
         // requests to a suspect should go to another node; and writes under way to a former run
         // must become hints before the new run learns that it has everything
@@ -523,7 +525,7 @@ public final class Node implements Inbox {
       clocks.answer(question, replyTo);
     } else if (message instanceof Message.HintsDelivered delivered) {
       if (delivered.incarnation() == membership.view().self().incarnation()) {
-        life.delivered(from, world.nanoClock().getAsLong());
+        lifecycle.delivered(from, world.nanoClock().getAsLong());
       }
     } else if (!repair.receive(from, message, replyTo)) {
       throw new IllegalArgumentException("no handler for " + message.getClass());

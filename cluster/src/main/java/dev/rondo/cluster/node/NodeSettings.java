@@ -13,7 +13,7 @@ import dev.rondo.cluster.repair.RepairSettings;
  * @param mayFound whether this node may found a ring: it is one of its own seeds, or has none
  * @param foundingDelayMillis how long to wait for all seeds before a ring is founded without them
  * @param catchUpMillis how long a node that returned waits at least before it coordinates writes
- * @param joinPatienceMillis how long a joining node may be unreachable before its plan is cancelled
+ * @param joinTimeoutMillis how long a joining node may be unreachable before its plan is cancelled
  * @param moveBytesPerSecond the limit for fetching moving slots
  * @param membership of gossip and failure detection
  * @param coordinator of requests
@@ -26,7 +26,7 @@ public record NodeSettings(
     boolean mayFound,
     int foundingDelayMillis,
     int catchUpMillis,
-    int joinPatienceMillis,
+    int joinTimeoutMillis,
     long moveBytesPerSecond,
     MembershipConfig membership,
     CoordinatorSettings coordinator,
@@ -43,7 +43,7 @@ public record NodeSettings(
         mayFound,
         foundingDelayMillis,
         catchUpMillis,
-        joinPatienceMillis,
+        joinTimeoutMillis,
         moveBytesPerSecond,
         membership,
         other,
@@ -59,7 +59,7 @@ public record NodeSettings(
         mayFound,
         foundingDelayMillis,
         catchUpMillis,
-        joinPatienceMillis,
+        joinTimeoutMillis,
         moveBytesPerSecond,
         membership,
         coordinator,
@@ -75,7 +75,7 @@ public record NodeSettings(
         mayFound,
         foundingDelayMillis,
         catchUpMillis,
-        joinPatienceMillis,
+        joinTimeoutMillis,
         moveBytesPerSecond,
         membership,
         coordinator,

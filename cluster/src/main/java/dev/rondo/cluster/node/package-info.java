@@ -11,7 +11,8 @@
  *              changes it, HintDelivery delivers hints, AntiEntropy compares replicas
  * </pre>
  *
- * <p>{@link dev.rondo.cluster.node.MemberLife} lists the states of a node, and what changes them.
+ * <p>{@link dev.rondo.cluster.node.MemberLifecycle} lists the states of a node, and what changes
+ * them.
  */
 @NullMarked
 package dev.rondo.cluster.node;

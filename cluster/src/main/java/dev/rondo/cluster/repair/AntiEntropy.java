@@ -74,7 +74,7 @@ public final class AntiEntropy {
   private static final class Pass {
     final List<SlotRange> plan;
     final long epoch;
-    final boolean pressed;
+    final boolean urgent;
     final long beganNanos;
 
     /**
@@ -90,12 +90,12 @@ public final class AntiEntropy {
     Pass(
         List<SlotRange> plan,
         long epoch,
-        boolean pressed,
+        boolean urgent,
         long beganNanos,
         Map<NodeId, Long> behind) {
       this.plan = plan;
       this.epoch = epoch;
-      this.pressed = pressed;
+      this.urgent = urgent;
       this.beganNanos = beganNanos;
       this.behind = behind;
       this.slots = plan.stream().mapToInt(SlotRange::slots).sum();
@@ -209,7 +209,7 @@ public final class AntiEntropy {
 
   private boolean isDue(Pass current) {
     long dueNanos = settings.passMillis() * NANOS_PER_MILLI / current.plan.size() * current.next;
-    return current.pressed || nanoClock.getAsLong() - current.beganNanos >= dueNanos;
+    return current.urgent || nanoClock.getAsLong() - current.beganNanos >= dueNanos;
   }
 
   private boolean waitsForClients() {
@@ -232,7 +232,7 @@ public final class AntiEntropy {
 
           @Override
           public void failure(Throwable cause) {
-            throw new IllegalStateException("a promise is given or not", cause);
+            throw new IllegalStateException("a request for a promise never fails", cause);
           }
         });
   }
@@ -291,7 +291,7 @@ public final class AntiEntropy {
     Pass now = pass;
     long nanos = now == null ? 0 : nanoClock.getAsLong() - now.beganNanos;
     return new RepairStatus(
-        asked || (now != null && now.pressed),
+        asked || (now != null && now.urgent),
         now != null,
         now == null ? 0 : now.slotsDone,
         now == null ? 0 : now.slots,
@@ -308,7 +308,7 @@ public final class AntiEntropy {
   }
 
   private long remainingMillis(Pass now, long elapsedMillis) {
-    if (!now.pressed) {
+    if (!now.urgent) {
       return Math.max(0, settings.passMillis() - elapsedMillis);
     }
     return now.slotsDone == 0

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The anti-entropy of one node, for the slots that it compares.
  *
- * @param pressed whether the pass runs as fast as the bandwidth allows, because it was requested or
+ * @param urgent whether the pass runs as fast as the bandwidth allows, because it was requested or
  *     hints were dropped
  * @param underWay whether a pass is under way
  * @param slotsDone slots of this pass that were compared
@@ -23,7 +23,7 @@ import java.util.List;
  * @param ranges the state of each range of this pass or of the last
  */
 public record RepairStatus(
-    boolean pressed,
+    boolean urgent,
     boolean underWay,
     int slotsDone,
     int slots,

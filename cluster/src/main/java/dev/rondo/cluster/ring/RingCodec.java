@@ -149,7 +149,7 @@ public final class RingCodec {
 
   private static String name(ByteBuffer in, List<String> names) {
     int place = Short.toUnsignedInt(in.getShort());
-    require(place < names.size(), "ring misses a name");
+    require(place < names.size(), "ring is missing a name");
     return names.get(place);
   }
 
@@ -160,7 +160,7 @@ public final class RingCodec {
     int slot = 0;
     while (slot < owners.length) {
       int owner = bits.read(ownerBits);
-      require(owner < nodeCount, "ring misses an owner");
+      require(owner < nodeCount, "ring is missing an owner");
       require(slot == 0 || owners[slot - 1] != owner, "ring has adjacent runs of one owner");
       int length = bits.readGamma(Slots.COUNT);
       require(length <= owners.length - slot, "ring has too many slots");

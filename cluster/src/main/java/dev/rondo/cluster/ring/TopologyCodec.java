@@ -65,7 +65,7 @@ public final class TopologyCodec {
   }
 
   private static byte[] slice(ByteBuffer in, int length) {
-    require(length >= 0 && length <= in.remaining(), "topology misses a ring");
+    require(length >= 0 && length <= in.remaining(), "topology is missing a ring");
     byte[] slice = new byte[length];
     in.get(slice);
     return slice;

@@ -212,7 +212,7 @@ public final class MessageCodec {
    *
    * @param head the complete head; read to its end
    * @param tail becomes part of the message
-   * @throws IllegalArgumentException when the bytes are no message
+   * @throws IllegalArgumentException if the bytes cannot be decoded
    */
   public static Message read(ByteBuffer head, byte[] tail) {
     Message message;

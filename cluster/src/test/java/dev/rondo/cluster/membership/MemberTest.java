@@ -20,7 +20,6 @@ final class MemberTest {
   })
   void distinguishesRestartFromRefutation(long before, long steps, long now, boolean restarted) {
     Member known = Members.member(2, BORN_MILLIS, before);
-    assertThat(Members.member(2, BORN_MILLIS + steps, now).isLaterLifeOf(known))
-        .isEqualTo(restarted);
+    assertThat(Members.member(2, BORN_MILLIS + steps, now).isRestartOf(known)).isEqualTo(restarted);
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of the rows of a node that was to join, or was thought to. */
+/** What happens to the rows of a node whose join is cancelled. */
 class SlotReceiverTest {
   private static final Key KEY = TestPeers.key("k");
   private static final NodeId OTHER = TestPeers.REPLICAS.get(0);

@@ -54,7 +54,7 @@ final class RepairSimulationTest {
   }
 
   private static boolean isRepairing(SimMember member) {
-    return member.node().repair().status().pressed();
+    return member.node().repair().status().urgent();
   }
 
   @Test

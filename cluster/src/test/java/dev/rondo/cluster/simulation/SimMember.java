@@ -37,11 +37,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole {@link Node} on a machine of its own, with a disk, and the little that a front end does:
- * it runs a command here, or hands it to the node that coordinates its key.
+ * A whole {@link Node} on a simulated machine with a disk, and minimal routing: it runs a command
+ * locally or forwards it to the key's coordinator.
  *
- * <p>What leaves the process leaves after a commit: answers to clients and other nodes, some of
- * them a moment later as at the end of a burst, and likewise what it asks of other nodes.
+ * <p>Replies and requests leave the process only after a commit; some are delayed a moment, as at
+ * the end of a burst.
  */
 final class SimMember implements Inbox {
   /** One in so many answers waits for a burst to end. */

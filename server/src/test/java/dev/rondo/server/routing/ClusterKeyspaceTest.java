@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.routing.FrontEnds.Mishap;
+import dev.rondo.server.routing.FrontEnds.Fault;
 import dev.rondo.server.routing.FrontEnds.Node;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ final class ClusterKeyspaceTest {
   void anotherReplicaIsAskedWhenOneFails() {
     List<String> keys = fill();
     for (int i = 0; i < 3; i++) {
-      cluster.mishaps.add(Mishap.LOST);
+      cluster.mishaps.add(Fault.LOST);
       assertThat(bulks(cluster.node(i).run("keys *"))).containsExactlyInAnyOrderElementsOf(keys);
       cluster.mishaps.clear();
     }
@@ -139,7 +139,7 @@ final class ClusterKeyspaceTest {
   @Test
   void theSizeIsEstimatedWhenANodeIsSilent() {
     fill();
-    cluster.mishaps.addAll(Collections.nCopies(1, Mishap.LOST));
+    cluster.mishaps.addAll(Collections.nCopies(1, Fault.LOST));
     String reply = here.run("dbsize");
     assertThat(Integer.parseInt(reply.substring(1).strip())).isBetween(150, 250);
   }

@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.routing.FrontEnds.Mishap;
+import dev.rondo.server.routing.FrontEnds.Fault;
 import dev.rondo.server.routing.FrontEnds.Node;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -69,14 +69,14 @@ final class ClusterSubscriberCountTest {
 
   @Test
   void aNodeThatGoesDownMeanwhileIsNotWaitedFor() {
-    cluster.mishaps.add(Mishap.LOST);
+    cluster.mishaps.add(Fault.LOST);
     cluster.whileWaiting = () -> cluster.dead.add(cluster.node(1).id);
     assertThat(ask(0, "PUBSUB NUMSUB all")).isEqualTo("*2\r\n$3\r\nall\r\n:2\r\n");
   }
 
   @Test
   void aCountThatWouldBeWrongIsAnError() {
-    cluster.mishaps.addAll(Collections.nCopies(10_000, Mishap.LOST));
+    cluster.mishaps.addAll(Collections.nCopies(10_000, Fault.LOST));
     assertThat(ask(0, "PUBSUB NUMSUB all")).startsWith("-CLUSTERDOWN ");
   }
 }

@@ -12,7 +12,7 @@ class ForwardedReadTest {
     try (FrontEnds cluster = new FrontEnds(directory, 4, 3)) {
       String key = cluster.keyOf(cluster.node(0), "list");
       cluster.node(0).run("RPUSH " + key + " a b");
-      cluster.mishaps.add(FrontEnds.Mishap.LOST);
+      cluster.mishaps.add(FrontEnds.Fault.LOST);
 
       assertThat(cluster.node(3).run("LLEN " + key)).isEqualTo(":2\r\n");
       assertThat(cluster.forwarded)

@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.ErrorReplies;
-import dev.rondo.server.routing.FrontEnds.Mishap;
+import dev.rondo.server.routing.FrontEnds.Fault;
 import dev.rondo.server.routing.FrontEnds.Node;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -190,13 +190,13 @@ final class ForwardedTransactionTest {
 
   @Test
   void requestThatWasNotRunIsRepeated() {
-    cluster.mishaps.add(Mishap.UNAVAILABLE);
+    cluster.mishaps.add(Fault.UNAVAILABLE);
     assertThat(exec(here, "incr " + theirs)).isEqualTo("*1\r\n:1\r\n");
   }
 
   @Test
   void itRunsHereWhenItBelongsHereByThen() {
-    cluster.mishaps.add(Mishap.UNAVAILABLE);
+    cluster.mishaps.add(Fault.UNAVAILABLE);
     cluster.whileWaiting =
         () -> {
           cluster.laggards.add(there.id);
@@ -208,20 +208,20 @@ final class ForwardedTransactionTest {
 
   @Test
   void onlyHarmlessQueuesAreRepeated() {
-    cluster.mishaps.add(Mishap.ANSWER_LOST);
+    cluster.mishaps.add(Fault.ANSWER_LOST);
     assertThat(exec(here, "set %s 1".formatted(theirs), "expire %s 9".formatted(theirs)))
         .isEqualTo("*2\r\n+OK\r\n:1\r\n");
-    cluster.mishaps.add(Mishap.ANSWER_LOST);
+    cluster.mishaps.add(Fault.ANSWER_LOST);
     assertThat(exec(here, "set %s 1".formatted(theirs), "incr " + theirs))
         .isEqualTo("-TIMEOUT no answer\r\n");
     here.run("watch " + theirs);
-    cluster.mishaps.add(Mishap.ANSWER_LOST);
+    cluster.mishaps.add(Fault.ANSWER_LOST);
     assertThat(exec(here, "set %s 1".formatted(theirs))).isEqualTo("-TIMEOUT no answer\r\n");
   }
 
   @Test
   void tryingEnds() {
-    cluster.mishaps.addAll(Collections.nCopies(100, Mishap.UNAVAILABLE));
+    cluster.mishaps.addAll(Collections.nCopies(100, Fault.UNAVAILABLE));
     assertThat(exec(here, "incr " + theirs)).isEqualTo("-CLUSTERDOWN unsent\r\n");
   }
 

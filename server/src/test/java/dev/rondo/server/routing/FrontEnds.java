@@ -82,9 +82,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some nodes in one process: real command tables, dispatchers, coordinators and stores. What nodes
- * say to each other goes straight from one to the other; what goes wrong on the way is the test's
- * choice. Waiting between attempts takes no time but that of the clock.
+ * Some nodes in one process: real command tables, dispatchers, coordinators and stores. Messages
+ * are delivered directly, with faults that the test injects. Waiting between attempts only advances
+ * the clock.
  */
 final class FrontEnds implements AutoCloseable {
   static final int DATABASES = 16;
@@ -93,7 +93,7 @@ final class FrontEnds implements AutoCloseable {
   private static final int FIRST_PORT = 7000;
 
   /** What becomes of the next forwarded request instead of its success. */
-  enum Mishap {
+  enum Fault {
     /** It never arrives. */
     UNAVAILABLE,
     /** Too much waits for the other node already. */
@@ -117,13 +117,13 @@ final class FrontEnds implements AutoCloseable {
   final Set<NodeId> laggards = new HashSet<>();
   final Map<NodeId, String> centres = new HashMap<>();
   final List<Forwarded> forwarded = new CopyOnWriteArrayList<>();
-  final Deque<Mishap> mishaps = new ArrayDeque<>();
+  final Deque<Fault> mishaps = new ArrayDeque<>();
   final List<Long> waits = new ArrayList<>();
 
   /** Runs when a request waits before another attempt. */
   Runnable whileWaiting = () -> {};
 
-  /** Runs the command of {@link Mishap#DELAYED}. */
+  /** Runs the command of {@link Fault#DELAYED}. */
   Runnable delayed = () -> {};
 
   /** Whether PUBSUB counts the clients of all nodes. */
@@ -155,7 +155,7 @@ final class FrontEnds implements AutoCloseable {
     return all;
   }
 
-  /** A key whose writes a node orders while all are live. */
+  /** A key that a given node coordinates while all are live. */
   String keyOf(Node node, String name) {
     for (int i = 0; ; i++) {
       String key = name + i;
@@ -439,20 +439,18 @@ final class FrontEnds implements AutoCloseable {
     @Override
     public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
       forwarded.add(new Forwarded(id, to));
-      Mishap mishap = dead.contains(to) ? Mishap.UNAVAILABLE : mishaps.poll();
-      if (mishap == Mishap.UNAVAILABLE) {
+      Fault mishap = dead.contains(to) ? Fault.UNAVAILABLE : mishaps.poll();
+      if (mishap == Fault.UNAVAILABLE) {
         done.failure(new ClusterException(ClusterException.Kind.UNAVAILABLE, "unsent"));
-      } else if (mishap == Mishap.OVERLOADED) {
+      } else if (mishap == Fault.OVERLOADED) {
         done.failure(new ClusterException(ClusterException.Kind.OVERLOADED, "too much waits"));
-      } else if (mishap == Mishap.DELAYED) {
+      } else if (mishap == Fault.DELAYED) {
         delayed = () -> byId(to).service().run(command, 2000, 1000, unheard());
         done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
-      } else if (mishap == Mishap.LOST) {
+      } else if (mishap == Fault.LOST) {
         done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
       } else {
-        byId(to)
-            .service()
-            .run(command, 2000, 0, mishap == Mishap.ANSWER_LOST ? losing(done) : done);
+        byId(to).service().run(command, 2000, 0, mishap == Fault.ANSWER_LOST ? losing(done) : done);
       }
     }
 

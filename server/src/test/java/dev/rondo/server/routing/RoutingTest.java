@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.routing.FrontEnds.Fault;
 import dev.rondo.server.routing.FrontEnds.Forwarded;
-import dev.rondo.server.routing.FrontEnds.Mishap;
 import dev.rondo.server.routing.FrontEnds.Node;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
@@ -151,14 +151,14 @@ final class RoutingTest {
 
   @Test
   void commandThatDidNotRunIsRetried() {
-    cluster.mishaps.addAll(List.of(Mishap.UNAVAILABLE, Mishap.UNAVAILABLE));
+    cluster.mishaps.addAll(List.of(Fault.UNAVAILABLE, Fault.UNAVAILABLE));
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
     assertThat(cluster.waits).containsExactly(10L, 20L);
   }
 
   @Test
   void overloadIsReportedWithoutRetry() {
-    cluster.mishaps.add(Mishap.OVERLOADED);
+    cluster.mishaps.add(Fault.OVERLOADED);
     assertThat(here.run("incr " + theirs)).isEqualTo("-BUSY too much waits, nothing was done\r\n");
     assertThat(cluster.waits).isEmpty();
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
@@ -167,7 +167,7 @@ final class RoutingTest {
   /** A thousand at once, and a fifth of what is asked; what was not run does not count. */
   @Test
   void allRepetitionsTogetherAreBounded() {
-    cluster.mishaps.addAll(Collections.nCopies(10_000, Mishap.LOST));
+    cluster.mishaps.addAll(Collections.nCopies(10_000, Fault.LOST));
     int commands = 300;
     for (int i = 0; i < commands; i++) {
       assertThat(here.run("set " + theirs + " v")).startsWith("-TIMEOUT");
@@ -177,7 +177,7 @@ final class RoutingTest {
 
   @Test
   void itIsTriedWhereItBelongsByThen() {
-    cluster.mishaps.add(Mishap.UNAVAILABLE);
+    cluster.mishaps.add(Fault.UNAVAILABLE);
     cluster.whileWaiting = () -> cluster.dead.add(there.id);
     assertThat(here.run("incr " + theirs)).isEqualTo(":1\r\n");
     assertThat(cluster.forwarded)
@@ -186,7 +186,7 @@ final class RoutingTest {
 
   @Test
   void itRunsHereWhenItBelongsHereByThen() {
-    cluster.mishaps.add(Mishap.UNAVAILABLE);
+    cluster.mishaps.add(Fault.UNAVAILABLE);
     cluster.whileWaiting = () -> cluster.dead.addAll(List.of(there.id, third.id));
     assertThat(here.run("at one incr " + theirs)).isEqualTo(":1\r\n");
     assertThat(here.completed).contains("incr");
@@ -195,7 +195,7 @@ final class RoutingTest {
   @Test
   void tryingEnds() {
     for (int i = 0; i < 100; i++) {
-      cluster.mishaps.add(Mishap.UNAVAILABLE);
+      cluster.mishaps.add(Fault.UNAVAILABLE);
     }
     assertThat(here.run("incr " + theirs)).isEqualTo("-CLUSTERDOWN unsent\r\n");
     assertThat(cluster.waits).startsWith(10L, 20L, 40L, 80L, 160L, 320L, 320L);
@@ -204,17 +204,17 @@ final class RoutingTest {
 
   @Test
   void commandThatMayHaveRunIsRepeatedOnlyIfHarmless() {
-    cluster.mishaps.add(Mishap.ANSWER_LOST);
+    cluster.mishaps.add(Fault.ANSWER_LOST);
     assertThat(here.run("set %s 1".formatted(theirs))).isEqualTo("+OK\r\n");
     assertThat(cluster.forwarded).hasSize(2);
-    cluster.mishaps.add(Mishap.ANSWER_LOST);
+    cluster.mishaps.add(Fault.ANSWER_LOST);
     assertThat(here.run("incr " + theirs)).isEqualTo("-TIMEOUT no answer\r\n");
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"ANSWER_LOST", "LOST"})
-  void repetitionDoesNotUndoAnotherClientsWrite(Mishap mishap) {
+  void repetitionDoesNotUndoAnotherClientsWrite(Fault mishap) {
     cluster.mishaps.add(mishap);
     cluster.whileWaiting = () -> third.run("set " + theirs + " 2");
     assertThat(here.run("set " + theirs + " 1")).startsWith("-TIMEOUT the command may have run");
@@ -224,7 +224,7 @@ final class RoutingTest {
   @Test
   void lostDeletionIsNotRepeatedOnWhatAnotherClientWroteMeanwhile() {
     here.run("set " + theirs + " 1");
-    cluster.mishaps.add(Mishap.ANSWER_LOST);
+    cluster.mishaps.add(Fault.ANSWER_LOST);
     cluster.whileWaiting = () -> third.run("set " + theirs + " 2");
     assertThat(here.run("del " + theirs)).startsWith("-TIMEOUT the command may have run");
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
@@ -232,7 +232,7 @@ final class RoutingTest {
 
   @Test
   void delayedAttemptDoesNotUndoWhatOthersWroteMeanwhile() {
-    cluster.mishaps.add(Mishap.DELAYED);
+    cluster.mishaps.add(Fault.DELAYED);
     assertThat(here.run("set " + theirs + " 1")).isEqualTo("+OK\r\n");
     third.run("set " + theirs + " 2");
     cluster.delayed.run();
@@ -243,7 +243,7 @@ final class RoutingTest {
   @ValueSource(strings = {"expire %s 100", "set %s 1 px 5000", "append %s x", "setrange %s 0 x"})
   void repetitionOnAnUnchangedKeyIsAnswered(String line) {
     here.run("set " + theirs + " 0");
-    cluster.mishaps.add(Mishap.ANSWER_LOST);
+    cluster.mishaps.add(Fault.ANSWER_LOST);
     boolean isRepeatable = !line.startsWith("append");
     assertThat(here.run(line.formatted(theirs)).startsWith("-")).isEqualTo(!isRepeatable);
   }
@@ -314,7 +314,7 @@ final class RoutingTest {
     there.pause.pause(ClientPause.Mode.ALL, cluster.clock.millis() + 5000);
     var answer = here.start(here.session, "set %s v".formatted(theirs));
     cluster.clock.advanceMillis(5001);
-    cluster.mishaps.addAll(Collections.nCopies(20, Mishap.UNAVAILABLE));
+    cluster.mishaps.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
     there.pause.tick();
     assertThat(FrontEnds.encode(answer.join(), here.session)).startsWith("-CLUSTERDOWN");
     assertThat(here.run("get " + theirs)).isEqualTo("$-1\r\n");
@@ -371,9 +371,9 @@ final class RoutingTest {
   @Test
   void aFlushIsRepeatedWhereItFailed() {
     here.run("set %s v".formatted(ours));
-    List<Mishap> round = List.of(Mishap.ANSWER_LOST, Mishap.LOST, Mishap.UNAVAILABLE, Mishap.NONE);
+    List<Fault> round = List.of(Fault.ANSWER_LOST, Fault.LOST, Fault.UNAVAILABLE, Fault.NONE);
     cluster.mishaps.addAll(round);
-    cluster.mishaps.add(Mishap.NONE);
+    cluster.mishaps.add(Fault.NONE);
     cluster.mishaps.addAll(round);
     assertThat(here.run("flushall")).isEqualTo("+OK\r\n");
     assertThat(there.localSize() + third.localSize()).isZero();
@@ -381,9 +381,9 @@ final class RoutingTest {
 
   @Test
   void aFlushThatReachedSomeSaysSo() {
-    cluster.mishaps.addAll(List.of(Mishap.NONE, Mishap.NONE));
+    cluster.mishaps.addAll(List.of(Fault.NONE, Fault.NONE));
     for (int i = 0; i < 100; i++) {
-      cluster.mishaps.add(Mishap.LOST);
+      cluster.mishaps.add(Fault.LOST);
     }
     assertThat(here.run("flushall"))
         .startsWith("-TIMEOUT node " + there.id + " may not have run the command");

@@ -132,7 +132,7 @@ public record Entry(
   }
 
   /**
-   * The value of a string; the latest one if there are siblings. Not to be changed.
+   * The value of a string; the latest one if there are siblings. Must not be changed.
    *
    * @throws ClassCastException when the entry is of another type or not loaded
    */

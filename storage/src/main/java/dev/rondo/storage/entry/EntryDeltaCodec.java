@@ -75,7 +75,7 @@ public final class EntryDeltaCodec {
   /**
    * Reads a delta.
    *
-   * @throws StoreException CORRUPT when these are no bytes of one
+   * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
   public static EntryDelta decode(byte[] bytes) {
     ByteBuffer from = ByteBuffer.wrap(bytes);

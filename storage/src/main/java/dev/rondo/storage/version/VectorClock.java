@@ -29,7 +29,7 @@ public final class VectorClock {
   }
 
   /** The actor of the floor. */
-  private static final long EVERYBODY = 0;
+  private static final long FLOOR_ACTOR = 0;
 
   /** Each actor followed by its counter. One array, because every cached row has a clock. */
   private final long[] pairs;
@@ -38,7 +38,7 @@ public final class VectorClock {
 
   private VectorClock(long[] pairs) {
     this.pairs = pairs;
-    int at = indexOf(EVERYBODY);
+    int at = indexOf(FLOOR_ACTOR);
     this.floor = at < 0 ? 0 : counter(at);
   }
 
@@ -71,7 +71,7 @@ public final class VectorClock {
    * @param number all existing writes up to it must have been seen, or be lost
    */
   public VectorClock withFloor(long number) {
-    return number <= floor ? this : merge(new VectorClock(new long[] {EVERYBODY, number}));
+    return number <= floor ? this : merge(new VectorClock(new long[] {FLOOR_ACTOR, number}));
   }
 
   /** The highest number of any write that this clock has seen; 0 for none. */
@@ -129,7 +129,7 @@ public final class VectorClock {
    * @param counter the write's number, higher than all earlier numbers of the actor for this key
    */
   public VectorClock advance(long actor, long counter) {
-    if (actor == EVERYBODY || counter <= counterOf(actor)) {
+    if (actor == FLOOR_ACTOR || counter <= counterOf(actor)) {
       throw new IllegalArgumentException("event " + counter + " is not after " + this);
     }
     int i = indexOf(actor);
@@ -153,7 +153,7 @@ public final class VectorClock {
       boolean theirs = i == size() || (j < other.size() && other.actor(j) <= actor(i));
       long actor = mine ? actor(i) : other.actor(j);
       long counter = Math.max(mine ? counter(i) : 0, theirs ? other.counter(j) : 0);
-      if (counter > mergedFloor || actor == EVERYBODY) {
+      if (counter > mergedFloor || actor == FLOOR_ACTOR) {
         merged[size++] = actor;
         merged[size++] = counter;
       }
@@ -166,11 +166,11 @@ public final class VectorClock {
   /** The relation of this clock to another one. */
   public Order compare(VectorClock other) {
     boolean hasMore = !other.covers(this);
-    boolean lacksSome = !covers(other);
+    boolean missesSome = !covers(other);
     if (hasMore) {
-      return lacksSome ? Order.CONCURRENT : Order.AFTER;
+      return missesSome ? Order.CONCURRENT : Order.AFTER;
     }
-    return lacksSome ? Order.BEFORE : Order.EQUAL;
+    return missesSome ? Order.BEFORE : Order.EQUAL;
   }
 
   /** Whether this version has seen every write that the other has. */

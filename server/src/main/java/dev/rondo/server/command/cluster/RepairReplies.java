@@ -37,7 +37,7 @@ final class RepairReplies {
   /** A map of numbers; times in milliseconds. */
   static Reply figures(RepairStatus status) {
     Map<String, Long> figures = new LinkedHashMap<>();
-    figures.put("pressed", status.pressed() ? 1L : 0L);
+    figures.put("pressed", status.urgent() ? 1L : 0L);
     figures.put("under-way", status.underWay() ? 1L : 0L);
     figures.put("slots-done", (long) status.slotsDone());
     figures.put("slots", (long) status.slots());

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** How a node takes it that a ring is without it. */
-class MemberLifeTest {
+class MemberLifecycleTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
   private static final NodeId STRANGER = new NodeId(3);
@@ -32,7 +32,7 @@ class MemberLifeTest {
 
   private final RingHolder rings = new RingHolder(SELF, new KeptInMemory());
   private final Membership membership = membership();
-  private final MemberLife life = new MemberLife(0, 0, 0);
+  private final MemberLifecycle life = new MemberLifecycle(0, 0, 0);
 
   private static RingNode node(NodeId id) {
     return new RingNode(id, 1, "", "");
@@ -56,7 +56,7 @@ class MemberLifeTest {
     Topology topology = rings.topology();
     membership.setState(
         life.next(
-            new MemberLife.Situation(
+            new MemberLifecycle.Situation(
                 membership.view(),
                 topology,
                 rings.isDeclaredLost(),

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node in CATCHING_UP coordinates no writes while another replica can. The states of a slot's
  * lease are described in {@code lease.LeaseStates}. Thread-safe.
  */
-final class MemberLife {
+final class MemberLifecycle {
   private final long minNanos;
   private final long heardByAllNanos;
   private final Set<NodeId> delivered = new HashSet<>();
@@ -73,7 +73,7 @@ final class MemberLife {
    * @param minNanos the least time in CATCHING_UP, so that members with hints have time to report
    * @param heardByAllNanos how long it takes until all members know a new ring
    */
-  MemberLife(long minNanos, long heardByAllNanos, long nowNanos) {
+  MemberLifecycle(long minNanos, long heardByAllNanos, long nowNanos) {
     this.minNanos = minNanos;
     this.heardByAllNanos = heardByAllNanos;
     this.trustFromNanos = nowNanos;
