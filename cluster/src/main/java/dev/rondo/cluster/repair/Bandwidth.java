@@ -1,6 +1,7 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.Scheduler;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,11 +61,17 @@ final class Bandwidth {
 
   /** Runs a task, now or when the limit allows it. */
   void whenFree(Runnable task) {
+    whenFree(task, () -> false);
+  }
+
+  /** As the other method, but does not wait once the task is urgent. */
+  void whenFree(Runnable task, BooleanSupplier isUrgent) {
     long wait = waitMillis();
-    if (wait == 0) {
+    if (wait == 0 || isUrgent.getAsBoolean()) {
       task.run();
     } else {
-      var unused = scheduler.schedule(Math.min(wait, CLOSED_MILLIS), () -> whenFree(task));
+      var unused =
+          scheduler.schedule(Math.min(wait, CLOSED_MILLIS), () -> whenFree(task, isUrgent));
     }
   }
 }

@@ -128,7 +128,7 @@ final class RepairClient {
     RemoteCopy.Pace pace =
         (bytes, next) -> {
           bandwidth.spend(bytes);
-          bandwidth.whenFree(next);
+          bandwidth.whenFree(next, () -> local.merges().delaysOthers(key));
         };
     new RemoteCopy(state, requests, peer, key, pace).mergeInto(local, sent, settledUpTo, done);
   }

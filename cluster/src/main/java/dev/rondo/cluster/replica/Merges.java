@@ -140,7 +140,15 @@ public final class Merges {
       Key key, RangeSource source, VectorClock wanted, long settledUpTo, Completion<Boolean> done) {
 
     queue.run(
-        key, ended -> new RangeMerge(replica, key, settledUpTo, ended).start(source, wanted), done);
+        key,
+        settledUpTo == NOT_COMPARED,
+        ended -> new RangeMerge(replica, key, settledUpTo, ended).start(source, wanted),
+        done);
+  }
+
+  /** Whether a write, read or hint waits until the ranges of a key are merged. */
+  public boolean delaysOthers(Key key) {
+    return queue.delaysOthers(key);
   }
 
   /**

@@ -22,7 +22,8 @@ final class RangeMergeQueue {
   static final int MAX_WAITING_PER_KEY = 32;
   private static final int MAX_WAITING = 4096;
 
-  private record Task(Key key, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {}
+  private record Task(
+      Key key, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {}
 
   private final Set<Key> running = new HashSet<>();
   private final Deque<Task> waiting = new ArrayDeque<>();
@@ -30,9 +31,21 @@ final class RangeMergeQueue {
   /** Above 0 while a thread starts merges; those that end at once must not nest. */
   private final AtomicInteger starts = new AtomicInteger();
 
-  /** Runs a merge in its turn; fails with UNAVAILABLE if too many wait. */
-  void run(Key key, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {
-    if (enter(new Task(key, merge, done))) {
+  /** Whether an urgent merge has to wait for the running one of a key. */
+  synchronized boolean delaysOthers(Key key) {
+    return waiting.stream()
+        .anyMatch(
+            task -> task.isUrgent() && (task.key().equals(key) || running.size() == MAX_RUNNING));
+  }
+
+  /**
+   * Runs a merge in its turn; fails with UNAVAILABLE if too many wait.
+   *
+   * @param isUrgent false for anti-entropy
+   */
+  void run(
+      Key key, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {
+    if (enter(new Task(key, isUrgent, merge, done))) {
       startNext();
     } else {
       done.failure(

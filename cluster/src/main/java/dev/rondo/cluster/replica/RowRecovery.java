@@ -134,7 +134,7 @@ final class RowRecovery {
               if (found.large().isEmpty()) {
                 store.mutate(key, new Replacement(store, key, merged, found.everywhere()), done);
               } else {
-                rebuilds.run(key, ended -> rebuild(key, found, ended), done);
+                rebuilds.run(key, true, ended -> rebuild(key, found, ended), done);
               }
             }));
   }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,8 +36,7 @@ final class RangeSimulationTest {
   private static final int ITEMS = 400;
   private static final int ITEM_BYTES = 500;
   private static final int WHOLE_BYTES = ITEMS * ITEM_BYTES;
-  private static final RepairSettings ASKED =
-      new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, 4000, 2000);
+
   private static final FormedRings RINGS = new FormedRings();
 
   /** Three replicas of a list; the last one misses a pop and some pushes that no node remembers. */
@@ -45,11 +45,14 @@ final class RangeSimulationTest {
     final SimMember coordinator;
     final SimMember stale;
     final Entry old;
+    long repairBytesPerSecond = 100L << 20;
     long commands;
     long sentBytes;
 
     Scene(Simulation simulation) {
-      cluster = RINGS.formed(new SimCluster(simulation, 3, 1, false, 20, ASKED));
+      RepairSettings onlyWhenAsked =
+          new RepairSettings(() -> repairBytesPerSecond, 3_600_000, 3_600_000, 200, 4000, 2000);
+      cluster = RINGS.formed(new SimCluster(simulation, 3, 1, false, 20, onlyWhenAsked));
       List<NodeId> replicas = cluster.member(0).node().state().replicas(KEY.slot());
       coordinator = cluster.member((int) replicas.get(0).actor() - 1);
       stale = cluster.member((int) replicas.get(2).actor() - 1);
@@ -175,6 +178,18 @@ final class RangeSimulationTest {
   }
 
   @Test
+  void pausedAntiEntropyDoesNotDelayAWrite() {
+    scenes(
+        scene -> {
+          scene.cluster.members.forEach(member -> member.node().repair().begin());
+          scene.cluster.simulation.runUntil(
+              "ranges are compared", Duration.ofSeconds(60), () -> scene.sentBytes > 200);
+          scene.repairBytesPerSecond = 0;
+          scene.run(scene.coordinator, Kind.RPUSH, Level.Named.ALL);
+        });
+  }
+
+  @Test
   void transactionToAReplicaWithoutThePreviousVersion() {
     scenes(
         scene -> {
@@ -260,6 +275,7 @@ final class RangeSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void collectionsSurviveFaultsWhileANodeJoins() {
     Seeds.run(
         Seeds.count(2),
