@@ -17,13 +17,11 @@ import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -127,33 +125,9 @@ public final class Coordinator implements Keyspace {
     reads.readLive(new Reads.Request(key, needsElements, consistency.read(), deadline()), done);
   }
 
-  /** Reads the stored entries of several keys, in the order of the keys. */
-  void readAll(
-      List<Key> keys, Level level, long deadlineNanos, Completion<List<@Nullable Entry>> done) {
-    @Nullable Entry[] entries = new Entry[keys.size()];
-    AllOf<List<@Nullable Entry>> all = new AllOf<>(entries.length, Arrays.asList(entries), done);
-    for (int i = 0; i < entries.length; i++) {
-      int at = i;
-      reads.read(
-          new Reads.Request(keys.get(i), true, level, deadlineNanos),
-          Completions.<@Nullable Entry>then(
-              all,
-              stored -> {
-                try {
-                  entries[at] = stored == null ? null : lasting(stored);
-                } catch (StoreException e) {
-                  all.failure(e);
-                  return;
-                }
-                all.success(true);
-              }));
-    }
-  }
-
-  /** An entry that can be used after the call that passed it has returned. */
-  private static Entry lasting(Entry stored) {
-    Replica.requireFitsMemory(stored);
-    return stored.inMemory();
+  /** Reads the stored entry of a key; it may be used until the completion returns. */
+  void readStored(Reads.Request request, Completion<@Nullable Entry> done) {
+    reads.read(request, done);
   }
 
   // Writes.

@@ -10,14 +10,17 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.RecordedEvents;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +29,16 @@ import org.jspecify.annotations.Nullable;
  * requests may read or write the keys meanwhile, and concurrent writes become siblings. Both
  * majorities are needed because this node's counter in a vector clock stands for all its earlier
  * writes, so it must have seen them. At LOCAL levels they are majorities of this data centre.
+ *
+ * <p>A large collection is copied into memory only if the work turns out to need its elements. Then
+ * the work starts again, and has more time.
  */
 final class MultiSlotTransaction<T extends @Nullable Object> {
+  /** The more time for each byte of a large value in memory: a second for 8 MB. */
+  private static final long NANOS_PER_BYTE = 120;
+
+  private static final long MAX_MORE_NANOS = 10_000_000_000L;
+
   private final Coordinator coordinator;
   private final Replica local;
   private final List<Key> keys;
@@ -36,6 +47,11 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   private final @Nullable MovedException readOnly;
   private final Completion<T> done;
   private final long deadlineNanos;
+
+  /** In the order of the keys; unloaded for a large collection that was not needed yet. */
+  private final List<@Nullable Entry> stored;
+
+  private boolean hasLoaded;
 
   /**
    * @param consistency majorities at least
@@ -54,6 +70,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     this.coordinator = coordinator;
     this.local = local;
     this.keys = keys;
+    this.stored = Arrays.asList(new Entry[keys.size()]);
     this.consistency = consistency;
     this.work = work;
     this.readOnly = readOnly;
@@ -62,18 +79,88 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   }
 
   void start() {
-    coordinator.readAll(keys, consistency.read(), deadlineNanos, Completions.then(done, this::run));
+    // the commands of EXEC may have other effects, so they run only once
+    read(IntStream.range(0, keys.size()).toArray(), work.isIsolated());
   }
 
-  private void run(List<@Nullable Entry> stored) {
+  private void read(int[] indexes, boolean loadsLarge) {
+    long deadline = deadline();
+    AllOf<Boolean> all =
+        new AllOf<>(indexes.length, true, Completions.then(done, read -> runSoon()));
+    for (int at : indexes) {
+      Completion<@Nullable Entry> keep =
+          Completions.then(all, entry -> keep(at, entry, loadsLarge, all));
+      Runnable readVersion =
+          () ->
+              coordinator.readStored(
+                  new Reads.Request(keys.get(at), false, consistency.read(), deadline), keep);
+      // replicas refuse to send a collection that does not fit the memory
+      coordinator.readStored(
+          new Reads.Request(keys.get(at), true, consistency.read(), deadline),
+          loadsLarge ? keep : Completions.orElse(keep, readVersion));
+    }
+  }
+
+  private void keep(int at, @Nullable Entry entry, boolean loadsLarge, Completion<Boolean> kept) {
+    try {
+      if (entry == null) {
+        stored.set(at, null);
+      } else if (!loadsLarge && local.isLarge(entry)) {
+        stored.set(at, entry.unloaded());
+      } else {
+        Replica.requireFitsMemory(entry);
+        stored.set(at, entry.isTemporary() ? entry.inMemory() : entry);
+      }
+    } catch (StoreException e) {
+      kept.failure(e);
+      return;
+    }
+    kept.success(true);
+  }
+
+  /** Loads one collection, which is enough for RENAME and COPY; the next time all others. */
+  private void load(Key needed) {
+    IntStream indexes =
+        hasLoaded
+            ? IntStream.range(0, keys.size()).filter(at -> isUnloaded(stored.get(at)))
+            : IntStream.of(keys.indexOf(needed));
+    hasLoaded = true;
+    read(indexes.toArray(), true);
+  }
+
+  private static boolean isUnloaded(@Nullable Entry entry) {
+    return entry != null && !entry.isLoaded();
+  }
+
+  private long weightBytes() {
+    long bytes = 0;
+    for (Entry entry : stored) {
+      bytes += entry == null ? 0 : entry.elements().weightBytes();
+    }
+    return bytes;
+  }
+
+  private long deadline() {
+    return deadlineNanos + Math.min(MAX_MORE_NANOS, weightBytes() * NANOS_PER_BYTE);
+  }
+
+  private void runSoon() {
+    local.runBySize(weightBytes(), this::run, done::failure);
+  }
+
+  private void run() {
     RecordedEvents recorder = local.recorder();
     View view = new View(recorder);
     T result;
     try {
       for (int i = 0; i < stored.size(); i++) {
-        view.entries.put(keys.get(i), stored.get(i));
+        Entry entry = stored.get(i);
+        view.entries.put(keys.get(i), entry == null ? null : entry.inMemory());
       }
       result = work.run(view);
+    } catch (NotLoaded missing) {
+      load(missing.key);
+      return;
     } catch (RuntimeException e) {
       done.failure(e);
       return;
@@ -87,19 +174,18 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
         return;
       }
     }
-    write(view.written, stored, result, local.notifying(recorder, done));
+    write(view.written, result, local.notifying(recorder, done));
   }
 
   /**
    * Writes keys that lose contents last: if something fails in between, what was moved or renamed
    * exists twice and not lost.
    */
-  private void write(
-      Map<Key, Entry> written, List<@Nullable Entry> before, T result, Completion<T> then) {
+  private void write(Map<Key, Entry> written, T result, Completion<T> then) {
     Map<Key, Entry> first = new LinkedHashMap<>(written);
     Map<Key, Entry> last = new LinkedHashMap<>();
     for (int i = 0; i < keys.size(); i++) {
-      Entry was = before.get(i);
+      Entry was = stored.get(i);
       Entry now = written.get(keys.get(i));
       if (was != null
           && now != null
@@ -112,10 +198,21 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     coordinator.writeAll(
         first,
         level,
-        deadlineNanos,
+        deadline(),
         true,
         Completions.then(
-            then, done -> coordinator.writeAll(last, level, deadlineNanos, result, then)));
+            then, done -> coordinator.writeAll(last, level, deadline(), result, then)));
+  }
+
+  /** The work needs the elements of a large collection. */
+  private static final class NotLoaded extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private final transient Key key;
+
+    NotLoaded(Key key) {
+      super("a collection is not loaded", null, false, false);
+      this.key = key;
+    }
   }
 
   private final class View implements Transaction.View {
@@ -135,7 +232,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
     @Override
     public @Nullable Entry read(Key key) {
-      return local.visible(stored(key));
+      return local.visible(stored(key, true));
     }
 
     @Override
@@ -143,16 +240,25 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       return StoreTransaction.Held.of(read(key));
     }
 
-    private @Nullable Entry stored(Key key) {
+    private @Nullable Entry stored(Key key, boolean needsElements) {
       if (!entries.containsKey(key)) {
         throw new IllegalArgumentException("not a key of this transaction: " + key);
+      }
+      if (needsElements && isUnloaded(entries.get(key))) {
+        throw new NotLoaded(key);
       }
       return entries.get(key);
     }
 
     @Override
     public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-      var applied = local.version(key, stored(key), update, nowMillis, recorder);
+      var applied =
+          local.version(
+              key,
+              stored(key, update.needsElements() || update.otherAttempt() != null),
+              update,
+              nowMillis,
+              recorder);
       Entry after = applied.written();
       if (after != null) {
         entries.put(key, after);

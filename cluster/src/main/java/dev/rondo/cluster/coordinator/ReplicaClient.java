@@ -176,7 +176,10 @@ final class ReplicaClient implements RowWriter {
       long deadlineNanos,
       Outcome outcome) {
     if (node.equals(state.self())) {
-      local.merges().merge(key, entry.entry(), writtenHere(outcome));
+      local.runBySize(
+          entry.bytes().length,
+          () -> local.merges().merge(key, entry.entry(), writtenHere(outcome)),
+          cause -> outcome.failed());
       return;
     }
     send(node, key, entry.bytes(), hintFor, lease, deadlineNanos, true, outcome);

@@ -179,6 +179,14 @@ public final class ReplicaService {
   /** Carries out a write, or keeps it as a hint for another node. */
   public void write(NodeId from, Message.Write write, ReplyTo replyTo) {
     Sender sender = new Sender(from, write.id(), write.epoch(), write.lease());
+    local.runBySize(
+        write.row().length,
+        () -> write(sender, write, replyTo),
+        cause -> sender.reply(Status.FAILED, replyTo));
+  }
+
+  private void write(Sender sender, Message.Write write, ReplyTo replyTo) {
+    NodeId from = sender.node();
     IncomingRow row;
     try {
       row = IncomingRow.decode(write.key(), write.row());

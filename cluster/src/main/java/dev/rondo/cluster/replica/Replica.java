@@ -28,6 +28,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class Replica implements Keyspace {
   /** For some seconds of changes of large collections. */
   private static final long RECENT_BYTES = 8 << 20;
+
+  private static final long HEAVY_BYTES = 4 << 20;
 
   private final Store store;
   private final InstantSource clock;
@@ -361,6 +365,32 @@ public final class Replica implements Keyspace {
                 return;
               }
               done.success(row);
+            }));
+  }
+
+  /**
+   * Runs work on a value at once, or on a thread of the store if it would stop an event loop.
+   *
+   * @param failed receives the failure if the work cannot run there; otherwise the work reports its
+   *     own end
+   */
+  public void runBySize(long valueBytes, Runnable work, Consumer<Throwable> failed) {
+    if (valueBytes < HEAVY_BYTES) {
+      work.run();
+      return;
+    }
+    AtomicBoolean hasRun = new AtomicBoolean();
+    store.execute(
+        () -> {
+          work.run();
+          return hasRun.getAndSet(true);
+        },
+        Completions.of(
+            ran -> {},
+            cause -> {
+              if (!hasRun.get()) {
+                failed.accept(cause);
+              }
             }));
   }
 

@@ -40,6 +40,10 @@ class MultiSlotTransactionTest {
   }
 
   private void rename() {
+    rename("value");
+  }
+
+  private void rename(String stored) {
     Coordinator coordinator =
         new Coordinator(
             peers,
@@ -69,7 +73,7 @@ class MultiSlotTransactionTest {
         });
     for (Sent read : peers.takeSent()) {
       Key key = ((Message.Read) read.message()).key();
-      peers.answerRead(read, key.equals(OLD_NAME) ? written(1, 10, "value") : null);
+      peers.answerRead(read, key.equals(OLD_NAME) ? written(1, 10, stored) : null);
     }
   }
 
@@ -89,6 +93,15 @@ class MultiSlotTransactionTest {
     List<Sent> second = peers.takeSent();
     assertThat(keysOf(second)).containsExactly(OLD_NAME);
     second.forEach(write -> peers.answerWrite(write, Message.Status.OK));
+    assertThat(answers).containsExactly("renamed");
+  }
+
+  @Test
+  void largeValueHasMoreTime() {
+    rename("v".repeat(3 << 20));
+    peers.pass(2200);
+    peers.takeSent().forEach(write -> peers.answerWrite(write, Message.Status.OK));
+    peers.takeSent().forEach(write -> peers.answerWrite(write, Message.Status.OK));
     assertThat(answers).containsExactly("renamed");
   }
 

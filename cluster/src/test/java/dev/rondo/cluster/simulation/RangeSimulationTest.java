@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.simulation.SimClient.Workload;
 import dev.rondo.cluster.simulation.SimCommand.Kind;
@@ -106,6 +109,21 @@ final class RangeSimulationTest {
       assertThat(operation.isDone()).as("%s", operation).isTrue();
     }
 
+    <T> T transact(List<Key> keys, Transaction<T> work) {
+      CompletableFuture<T> reply = new CompletableFuture<>();
+      coordinator
+          .node()
+          .keyspace()
+          .transact(
+              keys,
+              new Consistency(Level.Named.ALL, Level.Named.ALL),
+              work,
+              Completions.of(reply::complete, reply::completeExceptionally));
+      cluster.simulation.runUntil("the answer", Duration.ofSeconds(3), reply::isDone);
+      cluster.simulation.runFor(Duration.ofMillis(100));
+      return reply.join();
+    }
+
     Entry present() {
       return Objects.requireNonNull(coordinator.applied(KEY));
     }
@@ -195,23 +213,33 @@ final class RangeSimulationTest {
         scene -> {
           Key other = new Key(0, SimCommand.bytes("{queue}other"));
           SimCommand push = new SimCommand(1, Kind.RPUSH, KEY, "v", Level.Named.ALL);
-          CompletableFuture<String> reply = new CompletableFuture<>();
-          scene
-              .coordinator
-              .node()
-              .keyspace()
-              .transact(
+          String reply =
+              scene.transact(
                   List.of(KEY, other),
-                  push.consistency(),
                   view ->
                       view.update(KEY, push.update(effect -> {}))
-                          + view.update(other, push.update(effect -> {})),
-                  Completions.of(reply::complete, reply::completeExceptionally));
-          scene.cluster.simulation.runUntil("the answer", Duration.ofSeconds(3), reply::isDone);
-          assertThat(reply).isCompletedWithValue("11");
+                          + view.update(other, push.update(effect -> {})));
+          assertThat(reply).isEqualTo("11");
           assertThat(SimCluster.same(scene.stale.committed(KEY), scene.present())).isTrue();
           assertThat(scene.cluster.copies(other)).doesNotContainNull();
           scene.assertOnlyDifferencesWereSent();
+        });
+  }
+
+  @Test
+  void commandOverTwoSlotsLoadsTheCollectionOnlyIfItNeedsTheElements() {
+    scenes(
+        scene -> {
+          List<Key> keys = List.of(KEY, new Key(0, SimCommand.bytes("other")));
+          Update<Boolean> delete =
+              Update.ofVersion(
+                  (current, now) -> Change.delete(Objects.requireNonNull(current).isLoaded()));
+          boolean readIsLoaded =
+              scene.transact(keys, view -> Objects.requireNonNull(view.read(KEY)).isLoaded());
+          boolean deletedIsLoaded = scene.transact(keys, view -> view.update(KEY, delete));
+          assertThat(readIsLoaded).isTrue();
+          assertThat(deletedIsLoaded).isFalse();
+          assertThat(scene.cluster.copies(KEY)).allMatch(Entry::isTombstone);
         });
   }
 
