@@ -1,5 +1,6 @@
 package dev.rondo.cluster.keyspace;
 
+import java.util.function.Supplier;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -57,7 +58,12 @@ public interface Keyspace {
     read(key, true, consistency, simple);
   }
 
-  /** Changes a key atomically. */
+  /** Runs work that may wait for the disk, such as reading a pinned collection. */
+default <T> void execute(Supplier<T> work, Completion<T> done) {
+ done.failure(new UnsupportedOperationException("this keyspace has no threads"));
+}
+
+/** Changes a key atomically. */
   <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done);
 

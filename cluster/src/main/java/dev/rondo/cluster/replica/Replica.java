@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replica;
 
+import java.util.function.Supplier;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Authority;
@@ -201,8 +202,9 @@ public final class Replica implements Keyspace {
     }
   }
 
-  @Override
-  public int replicas() {
+  @Override public <T> void execute(Supplier<T> work, Completion<T> done) { store.execute(work, done); }
+
+@Override public int replicas() {
     return 1;
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import java.util.function.Function;
 import dev.rondo.cluster.coordinator.MovedException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -227,43 +228,55 @@ public final class Invocation {
       writeError(ErrorReplies.textOf(e), out);
       return;
     }
-    replyBytes = out.buffer().readableBytes() - before;
+    replyBytes += out.buffer().readableBytes() - before;
     dispatcher.completed(this, dispatcher.nanoTime() - startedNanos, null);
   }
 
-  private void writeError(String error, ReplyWriter out) {
+  /** Writes an encoded part of a long reply. */
+void writePart(List<byte[]> part, ReplyWriter out) {
+ for (byte[] bytes : part) { out.encoded(bytes); replyBytes += bytes.length; }
+}
+
+private void writeError(String error, ReplyWriter out) {
     out.error(Bytes.of(error));
     dispatcher.completed(this, dispatcher.nanoTime() - startedNanos, error);
   }
 
   /** Reads a key with its contents and answers with what it holds, null for nothing. */
   public void read(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
+ read(key, reply, null);
+}
+
+/** As {@link #read}, for a reply that may contain all of a large value. */
+public void readLong(Key key, Function<@Nullable Entry, LongReply> reply) {
+ read(key, (entry, out) -> reply.apply(entry).writeAll(out), reply);
+}
+
+/** As {@link #read}, with another reply for a large collection or a string in parts. */
+public void read(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply, @Nullable Function<Entry, LongReply> inParts) {
     noteUse(key);
-    BiConsumer<@Nullable Entry, ReplyWriter> counting = counting(key, reply);
-    Completion<@Nullable Entry> later = answering(counting);
-    keyspace.read(
-        key,
-        true,
-        consistency,
-        new Completion<>() {
-          @Override
-          @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
-          public void success(@Nullable Entry entry) {
-            if (entry != null && entry.isTemporary()) {
-              replyEncodedNow(out -> counting.accept(entry, out));
-            } else {
-              later.success(entry);
-            }
-          }
+    keyspace.read(key, true, consistency, answeringEntry(counting(key, reply), inParts)); }
 
-          @Override
-          public void failure(Throwable cause) {
-            fail(cause);
-          }
-        });
-  }
+private Completion<@Nullable Entry> answeringEntry(BiConsumer<@Nullable Entry, ReplyWriter> whole, @Nullable Function<Entry, LongReply> inParts) {
+return new Completion<>() {
+@Override @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
+public void success(@Nullable Entry entry) {
+if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) { replyLong(entry, inParts); }
+else if (entry != null && entry.isTemporary()) { replyEncodedNow(out -> whole.accept(entry, out)); }
+else { reply(out -> whole.accept(entry, out)); } }
 
-  /** Answers with what can be read now, but not any more when it is written to the client. */
+@Override public void failure(Throwable cause) { fail(cause); } }; }
+
+  private void replyLong(Entry entry, Function<Entry, LongReply> inParts) {
+ noteLookup(true);
+ LongReply reply;
+ try { reply = inParts.apply(entry);
+if (target instanceof StreamTarget stream && ReplyStream.isLong(entry, reply.elements())) { new ReplyStream(this, stream, entry, reply).start(); return; }
+} catch (RuntimeException e) { fail(e); return; }
+replyEncodedNow(reply::writeAll);
+}
+
+/** Answers with what can be read now, but not any more when it is written to the client. */
   private void replyEncodedNow(Reply reply) {
     List<byte[]> encoded;
     ReplyBuffer buffer = session.connection().newReplyBuffer();
@@ -291,11 +304,7 @@ public final class Invocation {
         key,
         needsElements,
         consistency,
-        answering(
-            (entry, out) -> {
-              noteLookup(entry != null);
-              reply.accept(entry, out);
-            }));
+        answeringEntry((entry, out) -> { noteLookup(entry != null); reply.accept(entry, out); }, null));
   }
 
   private BiConsumer<@Nullable Entry, ReplyWriter> counting(

@@ -1,5 +1,8 @@
 package dev.rondo.server.net;
 
+import java.util.Objects;
+import dev.rondo.server.blocking.Place;
+import dev.rondo.server.command.StreamTarget;
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.resp.ProtocolException;
 import dev.rondo.resp.ReplyBuffer;
@@ -271,7 +274,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   /** The reply of one request, given now or later, on any thread. */
-  private final class PendingReply implements ReplyTarget {
+  private final class PendingReply implements StreamTarget {
     private boolean delivered;
     private boolean always;
     private ReplyQueue.@Nullable Place place;
@@ -297,7 +300,18 @@ final class Connection extends ChannelInboundHandlerAdapter
       deliver(reply);
     }
 
-    private void deliverLate(Reply reply) {
+    @Override public void deliverPart(Reply part, Consumer<Boolean> next) {
+ // never at once: the request gets its place when its handler has returned
+ executeLater(() -> {
+  if (!channel.isActive()) { next.accept(false); return; }
+  try {
+   replies.givePart(Objects.requireNonNull(place), part, next);
+   enterGate();
+  } catch (RuntimeException | Error e) { fail(e); }
+ });
+}
+
+private void deliverLate(Reply reply) {
       try {
         deliver(reply);
       } catch (RuntimeException | Error e) {
@@ -405,8 +419,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     flow.account();
     if (sender.bytesInChannel() > 0) {
       flow.repliesWait();
-      sender.awaitSocket();
-    }
+      sender.awaitSocket(); }
+if (replies.isStreaming()) { executeLater(flow::continueStream); readOn(); }
     if (closeWhenSent) {
       closeIfSent();
     } else if (stopped || !channel.config().isAutoRead()) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import java.util.function.Consumer;
 import dev.rondo.resp.HeapUse;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
@@ -34,6 +35,12 @@ final class ReplyQueue {
     private boolean silent;
     private boolean given;
     private @Nullable ReplyBuffer early;
+
+/** Whether the reply comes in parts. */
+private boolean streams;
+
+/** Waits until its next part may follow. */
+private @Nullable Consumer<Boolean> nextPart;
 
     /**
      * @param keys what the request works on
@@ -127,8 +134,29 @@ final class ReplyQueue {
 
   /** Writes a message that is no reply, after everything written so far. */
   void push(Reply message) {
-    write(message, writer);
-  }
+ if (isStreaming()) { pushBehindReplies(message); } else { write(message, writer); }
+}
+
+/** See {@link dev.rondo.server.command.StreamTarget#deliverPart}. */
+void givePart(Place place, Reply part, Consumer<Boolean> next) {
+ place.streams = true;
+ place.nextPart = next;
+ if (!place.silent) { write(part, writer); }
+}
+
+/** Whether a reply in parts is being sent, which no message may interrupt. */
+boolean isStreaming() {
+ Place head = places.peek();
+ return head != null && head.streams;
+}
+
+/** Requests the next part of that reply, unless it was requested. */
+void requestPart() { continueStream(places.element(), true); }
+
+private static void continueStream(Place place, boolean isConnected) {
+ Consumer<Boolean> next = place.nextPart;
+ if (next != null) { place.nextPart = null; next.accept(isConnected); }
+}
 
   /**
    * Writes a message that is no reply, after the replies to all open requests. A command that waits
@@ -175,7 +203,7 @@ final class ReplyQueue {
 
   void release() {
     writer.buffer().release();
-    for (Place place : places) {
+    for (Place place : places) { continueStream(place, false);
       if (place.early != null) {
         place.early.release();
         place.early = null;

@@ -1,6 +1,9 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.rdb.RestoredValue.HashValue;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import dev.rondo.server.rdb.RdbWriter.Piece;
+import  dev.rondo.server.rdb.RestoredValue.HashValue;
 import dev.rondo.server.rdb.RestoredValue.HashValue.Field;
 import dev.rondo.server.rdb.RestoredValue.ListValue;
 import dev.rondo.server.rdb.RestoredValue.SetValue;
@@ -84,54 +87,38 @@ final class RdbCollections {
     };
   }
 
-  /** Writes the type byte and the list. */
-  static void write(ListValue list, RdbWriter into) {
-    into.writeByte(RdbType.LIST);
-    into.writeLength(list.elements().size());
-    list.elements().forEach(into::writeString);
-  }
+  /** The type byte and the list. */
+static Stream<Piece> pieces(ListValue list) {
+ return pieces(into -> into.writeByte(RdbType.LIST), list.elements(), RdbWriter::writeString); }
 
-  /** Writes the type byte and the set. */
-  static void write(SetValue set, RdbWriter into) {
-    into.writeByte(RdbType.SET);
-    into.writeLength(set.members().size());
-    set.members().forEach(into::writeString);
-  }
+/** The type byte and the set. */
+static Stream<Piece> pieces(SetValue set) {
+ return pieces(into -> into.writeByte(RdbType.SET), set.members(), RdbWriter::writeString); }
 
-  /** Writes the type byte and the hash, without the expiries of its fields. */
-  static void write(HashValue hash, RdbWriter into) {
-    into.writeByte(RdbType.HASH);
-    into.writeLength(hash.fields().size());
-    for (Field field : hash.fields()) {
-      into.writeString(field.name());
-      into.writeString(field.value());
-    }
-  }
+/** The type byte and the hash, without the expiries of its fields. */
+static Stream<Piece> pieces(HashValue hash) {
+ return pieces(into -> into.writeByte(RdbType.HASH), hash.fields(), RdbCollections::writeField); }
 
-  /** Writes the type byte and the hash, some fields of which expire. */
-  static void writeWithExpiries(HashValue hash, RdbWriter into) {
-    long first = hash.fields().stream().mapToLong(Field::expireAtMillis).min().orElseThrow();
-    into.writeByte(RdbType.HASH_EXPIRING);
-    into.writeLittleEndian(first, Long.BYTES);
-    into.writeLength(hash.fields().size());
-    for (Field field : hash.fields()) {
-      into.writeLength(field.hasExpiry() ? field.expireAtMillis() - first + 1 : 0);
-      into.writeString(field.name());
-      into.writeString(field.value());
-    }
-  }
+/** The type byte and the sorted set. */
+static Stream<Piece> pieces(SortedSetValue sortedSet) {
+ return pieces(into -> into.writeByte(RdbType.SORTED_SET), sortedSet.members(), (into, member) -> {
+  into.writeString(member.getKey());
+  into.writeLittleEndian(Double.doubleToLongBits(member.getValue()), Double.BYTES); }); }
 
-  /** Writes the type byte and the sorted set. */
-  static void write(SortedSetValue sortedSet, RdbWriter into) {
-    into.writeByte(RdbType.SORTED_SET);
-    into.writeLength(sortedSet.members().size());
-    for (Map.Entry<byte[], Double> member : sortedSet.members()) {
-      into.writeString(member.getKey());
-      into.writeLittleEndian(Double.doubleToLongBits(member.getValue()), Double.BYTES);
-    }
-  }
+private static <T> Stream<Piece> pieces(Piece header, List<T> elements, BiConsumer<RdbWriter, T> write) {
+ return Stream.concat(Stream.<Piece>of(header, into -> into.writeLength(elements.size())),
+   elements.stream().<Piece>map(element -> into -> write.accept(into, element))); }
 
-  /** A length and so many times {@code each} strings. */
+/** The type byte and the hash, some fields of which expire. */
+static Stream<Piece> piecesWithExpiries(HashValue hash) {
+ long first = hash.fields().stream().mapToLong(Field::expireAtMillis).min().orElseThrow();
+ return pieces(into -> { into.writeByte(RdbType.HASH_EXPIRING); into.writeLittleEndian(first, Long.BYTES); }, hash.fields(), (into, field) -> {
+  into.writeLength(field.hasExpiry() ? field.expireAtMillis() - first + 1 : 0);
+  writeField(into, field); }); }
+
+private static void writeField(RdbWriter into, Field field) { into.writeString(field.name()); into.writeString(field.value()); }
+
+/** A length and so many times {@code each} strings. */
   private static List<byte[]> strings(RdbReader from, int each) {
     long count = count(from);
     requireFew(count * each);

@@ -1,6 +1,9 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.rdb.RestoredValue.HashValue;
+import java.util.Iterator;
+import java.util.stream.Stream;
+import dev.rondo.server.rdb.RdbWriter.Piece;
+import  dev.rondo.server.rdb.RestoredValue.HashValue;
 import dev.rondo.server.rdb.RestoredValue.ListValue;
 import dev.rondo.server.rdb.RestoredValue.SetValue;
 import dev.rondo.server.rdb.RestoredValue.SortedSetValue;
@@ -39,7 +42,9 @@ public final class RdbPayload {
   /** Type byte and the longest length. */
   private static final int HEADER_BYTES = 1 + 1 + Long.BYTES;
 
-  private final int version;
+  private static final int PART_BYTES = 16 << 10;
+
+private final int version;
 
   /**
    * Writes each value in the lowest version that has its type: a server only restores versions up
@@ -69,39 +74,56 @@ public final class RdbPayload {
   /** The payload of a value. */
   public byte[] dump(RestoredValue value) {
     RdbWriter writer = new RdbWriter(expectedBytes(value));
-    int since = SINCE_REDIS_2_6;
-    if (value instanceof StringValue string) {
-      writer.writeByte(RdbType.STRING);
-      writer.writeString(string.bytes());
-    } else if (value instanceof ListValue list) {
-      RdbCollections.write(list, writer);
-    } else if (value instanceof SetValue set) {
-      RdbCollections.write(set, writer);
-    } else if (value instanceof SortedSetValue sortedSet) {
-      RdbCollections.write(sortedSet, writer);
-      since = SINCE_REDIS_4_0;
-    } else if (value instanceof HashValue hash) {
-      if (hash.hasExpiries() && writes(REDIS_7_4_VERSION)) {
-        RdbCollections.writeWithExpiries(hash, writer);
-        since = REDIS_7_4_VERSION;
-      } else {
-        RdbCollections.write(hash, writer);
-      }
-    } else if (value instanceof StreamValue stream) {
-      RdbStreamWriter.write(stream, writes(REDIS_7_0_VERSION), writer);
-      since = REDIS_7_0_VERSION;
-    }
-    return withFooter(writer, version == LOWEST ? since : version);
+    Form form = formOf(value);
+form.pieces().forEach(piece -> piece.writeTo(writer));
+return withFooter(writer, form.version()); }
+
+/** The same payload in parts of some kilobytes, each of which is computed when it is needed. */
+public Iterator<byte[]> dumpInParts(RestoredValue value) {
+ Form form = formOf(value);
+ Iterator<Piece> pieces = form.pieces().iterator();
+ RdbWriter writer = new RdbWriter(PART_BYTES);
+ return new Iterator<>() {
+  private long crc;
+
+  @Override public boolean hasNext() { return pieces.hasNext(); }
+
+  @Override public byte[] next() {
+   writer.clear();
+   do { pieces.next().writeTo(writer); } while (pieces.hasNext() && writer.size() < PART_BYTES);
+   if (!pieces.hasNext()) { return withFooter(writer, form.version(), crc); }
+   crc = writer.crc(crc);
+   return writer.toByteArray();
   }
+ };
+}
+
+/** What precedes the footer, and the version in the footer. */
+private record Form(Stream<Piece> pieces, int version) {}
+
+private Form formOf(RestoredValue value) {
+ if (value instanceof StringValue string) {
+  return form(SINCE_REDIS_2_6, Stream.of(into -> into.writeByte(RdbType.STRING), into -> into.writeString(string.bytes()))); }
+ if (value instanceof ListValue list) { return form(SINCE_REDIS_2_6, RdbCollections.pieces(list)); }
+ if (value instanceof SetValue set) { return form(SINCE_REDIS_2_6, RdbCollections.pieces(set)); }
+ if (value instanceof SortedSetValue sortedSet) { return form(SINCE_REDIS_4_0, RdbCollections.pieces(sortedSet)); }
+ if (value instanceof HashValue hash) {
+  return hash.hasExpiries() && writes(REDIS_7_4_VERSION) ? form(REDIS_7_4_VERSION, RdbCollections.piecesWithExpiries(hash)) : form(SINCE_REDIS_2_6, RdbCollections.pieces(hash)); }
+ return form(REDIS_7_0_VERSION, RdbStreamWriter.pieces((StreamValue) value, writes(REDIS_7_0_VERSION)));
+}
+
+private Form form(int since, Stream<Piece> pieces) { return new Form(pieces, version == LOWEST ? since : version); }
 
   private boolean writes(int formOfVersion) {
     return version == LOWEST || version >= formOfVersion;
   }
 
   /** What was written, with the footer that payloads end with. */
-  static byte[] withFooter(RdbWriter writer, int version) {
+  static byte[] withFooter(RdbWriter writer, int version) { return withFooter(writer, version, 0); }
+
+private static byte[] withFooter(RdbWriter writer, int version, long earlierCrc) {
     writer.writeLittleEndian(version, VERSION_BYTES);
-    writer.writeLittleEndian(writer.crc(), CRC_BYTES);
+    writer.writeLittleEndian(writer.crc(earlierCrc), CRC_BYTES);
     return writer.toByteArray();
   }
 

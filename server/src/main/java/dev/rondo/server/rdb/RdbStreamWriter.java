@@ -1,6 +1,10 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.rdb.RestoredValue.StreamValue;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.Stream;
+import dev.rondo.server.rdb.RdbWriter.Piece;
+import  dev.rondo.server.rdb.RestoredValue.StreamValue;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamId;
@@ -28,15 +32,15 @@ final class RdbStreamWriter {
   private RdbStreamWriter() {}
 
   /**
-   * Writes the type byte and the stream.
+   * The type byte and the stream.
    *
    * @param figures whether to write it as Redis 7.0, with all figures, or as Redis 5
    */
-  static void write(StreamValue stream, boolean figures, RdbWriter into) {
-    into.writeByte(figures ? RdbType.STREAM_2 : RdbType.STREAM_1);
-    List<Block> blocks = blocks(stream.entries());
-    into.writeLength(blocks.size());
-    blocks.forEach(block -> block.write(into));
+  static Stream<Piece> pieces(StreamValue stream, boolean figures) {
+Piece header = into -> { into.writeByte(figures ? RdbType.STREAM_2 : RdbType.STREAM_1); into.writeLength(blocks(stream.entries()).count()); };
+return Stream.concat(Stream.concat(Stream.of(header), blocks(stream.entries())), Stream.<Piece>of(into -> writeEnd(stream, figures, into))); }
+
+private static void writeEnd(StreamValue stream, boolean figures, RdbWriter into) {
     StreamId first = stream.entries().isEmpty() ? StreamId.MIN : stream.entries().get(0).getKey();
     into.writeLength(stream.entries().size());
     writeId(stream.figures().lastId(), into);
@@ -87,30 +91,30 @@ final class RdbStreamWriter {
     }
   }
 
-  private static List<Block> blocks(List<Map.Entry<StreamId, List<byte[]>>> entries) {
-    List<Block> blocks = new ArrayList<>();
-    Block last = null;
-    for (Map.Entry<StreamId, List<byte[]>> entry : entries) {
-      if (last == null || !last.hasRoomFor(entry.getValue())) {
-        last = new Block(entry.getKey(), entry.getValue());
-        blocks.add(last);
-      }
-      last.add(entry.getKey(), entry.getValue());
-    }
-    return blocks;
-  }
+  private static Stream<Block> blocks(List<Map.Entry<StreamId, List<byte[]>>> entries) {
+return Stream.iterate(block(entries, 0), Objects::nonNull, last -> block(entries, last.first + last.count)); }
+
+/** The block that begins with an entry; null after the last entry. */
+private static @Nullable Block block(List<Map.Entry<StreamId, List<byte[]>>> entries, int first) {
+Block block = null;
+for (Map.Entry<StreamId, List<byte[]>> entry : entries.subList(first, entries.size())) {
+ if (block == null) { block = new Block(first, entry.getKey(), entry.getValue()); }
+ else if (!block.hasRoomFor(entry.getValue())) { break; }
+ block.add(entry.getKey(), entry.getValue()); }
+return block; }
 
   /** Entries in one listpack: the first one's id and fields stand for what others share. */
-  private static final class Block {
+  private static final class Block implements Piece {
     private static final int DELETED = 0;
     private static final int END_OF_MASTER = 0;
 
-    private final StreamId master;
+    private final int first;
+private final StreamId master;
     private final List<byte[]> masterFields;
     private final PackedWriter body = new PackedWriter();
     private int count;
 
-    Block(StreamId master, List<byte[]> fieldsAndValues) {
+    Block(int first, StreamId master, List<byte[]> fieldsAndValues) { this.first = first;
       this.master = master;
       this.masterFields = fields(fieldsAndValues);
       body.add(DELETED);
@@ -155,7 +159,7 @@ final class RdbStreamWriter {
               .allMatch(i -> Arrays.equals(fields.get(i), masterFields.get(i)));
     }
 
-    void write(RdbWriter into) {
+    @Override public void writeTo(RdbWriter into) {
       RdbWriter key = new RdbWriter(StreamId.BYTES);
       writeRawId(master, key);
       into.writeString(key.toByteArray());

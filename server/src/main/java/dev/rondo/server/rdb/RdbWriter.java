@@ -19,7 +19,10 @@ final class RdbWriter {
   /** Compression must save this many bytes to be used. */
   private static final int MIN_SAVING = 4;
 
-  private byte[] buffer;
+  /** A small part of a value. */
+interface Piece { void writeTo(RdbWriter into); }
+
+private byte[] buffer;
   private int size;
 
   RdbWriter(int expectedBytes) {
@@ -77,7 +80,10 @@ final class RdbWriter {
     }
   }
 
-  /** How many bytes were written so far. */
+  /** Drops the bytes written so far. */
+void clear() { size = 0; }
+
+/** How many bytes were written so far. */
   int size() {
     return size;
   }
@@ -87,9 +93,8 @@ final class RdbWriter {
     return Arrays.copyOf(buffer, size);
   }
 
-  /** The check of the bytes written so far. */
-  long crc() {
-    return Crc64.of(buffer, 0, size);
+  /** The check of earlier bytes, 0 for none, continued with those written so far. */
+long crc(long earlier) { return Crc64.continued(earlier, buffer, 0, size);
   }
 
   private boolean writeAsInteger(byte[] string) {

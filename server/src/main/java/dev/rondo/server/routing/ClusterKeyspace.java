@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import java.util.function.Supplier;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
@@ -199,8 +200,9 @@ public final class ClusterKeyspace implements Keyspace {
     return local.sizeWithExpiry(database);
   }
 
-  @Override
-  public int replicas() {
+  @Override public <T> void execute(Supplier<T> work, Completion<T> done) { local.execute(work, done); }
+
+@Override public int replicas() {
     return coordinator.replicas();
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import java.util.stream.IntStream;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Murmur3;
 import dev.rondo.storage.version.Dot;
@@ -174,6 +175,10 @@ public abstract sealed class MapElements implements Elements
 
   /** When the fields of a hash expire. */
   public abstract HashFields.Expiries fieldExpiries();
+
+/** The indexes of a hash's fields that have expired, ascending. */
+public int[] expiredFields(long nowMillis) {
+ return IntStream.range(0, size()).filter(i -> HashFields.expireAtMillis(value(i)) < nowMillis).toArray(); }
 
   /**
    * These elements after some edits, which replace all siblings of the edited elements.

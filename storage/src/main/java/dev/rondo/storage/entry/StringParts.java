@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StringParts {
   /** How long a part is. */
-  static final int BYTES = 4096;
+  public static final int BYTES = 4096;
 
   /** Shorter strings are not divided. */
   public static final int MIN_STRING_BYTES = 64 << 10;

@@ -134,7 +134,10 @@ public final class TreeElements extends MapElements {
     return resident;
   }
 
-  /** The same elements, with pages read from elsewhere. */
+  /** Keeps the result of a read usable until the returned task is run, whatever happens to its row. */
+public Runnable pin() { return resident ? () -> {} : elements.pin(); }
+
+/** The same elements, with pages read from elsewhere. */
   public TreeElements from(PageSource source) {
     return with(collection, elements.from(source), byValue == null ? null : byValue.from(source));
   }
@@ -331,7 +334,9 @@ public final class TreeElements extends MapElements {
     return new HashFields.Expiries(all.firstEndMillis(), all.lastEndMillis());
   }
 
-  // Changes.
+  @Override public int[] expiredFields(long nowMillis) { return elements.endedBefore(nowMillis); }
+
+// Changes.
 
   @Override
   public Elements edit(ElementEdits edits, Dot dot) {

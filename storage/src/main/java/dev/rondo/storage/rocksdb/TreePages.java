@@ -1,5 +1,8 @@
 package dev.rondo.storage.rocksdb;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import dev.rondo.storage.store.Mutation.Outcome;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.rondo.storage.StoreException;
@@ -149,7 +152,9 @@ final class TreePages {
   }
 
   /** An entry whose pages are read from a snapshot. */
-  private final class Pinned implements StoreTransaction.Held {
+  private final class Pinned implements StoreTransaction.Held, PageSource {
+private final AtomicInteger users = new AtomicInteger(1);
+private final AtomicBoolean isClosed = new AtomicBoolean();
     private final Snapshot snapshot;
     private final ReadOptions asOfThen;
     private final Source source;
@@ -160,7 +165,7 @@ final class TreePages {
       snapshot = files.snapshot();
       asOfThen = new ReadOptions().setSnapshot(snapshot);
       source = new Source(physical, tree.collection(), asOfThen);
-      entry = current.with(tree.from(source));
+      entry = current.with(tree.from(this));
     }
 
     @Override
@@ -169,11 +174,18 @@ final class TreePages {
     }
 
     @Override
-    public void close() {
-      source.closed = true;
-      asOfThen.close();
-      files.release(snapshot);
-    }
+    public Page load(long id) { return source.load(id); }
+
+@Override public Runnable pin() {
+ if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) { throw new IllegalStateException("the snapshot was released"); }
+ return this::release;
+}
+
+@Override public void close() { if (isClosed.compareAndSet(false, true)) { release(); } }
+
+private void release() {
+ if (users.decrementAndGet() == 0) { source.closed = true; asOfThen.close(); files.release(snapshot); }
+}
   }
 
   /** Where one tree's pages are read from. */
@@ -210,7 +222,9 @@ final class TreePages {
       return page;
     }
 
-    /** A collection is unreadable if one of its pages is. */
+    @Override public Runnable pin() { throw new IllegalStateException("these pages can only be read under the lock of their row"); }
+
+/** A collection is unreadable if one of its pages is. */
     private Page read(long id) {
       byte[] bytes = null;
       try {

@@ -15,4 +15,11 @@ public interface PageSource {
    *     because the tree was changed
    */
   Page load(long id);
+
+/**
+ * Keeps the pages readable after the call that passed their tree has returned.
+ *
+ * @return ends that; to be run once
+ */
+default Runnable pin() { return () -> {}; }
 }

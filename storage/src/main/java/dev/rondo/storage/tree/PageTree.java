@@ -1,5 +1,6 @@
 package dev.rondo.storage.tree;
 
+import java.util.stream.IntStream;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.nio.ByteBuffer;
@@ -50,7 +51,10 @@ public final class PageTree {
     return new PageTree(root, otherSource, measure, heldBytes);
   }
 
-  /** The summary of all elements. */
+  /** See {@link PageSource#pin}. */
+public Runnable pin() { return source.pin(); }
+
+/** The summary of all elements. */
   public Summary summary() {
     return root.summary();
   }
@@ -126,7 +130,23 @@ public final class PageTree {
     return new Element(spot.leaf().keys()[index], spot.leaf().values()[index]);
   }
 
-  private Spot spotOf(int place) {
+  /** The places of the elements that end before a time, ascending. Reads no other leaves. */
+public int[] endedBefore(long millis) {
+ IntStream.Builder places = IntStream.builder();
+ findEnded(root, 0, millis, places);
+ return places.build().toArray(); }
+
+private void findEnded(PageRef ref, int first, long millis, IntConsumer places) {
+ if (ref.summary().firstEndMillis() >= millis) { return; }
+ Page page = ref.page(source);
+ if (page instanceof Inner inner) {
+  int place = first;
+  for (PageRef child : inner.children()) { findEnded(child, place, millis, places); place += child.summary().count(); }
+ } else if (page instanceof Leaf leaf) {
+  for (int i = 0; i < leaf.size(); i++) {
+   if (measure.of(leaf.keys()[i], leaf.values()[i]).firstEndMillis() < millis) { places.accept(first + i); } } } }
+
+private Spot spotOf(int place) {
     if (place < 0 || place >= size()) {
       throw new IndexOutOfBoundsException("place " + place + " of " + size());
     }

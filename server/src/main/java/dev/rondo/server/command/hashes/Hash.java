@@ -1,5 +1,6 @@
 package dev.rondo.server.command.hashes;
 
+import dev.rondo.storage.entry.LiveFields;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.storage.entry.DataType;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Hash {
   private final @Nullable MapElements elements;
   private final long nowMillis;
-  private int @Nullable [] live;
+  private @Nullable LiveFields live;
 
   private Hash(@Nullable MapElements elements, long nowMillis) {
     this.elements = elements;
@@ -38,7 +39,7 @@ final class Hash {
     if (elements == null) {
       return 0;
     }
-    return hasExpired(elements) ? live(elements).length : elements.size();
+    return hasExpired(elements) ? live(elements).size() : elements.size();
   }
 
   boolean contains(byte[] field) {
@@ -93,11 +94,7 @@ final class Hash {
   ElementEdits edits() {
     ElementEdits edits = new ElementEdits();
     if (elements != null && hasExpired(elements)) {
-      for (int i = 0; i < elements.size(); i++) {
-        if (isExpired(elements.value(i))) {
-          edits.remove(elements.key(i));
-        }
-      }
+      for (int place : elements.expiredFields(nowMillis)) { edits.remove(elements.key(place)); }
     }
     return edits;
   }
@@ -115,7 +112,7 @@ final class Hash {
   }
 
   private int place(MapElements all, int i) {
-    return hasExpired(all) ? live(all)[i] : i;
+    return hasExpired(all) ? live(all).place(i) : i;
   }
 
   private boolean hasExpired(MapElements all) {
@@ -126,12 +123,6 @@ final class Hash {
     return HashFields.expireAtMillis(stored) < nowMillis;
   }
 
-  private int[] live(MapElements all) {
-    int[] places = live;
-    if (places == null) {
-      places = IntStream.range(0, all.size()).filter(this::isLive).toArray();
-      live = places;
-    }
-    return places;
+  private LiveFields live(MapElements all) { if (live == null) { live = new LiveFields(all, nowMillis); } return live;
   }
 }

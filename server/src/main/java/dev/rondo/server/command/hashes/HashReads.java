@@ -1,5 +1,6 @@
 package dev.rondo.server.command.hashes;
 
+import dev.rondo.server.command.LongReply;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.CommandException;
@@ -66,46 +67,26 @@ final class HashReads {
   }
 
   /** HGETALL key. */
-  void hgetall(Invocation call) {
-    read(
-        call,
-        (hash, out) -> {
-          int size = hash.size();
-          out.map(size);
-          for (int i = 0; i < size; i++) {
-            out.bulk(hash.field(i));
-            hash.writeValue(i, out);
-          }
-        });
-  }
+  void hgetall(Invocation call) { readAll(call, true, true); }
 
-  /** HKEYS key. */
-  void hkeys(Invocation call) {
-    read(
-        call,
-        (hash, out) -> {
-          int size = hash.size();
-          out.array(size);
-          for (int i = 0; i < size; i++) {
-            out.bulk(hash.field(i));
-          }
-        });
-  }
+/** HKEYS key. */
+void hkeys(Invocation call) { readAll(call, true, false); }
 
-  /** HVALS key. */
-  void hvals(Invocation call) {
-    read(
-        call,
-        (hash, out) -> {
-          int size = hash.size();
-          out.array(size);
-          for (int i = 0; i < size; i++) {
-            hash.writeValue(i, out);
-          }
-        });
-  }
+/** HVALS key. */
+void hvals(Invocation call) { readAll(call, false, true); }
 
-  /** HRANDFIELD key [count [WITHVALUES]]. */
+private void readAll(Invocation call, boolean fields, boolean values) {
+ call.readLong(call.key(1), entry -> {
+  Hash hash = Hash.of(entry, clock.millis());
+  int size = hash.size();
+  return LongReply.of(fields && values ? out -> out.map(size) : out -> out.array(size), size, (out, i) -> {
+    if (fields) { out.bulk(hash.field(i)); }
+    if (values) { hash.writeValue(i, out); }
+  });
+ });
+}
+
+/** HRANDFIELD key [count [WITHVALUES]]. */
   void hrandfield(Invocation call) {
     RandomGenerator draws = new SplittableRandom(random.nextLong());
     if (call.argumentCount() == 2) {

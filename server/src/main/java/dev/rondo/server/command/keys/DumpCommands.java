@@ -1,5 +1,7 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.LongReply;
 import static dev.rondo.server.command.CommandFlag.ASKING;
 import static dev.rondo.server.command.CommandFlag.DENYOOM;
 import static dev.rondo.server.command.CommandFlag.READONLY;
@@ -80,9 +82,8 @@ final class DumpCommands {
           if (entry == null || entry.isExpired(nowMillis)) {
             out.nil();
           } else {
-            out.bulk(payloads.dump(DumpedValue.of(entry, nowMillis)));
-          }
-        });
+            out.bulk(payloads.dump(DumpedValue.of(entry, nowMillis))); } }, entry -> { long nowMillis = clock.millis();
+return entry.isExpired(nowMillis) ? LongReply.of(ReplyWriter::nil) : new LongDump(payloads, entry, nowMillis); });
   }
 
   private void restore(Invocation call) {

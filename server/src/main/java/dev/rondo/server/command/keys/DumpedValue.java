@@ -1,5 +1,7 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.storage.entry.LiveFields;
+import dev.rondo.server.command.LazyList;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.server.command.streams.StreamDump;
@@ -29,21 +31,25 @@ final class DumpedValue {
 
   /** The value a loaded entry shows; of a hash, the fields that have not expired. */
   static RestoredValue of(Entry entry, long nowMillis) {
+if (entry.type() != DataType.STRING && entry.shownElements() instanceof MapElements elements) { elements.requireFitsMemory(); }
+return ofAnySize(entry, nowMillis); }
+
+/** As {@link #of}, for a payload that is written in parts. */
+static RestoredValue ofAnySize(Entry entry, long nowMillis) {
     if (entry.type() == DataType.STRING
         || !(entry.shownElements() instanceof MapElements elements)) {
       return new StringValue(entry.stringValue());
     }
-    elements.requireFitsMemory();
     return switch (entry.type()) {
       case HASH -> hash(elements, nowMillis);
       case LIST -> {
         ListItems items = ListItems.of(entry);
-        yield new ListValue(each(items.size(), items::get));
+        yield new ListValue(new LazyList<>(items.size(), items::get));
       }
-      case SET -> new SetValue(each(elements.size(), elements::key));
+      case SET -> new SetValue(new LazyList<>(elements.size(), elements::key));
       case SORTED_SET ->
           new SortedSetValue(
-              each(
+              new LazyList<>(
                   elements.size(),
                   i -> Map.entry(elements.key(i), Scores.decode(elements.value(i)))));
       case STREAM -> StreamDump.of(entry);
@@ -52,21 +58,11 @@ final class DumpedValue {
   }
 
   private static HashValue hash(MapElements fields, long nowMillis) {
-    return new HashValue(
-        IntStream.range(0, fields.size())
-            .filter(i -> HashFields.expireAtMillis(fields.value(i)) >= nowMillis)
-            .mapToObj(
-                i ->
-                    new HashValue.Field(
-                        fields.key(i),
-                        HashFields.value(fields.value(i)),
-                        HashFields.expireAtMillis(fields.value(i))))
-            .toList());
-  }
-
-  private static <T> List<T> each(int size, IntFunction<T> part) {
-    return IntStream.range(0, size).mapToObj(part).toList();
-  }
+    LiveFields live = new LiveFields(fields, nowMillis);
+return new HashValue(new LazyList<>(live.size(), i -> {
+ int place = live.place(i);
+ byte[] stored = fields.value(place);
+ return new HashValue.Field(fields.key(place), HashFields.value(stored), HashFields.expireAtMillis(stored)); })); }
 
   /** Lets a key hold a value, with this expiry. */
   static <T> Change<T> put(T result, RestoredValue value, long expireAtMillis) {

@@ -49,7 +49,7 @@ public record Encodings(
   String of(Entry entry) {
     if (entry.type() == DataType.STRING
         || !(entry.shownElements() instanceof MapElements elements)) {
-      return ofString(entry.stringValue());
+      return entry.stringLength() > MAX_EMBEDDED_BYTES ? "raw" : ofShortString(entry.stringValue());
     }
     return switch (entry.type()) {
       case HASH -> ofHash(elements);
@@ -62,11 +62,7 @@ public record Encodings(
     };
   }
 
-  private static String ofString(byte[] value) {
-    if (Numbers.isLong(value)) {
-      return "int";
-    }
-    return value.length <= MAX_EMBEDDED_BYTES ? "embstr" : "raw";
+  private static String ofShortString(byte[] value) { return Numbers.isLong(value) ? "int" : "embstr";
   }
 
   private String ofHash(MapElements fields) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.storage.entry.SingleElement;
 import static dev.rondo.server.command.CommandFlag.LOADING;
 import static dev.rondo.server.command.CommandFlag.READONLY;
 import static dev.rondo.server.command.CommandFlag.STALE;
@@ -117,7 +118,7 @@ final class ObjectCommands {
   }
 
   private static boolean isShared(Entry entry) {
-    if (entry.type() != DataType.STRING || !Numbers.isLong(entry.stringValue())) {
+    if (!(entry.shownElements() instanceof SingleElement) || !Numbers.isLong(entry.stringValue())) {
       return false;
     }
     long number = Numbers.parseLong(entry.stringValue());

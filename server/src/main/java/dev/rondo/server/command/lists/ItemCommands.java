@@ -1,5 +1,6 @@
 package dev.rondo.server.command.lists;
 
+import dev.rondo.server.command.LongReply;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.server.command.CommandException;
@@ -51,16 +52,11 @@ final class ItemCommands {
   static void lrange(Invocation call) {
     long start = Numbers.parseLong(call.argument(2));
     long end = Numbers.parseLong(call.argument(3));
-    call.read(
-        call.key(1),
-        (entry, out) -> {
-          ListItems list = ListItems.of(entry);
-          Ranges.Span span = Ranges.within(start, end, list.size());
-          out.array((int) span.length());
-          for (int item = (int) span.from(); item < span.toExclusive(); item++) {
-            out.bulk(list.get(item));
-          }
-        });
+    call.readLong(call.key(1), entry -> { ListItems list = ListItems.of(entry);
+Ranges.Span span = Ranges.within(start, end, list.size());
+int count = (int) span.length();
+return LongReply.of(out -> out.array(count), count, (out, i) -> out.bulk(list.get((int) span.from() + i)));
+});
   }
 
   /** The index is looked at only when there is a list. */

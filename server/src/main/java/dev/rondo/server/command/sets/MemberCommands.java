@@ -1,5 +1,6 @@
 package dev.rondo.server.command.sets;
 
+import dev.rondo.server.command.LongReply;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -125,16 +126,9 @@ final class MemberCommands {
 
   /** SMEMBERS key. */
   static void smembers(Invocation call) {
-    call.read(
-        call.key(1),
-        (entry, out) -> {
-          MapElements members = membersOrNull(entry);
-          int size = members == null ? 0 : members.size();
-          out.set(size);
-          for (int i = 0; i < size && members != null; i++) {
-            out.bulk(members.key(i));
-          }
-        });
+call.readLong(call.key(1), entry -> { MapElements members = membersOrNull(entry);
+return members == null ? LongReply.of(out -> out.set(0)) : LongReply.of(out -> out.set(members.size()), members.size(), (out, i) -> out.bulk(members.key(i)));
+});
   }
 
   /** SSCAN key cursor [MATCH pattern] [COUNT count]. */

@@ -23,12 +23,8 @@ final class RangeCommands {
   static Handler show(Form form) {
     return call -> {
       RangeQuery query = RangeQuery.parse(call.arguments(), 2, form);
-      call.read(
-          call.key(1),
-          (entry, out) -> {
-            SortedSet set = SortedSet.of(entry);
-            ScoredReplies.write(set, query.in(set), query.reverse(), query.withScores(), out);
-          });
+      call.readLong(call.key(1), entry -> { SortedSet set = SortedSet.of(entry);
+return ScoredReplies.of(set, query.in(set), query.reverse(), query.withScores()); });
     };
   }
 

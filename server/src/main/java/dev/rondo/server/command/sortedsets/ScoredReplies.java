@@ -1,5 +1,6 @@
 package dev.rondo.server.command.sortedsets;
 
+import dev.rondo.server.command.LongReply;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import java.util.List;
@@ -11,15 +12,11 @@ import java.util.List;
 final class ScoredReplies {
   private ScoredReplies() {}
 
-  /** Writes a span of a sorted set. */
-  static void write(
-      SortedSet set, RankSpan span, boolean reverse, boolean withScores, ReplyWriter out) {
-    header(span.length(), withScores, out);
-    for (int i = 0; i < span.length(); i++) {
-      int rank = reverse ? span.toExclusive() - 1 - i : span.from() + i;
-      write(set.member(rank), set.score(rank), withScores, out);
-    }
-  }
+  /** A span of a sorted set. */
+static LongReply of(SortedSet set, RankSpan span, boolean reverse, boolean withScores) {
+return LongReply.of(out -> header(span.length(), withScores, out), span.length(), (out, i) -> {
+int rank = reverse ? span.toExclusive() - 1 - i : span.from() + i;
+write(set.member(rank), set.score(rank), withScores, out); }); }
 
   /** Writes members in the order given. */
   static void write(List<ScoredMember> members, boolean withScores, ReplyWriter out) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.command.streams;
 
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.LongReply;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
@@ -101,18 +103,10 @@ final class EntryCommands {
         count = Math.max(0, Numbers.parseLong(call.argument(i + 1)));
       }
       long wanted = count;
-      call.read(
-          call.key(1),
-          (entry, out) -> {
-            StreamView stream = StreamView.of(entry);
-            if (!stream.exists()) {
-              out.emptyArray();
-            } else if (wanted == 0) {
-              out.nilArray();
-            } else {
-              StreamEntry.writeAll(stream.range(from, to, Math.max(0, wanted), reversed), out);
-            }
-          });
+call.readLong(call.key(1), entry -> { StreamView stream = StreamView.of(entry);
+if (stream.exists() && wanted == 0) { return LongReply.of(ReplyWriter::nilArray); }
+List<StreamEntry> range = stream.lazyRange(from, to, Math.max(0, wanted), reversed);
+return LongReply.of(out -> out.array(range.size()), range.size(), (out, i) -> range.get(i).write(out)); });
     };
   }
 

@@ -1,5 +1,7 @@
 package dev.rondo.server.command.streams;
 
+import java.util.Objects;
+import dev.rondo.server.command.LazyList;
 import dev.rondo.server.command.streams.GroupView.Consumer;
 import dev.rondo.server.command.streams.GroupView.Pending;
 import dev.rondo.server.rdb.RestoredValue.StreamValue;
@@ -18,20 +20,14 @@ public final class StreamDump {
   private StreamDump() {}
 
   /**
-   * The stream that an entry shows.
+   * The stream that an entry shows; usable only as long as the entry is.
    *
    * @throws dev.rondo.server.command.CommandException WRONGTYPE when it holds something else
    */
   public static StreamValue of(Entry entry) {
     StreamView stream = StreamView.of(entry);
-    List<Map.Entry<StreamId, List<byte[]>>> entries = new ArrayList<>(stream.length());
-    for (StreamEntry each : stream.range(StreamId.MIN, StreamId.MAX, 0, false)) {
-      byte[] stored = each.stored();
-      if (stored != null) {
-        entries.add(Map.entry(each.id(), StreamFields.decode(stored)));
-      }
-    }
-    return new StreamValue(
+    List<Map.Entry<StreamId, List<byte[]>>> entries = new LazyList<>(stream.length(), i -> Map.entry(stream.id(i), StreamFields.decode(Objects.requireNonNull(stream.entry(i).stored()))));
+return new StreamValue(
         entries, stream.figures(), stream.groups().stream().map(StreamDump::group).toList());
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.streams;
 
+import dev.rondo.server.command.LazyList;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -109,16 +110,16 @@ final class StreamView {
    * @param count how many at most, the lowest ones, or reversed the highest ones; 0 for all
    */
   List<StreamEntry> range(StreamId from, StreamId to, long count, boolean reversed) {
+return new ArrayList<>(lazyRange(from, to, count, reversed)); }
+
+/** As {@link #range}; usable only as long as the stream is. */
+List<StreamEntry> lazyRange(StreamId from, StreamId to, long count, boolean reversed) {
     int begin = countBelow(from);
     StreamId behind = to.nextOrNull();
     int end = behind == null ? length() : countBelow(behind);
     long found = Math.max(0, end - begin);
     int taken = (int) (count > 0 ? Math.min(count, found) : found);
-    List<StreamEntry> entries = new ArrayList<>(taken);
-    for (int i = 0; i < taken; i++) {
-      entries.add(entry(reversed ? end - 1 - i : begin + i));
-    }
-    return entries;
+    return new LazyList<>(taken, i -> entry(reversed ? end - 1 - i : begin + i));
   }
 
   /** Entries above an id; as {@link #range}. */

@@ -1,5 +1,8 @@
 package dev.rondo.server.command.strings;
 
+import dev.rondo.server.command.LongReply;
+import dev.rondo.storage.entry.StringParts;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.resp.ReplyWriter;
@@ -16,7 +19,7 @@ final class GetCommand {
 
   /** GET key. */
   static void get(Invocation call) {
-    call.read(call.key(1), GetCommand::writeValue);
+    call.read(call.key(1), GetCommand::writeValue, GetCommand::inParts);
   }
 
   /** GETDEL key. */
@@ -83,7 +86,18 @@ final class GetCommand {
     return Change.keep(Optional.empty(), KeyEvent.MISSED);
   }
 
-  private static void writeValue(@Nullable Entry entry, ReplyWriter out) {
+  private static LongReply inParts(Entry entry) {
+ if (entry.type() != DataType.STRING) { throw CommandException.wrongType(); }
+ long length = entry.stringLength();
+ int parts = (int) (length / StringParts.BYTES) + 1;
+ return LongReply.of(out -> LongReply.beginBulk(length, out), parts, (out, i) -> {
+  long from = (long) i * StringParts.BYTES;
+  out.encoded(entry.stringRange(from, Math.min(length, from + StringParts.BYTES)));
+  if (i == parts - 1) { LongReply.endBulk(out); }
+ });
+}
+
+private static void writeValue(@Nullable Entry entry, ReplyWriter out) {
     Strings.writeBulk(Strings.valueOrNull(entry), out);
   }
 }

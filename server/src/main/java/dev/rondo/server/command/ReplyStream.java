@@ -1,0 +1,111 @@
+package dev.rondo.server.command;
+
+import dev.rondo.storage.entry.StringParts;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.storage.entry.TreeElements;
+import java.util.List;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import org.slf4j.Logger;
+import dev.rondo.resp.ReplyBuffer;
+import org.slf4j.LoggerFactory;
+import dev.rondo.storage.Completion;
+import dev.rondo.resp.RespVersion;
+import dev.rondo.storage.entry.MapElements;
+/**
+ * Sends a {@link LongReply} in parts. Each part is read on a thread of the store when the client
+ * has taken the earlier ones. All parts show the value as it was when the command ran.
+ */
+final class ReplyStream implements Completion<List<byte[]>> {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplyStream.class);
+
+  /** Elements of up to this weight are answered at once: some thousands of small ones. */
+  private static final long MAX_SHORT_BYTES = 512 << 10;
+
+  private static final int PART_BYTES = 64 << 10;
+
+  private final Invocation call;
+  private final StreamTarget target;
+  private final LongReply reply;
+  private final RespVersion version;
+  private final Runnable unpin;
+  private boolean isBegun;
+  private boolean hasMore = true;
+
+  /** To be called while the entry can be read. */
+  ReplyStream(Invocation call, StreamTarget target, Entry entry, LongReply reply) {
+    this.call = call;
+    this.target = target;
+    this.reply = reply;
+    this.version = call.session().respVersion();
+    this.unpin = entry.elements() instanceof TreeElements tree ? tree.pin() : () -> {};
+  }
+
+  /** About how many bytes of memory some elements of an entry take; 0 for a whole string. */
+  static long weightBytes(Entry entry, int elements) {
+    if (!(entry.elements() instanceof MapElements all)) {
+      return 0;
+    }
+    if (entry.type() == DataType.STRING) {
+      return (long) elements * StringParts.BYTES; // parts of zeros are not stored
+    }
+    return all.weightBytes() / all.size() * Math.min(elements, all.size());
+  }
+
+  /** Whether a reply with so many elements of an entry is sent in parts. */
+  static boolean isLong(Entry entry, int elements) {
+    return weightBytes(entry, elements) > MAX_SHORT_BYTES;
+  }
+
+  void start() {
+    target.deliverPart(out -> {}, this::next);
+  }
+
+  private void next(boolean isConnected) {
+    if (isConnected) {
+      call.keyspace().execute(this::readPart, this);
+    } else {
+      unpin.run();
+    }
+  }
+
+  private List<byte[]> readPart() {
+    ReplyBuffer buffer = call.session().connection().newReplyBuffer();
+    try {
+      ReplyWriter out = new ReplyWriter(buffer, version);
+      while (hasMore && buffer.readableBytes() < PART_BYTES) {
+        hasMore = reply.writeNext(out);
+      }
+      return buffer.takeParts();
+    } finally {
+      buffer.release();
+    }
+  }
+
+  @Override
+  public void success(List<byte[]> part) {
+    isBegun = true;
+    target.deliverPart(out -> call.writePart(part, out), hasMore ? this::next : this::end);
+  }
+
+  private void end(boolean isConnected) {
+    unpin.run();
+    if (isConnected) {
+      call.reply(out -> {});
+    }
+  }
+
+  @Override
+  public void failure(Throwable cause) {
+    unpin.run();
+    if (isBegun) {
+      // the protocol has no error in the middle of a reply
+      ClientConnection connection = call.session().connection();
+      LOG.warn("client {} is disconnected: its reply failed", connection.remoteAddress(), cause);
+      connection.closeNow();
+    } else {
+      call.fail(cause);
+    }
+  }
+}
