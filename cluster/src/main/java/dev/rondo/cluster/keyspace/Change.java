@@ -74,6 +74,13 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   public record PutCollection(DataType type, ElementEdits edits, long expireAtMillis)
       implements Effect {}
 
+  /**
+   * The key takes the elements of an entry without copying them, whatever it was: those of a draft,
+   * or those that {@link Transaction.View#canMove can move}. Only on a single node, because the
+   * elements keep their dots.
+   */
+  public record Adopt(Entry source, long expireAtMillis) implements Effect {}
+
   /** The key keeps its contents and gets this expiry, or none with {@link Entry#NO_EXPIRY}. */
   public record Expire(long expireAtMillis) implements Effect {}
 
@@ -155,6 +162,12 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
         ? putCollection(
             result, source.type(), ElementEdits.copyOf(elements), source.expireAtMillis())
         : putString(result, source.stringValue(), source.expireAtMillis());
+  }
+
+  /** See {@link Adopt}. */
+  public static <T extends @Nullable Object> Change<T> adopt(
+      T result, Entry source, long expireAtMillis) {
+    return new Change<>(result, new Adopt(source, expireAtMillis));
   }
 
   /** Sets or removes the expiry. */

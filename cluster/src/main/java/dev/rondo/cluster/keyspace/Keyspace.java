@@ -1,6 +1,5 @@
 package dev.rondo.cluster.keyspace;
 
-import java.util.function.Supplier;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -8,6 +7,7 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +59,11 @@ public interface Keyspace {
   }
 
   /** Runs work that may wait for the disk, such as reading a pinned collection. */
-default <T> void execute(Supplier<T> work, Completion<T> done) {
- done.failure(new UnsupportedOperationException("this keyspace has no threads"));
-}
+  default <T> void execute(Supplier<T> work, Completion<T> done) {
+    done.failure(new UnsupportedOperationException("this keyspace has no threads"));
+  }
 
-/** Changes a key atomically. */
+  /** Changes a key atomically. */
   <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done);
 

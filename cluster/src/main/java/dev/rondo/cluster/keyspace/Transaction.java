@@ -124,6 +124,14 @@ public interface Transaction<T extends @Nullable Object> {
     /** Changes a key. It must be one that was named. */
     <T extends @Nullable Object> T update(Key key, Update<T> update);
 
+    /**
+     * Whether another key can {@linkplain Change#adopt adopt} an entry right after its own key was
+     * deleted.
+     */
+    default boolean canMove(Entry entry) {
+      return false;
+    }
+
     /** Publishes an event of a key that does not come from a change. */
     void happened(Key key, KeyEvent event);
 

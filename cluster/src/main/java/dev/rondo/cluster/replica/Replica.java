@@ -1,6 +1,5 @@
 package dev.rondo.cluster.replica;
 
-import java.util.function.Supplier;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Authority;
@@ -14,6 +13,7 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
@@ -24,6 +24,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,6 +175,17 @@ public final class Replica implements Keyspace {
     listener = newListener;
   }
 
+  /** Whether this node is not part of a cluster. */
+  public boolean isSingle() {
+    return versioning.deletions() == Deletions.PURGE;
+  }
+
+  /** Begins to build a large collection for a key of a single node; may wait for the disk. */
+  public NewCollection newCollection(Key key, DataType type) {
+    return new NewCollection(
+        store.draft(key), type, new Dot(versioning.actor(), 1, nextHybridTime()));
+  }
+
   PutListener listener() {
     return listener;
   }
@@ -202,9 +215,13 @@ public final class Replica implements Keyspace {
     }
   }
 
-  @Override public <T> void execute(Supplier<T> work, Completion<T> done) { store.execute(work, done); }
+  @Override
+  public <T> void execute(Supplier<T> work, Completion<T> done) {
+    store.execute(work, done);
+  }
 
-@Override public int replicas() {
+  @Override
+  public int replicas() {
     return 1;
   }
 

@@ -118,6 +118,11 @@ final class TransactionView implements Transaction.View {
   }
 
   @Override
+  public boolean canMove(Entry entry) {
+    return replica.isSingle() && rows.canMove(entry);
+  }
+
+  @Override
   public void happened(Key key, KeyEvent event) {
     attempt.happened(key, event);
   }

@@ -136,6 +136,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return newContents(
           stored, current, put.expireAtMillis(), put.type(), dot -> contents(put, dot));
     }
+    if (effect instanceof Change.Adopt adopt) {
+      return adopted(stored, current, adopt);
+    }
     if (effect instanceof Change.Expire expire && nowMillis <= expire.expireAtMillis()) {
       return withExpiry(current, expire);
     }
@@ -196,6 +199,22 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
         expireAtMillis != Entry.NO_EXPIRY || (stored != null && stored.expiryHybridTime() != 0);
     long created = current == null ? HybridClock.millisOf(time) : current.createdMillis();
     return new Entry(type, next, expireAtMillis, expirySet ? time : 0, created, elements);
+  }
+
+  /** The elements keep their times, so the time of the expiry distinguishes the new version. */
+  private Entry adopted(@Nullable Entry stored, @Nullable Entry current, Change.Adopt adopt) {
+    Entry source = adopt.source();
+    VectorClock seen = stored == null ? source.clock() : stored.clock().merge(source.clock());
+    versioning.clock().observe(source.latestHybridTime());
+    long time = timeAfter(stored);
+    long created = current == null ? HybridClock.millisOf(time) : current.createdMillis();
+    return new Entry(
+        source.type(),
+        versioning.advance(seen, time, nowMillis),
+        adopt.expireAtMillis(),
+        time,
+        created,
+        source.elements());
   }
 
   private @Nullable Entry edited(

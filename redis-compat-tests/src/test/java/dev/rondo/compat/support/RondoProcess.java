@@ -118,7 +118,12 @@ public final class RondoProcess extends ServerProcess {
 
   /** Runs a command of the command line, such as {@code status}, to its end. */
   public static Program.Result command(Duration limit, String... words) {
-    return Program.run(limit, "", cli(words));
+    return Program.run(limit, "", cli("1g", words));
+  }
+
+  /** The same with a heap of this size. */
+  public static Program.Result command(String heap, Duration limit, String... words) {
+    return Program.run(limit, "", cli(heap, words));
   }
 
   /**
@@ -129,7 +134,7 @@ public final class RondoProcess extends ServerProcess {
   public static Process begin(Path output, String... words) {
 
     try {
-      return new ProcessBuilder(cli(words))
+      return new ProcessBuilder(cli("1g", words))
           .redirectErrorStream(true)
           .redirectOutput(output.toFile())
           .start();
@@ -159,9 +164,9 @@ public final class RondoProcess extends ServerProcess {
         .normalize();
   }
 
-  private static List<String> cli(String... words) {
+  private static List<String> cli(String heap, String... words) {
     List<String> line = new ArrayList<>(List.of(java()));
-    line.addAll(jvmOptions("1g"));
+    line.addAll(jvmOptions(heap));
     line.addAll(List.of("-cp", classPath(), MAIN));
     line.addAll(List.of(words));
     return line;

@@ -2,6 +2,7 @@ package dev.rondo.server.backup;
 
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -80,10 +81,13 @@ public final class Restore {
         next = saved.next()) {
       Key key = next.get().getKey();
       slot = key.slot();
-      if (next.get().getValue().isLive(clock.millis())) {
-        add(key, next.get().getValue());
-      } else {
+      Entry entry = next.get().getValue();
+      if (!entry.isLive(clock.millis())) {
         dead++;
+      } else if (SavedParts.isLarge(entry)) {
+        sendInParts(key, entry);
+      } else {
+        add(key, entry);
       }
       if (batchedRows >= MAX_BATCH_ROWS || batchedBytes >= MAX_BATCH_BYTES) {
         send((double) slot / Slots.COUNT);
@@ -93,9 +97,32 @@ public final class Restore {
     return outcome();
   }
 
+  private void sendInParts(Key key, Entry entry) throws IOException, InterruptedException {
+    keys++;
+    SavedParts parts = new SavedParts(entry);
+    int elements = 0;
+    for (Entry part = parts.next(clock.millis()); part != null; part = parts.next(clock.millis())) {
+      RestoreTarget.Row row = rowOf(key, part);
+      if (elements > 0) {
+        target.append(key.database(), row, elements);
+      } else if (target.put(key.database(), List.of(row)) == 0) {
+        return;
+      }
+      elements += ((MapElements) part.elements()).size();
+      bytes += row.bytes();
+      progress.at(outcome(), (double) key.slot() / Slots.COUNT);
+      pace.sent(row.bytes());
+    }
+    target.finish(key.database(), key.bytes(), entry.expireAtMillis());
+    written++;
+  }
+
+  private static RestoreTarget.Row rowOf(Key key, Entry entry) {
+    return new RestoreTarget.Row(key.bytes(), EntryCodec.encode(StoredRow.of(entry)));
+  }
+
   private void add(Key key, Entry entry) {
-    RestoreTarget.Row row =
-        new RestoreTarget.Row(key.bytes(), EntryCodec.encode(StoredRow.of(entry)));
+    RestoreTarget.Row row = rowOf(key, entry);
     batches.computeIfAbsent(key.database(), any -> new ArrayList<>()).add(row);
     batchedRows++;
     batchedBytes += row.bytes();

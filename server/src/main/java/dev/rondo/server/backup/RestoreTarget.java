@@ -21,4 +21,33 @@ public interface RestoreTarget {
    * @throws IOException when the target does not take them, whatever is tried
    */
   int put(int database, List<Row> batch) throws IOException, InterruptedException;
+
+  /**
+   * Adds a part to a key whose first part was put; see {@link SavedParts}.
+   *
+   * @param before how many elements the earlier parts have
+   */
+  void append(int database, Row part, int before) throws IOException, InterruptedException;
+
+  /** All parts of a key have arrived: it gets its expiry. */
+  void finish(int database, byte[] key, long expireAtMillis)
+      throws IOException, InterruptedException;
+
+  /** A target that keeps all its keys, so that a backup is only counted. */
+  class None implements RestoreTarget {
+    @Override
+    public int put(int database, List<Row> batch) {
+      return 0;
+    }
+
+    @Override
+    public void append(int database, Row part, int before) {
+      throw new IllegalStateException("no first part was put");
+    }
+
+    @Override
+    public void finish(int database, byte[] key, long expireAtMillis) {
+      throw new IllegalStateException("no first part was put");
+    }
+  }
 }

@@ -2,6 +2,7 @@ package dev.rondo.server.cli;
 
 import dev.rondo.server.backup.BackupSet;
 import dev.rondo.server.backup.Restore;
+import dev.rondo.server.backup.RestoreTarget;
 import dev.rondo.server.backup.SavedKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -170,7 +171,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   private Restore.Outcome count(SavedKeys keys) throws IOException, InterruptedException {
     return new Restore(
-            (database, batch) -> 0, InstantSource.system(), bytes -> {}, (soFar, fraction) -> {})
+            new RestoreTarget.None(), InstantSource.system(), bytes -> {}, (soFar, fraction) -> {})
         .run(keys);
   }
 

@@ -82,6 +82,28 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
       }
       requests.add(request);
     }
+    return send(database, requests);
+  }
+
+  @Override
+  public void append(int database, Row part, int before) throws IOException, InterruptedException {
+    send(
+        database,
+        List.of(List.of(word("BACKUP"), word("APPEND"), part.key(), part.row(), word(before))));
+  }
+
+  @Override
+  public void finish(int database, byte[] key, long expireAtMillis)
+      throws IOException, InterruptedException {
+    send(database, List.of(List.of(word("BACKUP"), word("FINISH"), key, word(expireAtMillis))));
+  }
+
+  private static byte[] word(Object value) {
+    return value.toString().getBytes(UTF_8);
+  }
+
+  private int send(int database, List<List<byte[]>> requests)
+      throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
         select(database);

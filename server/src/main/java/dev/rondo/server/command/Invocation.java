@@ -1,6 +1,5 @@
 package dev.rondo.server.command;
 
-import java.util.function.Function;
 import dev.rondo.cluster.coordinator.MovedException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -19,6 +18,7 @@ import dev.rondo.storage.store.ScanPage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -233,50 +233,77 @@ public final class Invocation {
   }
 
   /** Writes an encoded part of a long reply. */
-void writePart(List<byte[]> part, ReplyWriter out) {
- for (byte[] bytes : part) { out.encoded(bytes); replyBytes += bytes.length; }
-}
+  void writePart(List<byte[]> part, ReplyWriter out) {
+    for (byte[] bytes : part) {
+      out.encoded(bytes);
+      replyBytes += bytes.length;
+    }
+  }
 
-private void writeError(String error, ReplyWriter out) {
+  private void writeError(String error, ReplyWriter out) {
     out.error(Bytes.of(error));
     dispatcher.completed(this, dispatcher.nanoTime() - startedNanos, error);
   }
 
   /** Reads a key with its contents and answers with what it holds, null for nothing. */
   public void read(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
- read(key, reply, null);
-}
+    read(key, reply, null);
+  }
 
-/** As {@link #read}, for a reply that may contain all of a large value. */
-public void readLong(Key key, Function<@Nullable Entry, LongReply> reply) {
- read(key, (entry, out) -> reply.apply(entry).writeAll(out), reply);
-}
+  /** As {@link #read}, for a reply that may contain all of a large value. */
+  public void readLong(Key key, Function<@Nullable Entry, LongReply> reply) {
+    read(key, (entry, out) -> reply.apply(entry).writeAll(out), reply);
+  }
 
-/** As {@link #read}, with another reply for a large collection or a string in parts. */
-public void read(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply, @Nullable Function<Entry, LongReply> inParts) {
+  /** As {@link #read}, with another reply for a large collection or a string in parts. */
+  public void read(
+      Key key,
+      BiConsumer<@Nullable Entry, ReplyWriter> reply,
+      @Nullable Function<Entry, LongReply> inParts) {
     noteUse(key);
-    keyspace.read(key, true, consistency, answeringEntry(counting(key, reply), inParts)); }
+    keyspace.read(key, true, consistency, answeringEntry(counting(key, reply), inParts));
+  }
 
-private Completion<@Nullable Entry> answeringEntry(BiConsumer<@Nullable Entry, ReplyWriter> whole, @Nullable Function<Entry, LongReply> inParts) {
-return new Completion<>() {
-@Override @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
-public void success(@Nullable Entry entry) {
-if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) { replyLong(entry, inParts); }
-else if (entry != null && entry.isTemporary()) { replyEncodedNow(out -> whole.accept(entry, out)); }
-else { reply(out -> whole.accept(entry, out)); } }
+  private Completion<@Nullable Entry> answeringEntry(
+      BiConsumer<@Nullable Entry, ReplyWriter> whole,
+      @Nullable Function<Entry, LongReply> inParts) {
+    return new Completion<>() {
+      @Override
+      @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
+      public void success(@Nullable Entry entry) {
+        if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) {
+          replyLong(entry, inParts);
+        } else if (entry != null && entry.isTemporary()) {
+          replyEncodedNow(out -> whole.accept(entry, out));
+        } else {
+          reply(out -> whole.accept(entry, out));
+        }
+      }
 
-@Override public void failure(Throwable cause) { fail(cause); } }; }
+      @Override
+      public void failure(Throwable cause) {
+        fail(cause);
+      }
+    };
+  }
 
   private void replyLong(Entry entry, Function<Entry, LongReply> inParts) {
- noteLookup(true);
- LongReply reply;
- try { reply = inParts.apply(entry);
-if (target instanceof StreamTarget stream && ReplyStream.isLong(entry, reply.elements())) { new ReplyStream(this, stream, entry, reply).start(); return; }
-} catch (RuntimeException e) { fail(e); return; }
-replyEncodedNow(reply::writeAll);
-}
+    noteLookup(true);
+    LongReply reply;
+    try {
+      reply = inParts.apply(entry);
+      if (target instanceof StreamTarget stream && ReplyStream.isLong(entry, reply.elements())) {
+        new ReplyStream(this, stream, entry, reply).start();
+        return;
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+      return;
+    }
+    replyEncodedNow(reply::writeAll);
+  }
 
-/** Answers with what can be read now, but not any more when it is written to the client. */
+  /** Answers with what can be read now, but not any more when it is written to the client. */
   private void replyEncodedNow(Reply reply) {
     List<byte[]> encoded;
     ReplyBuffer buffer = session.connection().newReplyBuffer();
@@ -304,7 +331,12 @@ replyEncodedNow(reply::writeAll);
         key,
         needsElements,
         consistency,
-        answeringEntry((entry, out) -> { noteLookup(entry != null); reply.accept(entry, out); }, null));
+        answeringEntry(
+            (entry, out) -> {
+              noteLookup(entry != null);
+              reply.accept(entry, out);
+            },
+            null));
   }
 
   private BiConsumer<@Nullable Entry, ReplyWriter> counting(
@@ -340,8 +372,14 @@ replyEncodedNow(reply::writeAll);
   /** Works on several keys at once and answers with the result. */
   public <T extends @Nullable Object> void transact(
       List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
+    transact(keys, work, answering(reply));
+  }
+
+  /** Works on several keys at once, as one step of the command. */
+  public <T extends @Nullable Object> void transact(
+      List<Key> keys, Transaction<T> work, Completion<T> done) {
     keys.forEach(this::noteUse);
-    keyspace.transact(keys, consistency, by(work), answering(reply));
+    keyspace.transact(keys, consistency, by(work), done);
   }
 
   /**

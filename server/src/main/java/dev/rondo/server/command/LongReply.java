@@ -1,7 +1,8 @@
 package dev.rondo.server.command;
 
-import java.util.function.ObjIntConsumer;
 import dev.rondo.resp.ReplyWriter;
+import java.util.function.ObjIntConsumer;
+
 /**
  * A reply that may be as long as a value, and is therefore written item by item. It can be written
  * once, by one thread at a time.

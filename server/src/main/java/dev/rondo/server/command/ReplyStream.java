@@ -1,18 +1,19 @@
 package dev.rondo.server.command;
 
-import dev.rondo.storage.entry.StringParts;
+import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.resp.RespVersion;
 import dev.rondo.server.session.ClientConnection;
-import dev.rondo.storage.entry.TreeElements;
-import java.util.List;
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import org.slf4j.Logger;
-import dev.rondo.resp.ReplyBuffer;
-import org.slf4j.LoggerFactory;
-import dev.rondo.storage.Completion;
-import dev.rondo.resp.RespVersion;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.StringParts;
+import dev.rondo.storage.entry.TreeElements;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Sends a {@link LongReply} in parts. Each part is read on a thread of the store when the client
  * has taken the earlier ones. All parts show the value as it was when the command ran.

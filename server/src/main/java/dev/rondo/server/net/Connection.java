@@ -1,8 +1,5 @@
 package dev.rondo.server.net;
 
-import java.util.Objects;
-import dev.rondo.server.blocking.Place;
-import dev.rondo.server.command.StreamTarget;
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.resp.ProtocolException;
 import dev.rondo.resp.ReplyBuffer;
@@ -13,7 +10,7 @@ import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.Reply;
-import dev.rondo.server.command.ReplyTarget;
+import dev.rondo.server.command.StreamTarget;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
@@ -33,6 +30,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -300,18 +298,25 @@ final class Connection extends ChannelInboundHandlerAdapter
       deliver(reply);
     }
 
-    @Override public void deliverPart(Reply part, Consumer<Boolean> next) {
- // never at once: the request gets its place when its handler has returned
- executeLater(() -> {
-  if (!channel.isActive()) { next.accept(false); return; }
-  try {
-   replies.givePart(Objects.requireNonNull(place), part, next);
-   enterGate();
-  } catch (RuntimeException | Error e) { fail(e); }
- });
-}
+    @Override
+    public void deliverPart(Reply part, Consumer<Boolean> next) {
+      // never at once: the request gets its place when its handler has returned
+      executeLater(
+          () -> {
+            if (!channel.isActive()) {
+              next.accept(false);
+              return;
+            }
+            try {
+              replies.givePart(Objects.requireNonNull(place), part, next);
+              enterGate();
+            } catch (RuntimeException | Error e) {
+              fail(e);
+            }
+          });
+    }
 
-private void deliverLate(Reply reply) {
+    private void deliverLate(Reply reply) {
       try {
         deliver(reply);
       } catch (RuntimeException | Error e) {
@@ -419,8 +424,12 @@ private void deliverLate(Reply reply) {
     flow.account();
     if (sender.bytesInChannel() > 0) {
       flow.repliesWait();
-      sender.awaitSocket(); }
-if (replies.isStreaming()) { executeLater(flow::continueStream); readOn(); }
+      sender.awaitSocket();
+    }
+    if (replies.isStreaming()) {
+      executeLater(flow::continueStream);
+      readOn();
+    }
     if (closeWhenSent) {
       closeIfSent();
     } else if (stopped || !channel.config().isAutoRead()) {

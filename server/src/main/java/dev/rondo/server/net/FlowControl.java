@@ -38,9 +38,9 @@ final class FlowControl {
   static final int MAX_LOOKS = 10;
 
   /** A reply in parts keeps an old version of its value, so a client must not pause for longer. */
-static final long MAX_STREAM_PAUSE_SECONDS = 120;
+  static final long MAX_STREAM_PAUSE_SECONDS = 120;
 
-private final NetworkContext context;
+  private final NetworkContext context;
   private final Channel channel;
   private final Session session;
   private final ReceivedBytes received;
@@ -53,8 +53,8 @@ private final NetworkContext context;
   /** Whether {@link #lookAgain} will be called. */
   private boolean looksAgain;
 
-/** Whether {@link #checkStream} will be called. */
-private boolean watchesStream;
+  /** Whether {@link #checkStream} will be called. */
+  private boolean watchesStream;
 
   FlowControl(
       NetworkContext context,
@@ -112,30 +112,41 @@ private boolean watchesStream;
 
   /** Whether requests wait for the client, not for this node. */
   private boolean waitsForClient() {
-    return !session.closing() && (session.blocked() || isStreamDelayed() || !hasRoomForReplies()); }
+    return !session.closing() && (session.blocked() || isStreamDelayed() || !hasRoomForReplies());
+  }
 
-private boolean isStreamDelayed() {
- return replies.isStreaming() && sender.unsentBytes() + replies.readableBytes() > 0;
-}
+  private boolean isStreamDelayed() {
+    return replies.isStreaming() && sender.unsentBytes() + replies.readableBytes() > 0;
+  }
 
-/** Continues a reply in parts if the channel has taken the earlier ones. */
-void continueStream() {
- if (!replies.isStreaming()) { return; }
- if (!isStreamDelayed()) { replies.requestPart(); }
- else if (!watchesStream) {
-  watchesStream = true;
-  long taken = takenBytes();
-  var unused = channel.eventLoop().schedule(() -> checkStream(taken), MAX_STREAM_PAUSE_SECONDS, TimeUnit.SECONDS);
- }
-}
+  /** Continues a reply in parts if the channel has taken the earlier ones. */
+  void continueStream() {
+    if (!replies.isStreaming()) {
+      return;
+    }
+    if (!isStreamDelayed()) {
+      replies.requestPart();
+    } else if (!watchesStream) {
+      watchesStream = true;
+      long taken = takenBytes();
+      var unused =
+          channel
+              .eventLoop()
+              .schedule(() -> checkStream(taken), MAX_STREAM_PAUSE_SECONDS, TimeUnit.SECONDS);
+    }
+  }
 
-private void checkStream(long takenBefore) {
- watchesStream = false;
- if (isStreamDelayed() && takenBytes() == takenBefore) {
-  LOG.warn("client {} is disconnected: it does not read a long reply", session.connection().remoteAddress());
-  session.connection().closeNow();
- } else { continueStream(); }
-}
+  private void checkStream(long takenBefore) {
+    watchesStream = false;
+    if (isStreamDelayed() && takenBytes() == takenBefore) {
+      LOG.warn(
+          "client {} is disconnected: it does not read a long reply",
+          session.connection().remoteAddress());
+      session.connection().closeNow();
+    } else {
+      continueStream();
+    }
+  }
 
   private void lookAgainSoon(int looks, long takenBefore) {
     looksAgain = true;

@@ -1,6 +1,5 @@
 package dev.rondo.server.net;
 
-import java.util.function.Consumer;
 import dev.rondo.resp.HeapUse;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
@@ -13,6 +12,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +36,11 @@ final class ReplyQueue {
     private boolean given;
     private @Nullable ReplyBuffer early;
 
-/** Whether the reply comes in parts. */
-private boolean streams;
+    /** Whether the reply comes in parts. */
+    private boolean streams;
 
-/** Waits until its next part may follow. */
-private @Nullable Consumer<Boolean> nextPart;
+    /** Waits until its next part may follow. */
+    private @Nullable Consumer<Boolean> nextPart;
 
     /**
      * @param keys what the request works on
@@ -134,29 +134,40 @@ private @Nullable Consumer<Boolean> nextPart;
 
   /** Writes a message that is no reply, after everything written so far. */
   void push(Reply message) {
- if (isStreaming()) { pushBehindReplies(message); } else { write(message, writer); }
-}
+    if (isStreaming()) {
+      pushBehindReplies(message);
+    } else {
+      write(message, writer);
+    }
+  }
 
-/** See {@link dev.rondo.server.command.StreamTarget#deliverPart}. */
-void givePart(Place place, Reply part, Consumer<Boolean> next) {
- place.streams = true;
- place.nextPart = next;
- if (!place.silent) { write(part, writer); }
-}
+  /** See {@link dev.rondo.server.command.StreamTarget#deliverPart}. */
+  void givePart(Place place, Reply part, Consumer<Boolean> next) {
+    place.streams = true;
+    place.nextPart = next;
+    if (!place.silent) {
+      write(part, writer);
+    }
+  }
 
-/** Whether a reply in parts is being sent, which no message may interrupt. */
-boolean isStreaming() {
- Place head = places.peek();
- return head != null && head.streams;
-}
+  /** Whether a reply in parts is being sent, which no message may interrupt. */
+  boolean isStreaming() {
+    Place head = places.peek();
+    return head != null && head.streams;
+  }
 
-/** Requests the next part of that reply, unless it was requested. */
-void requestPart() { continueStream(places.element(), true); }
+  /** Requests the next part of that reply, unless it was requested. */
+  void requestPart() {
+    continueStream(places.element(), true);
+  }
 
-private static void continueStream(Place place, boolean isConnected) {
- Consumer<Boolean> next = place.nextPart;
- if (next != null) { place.nextPart = null; next.accept(isConnected); }
-}
+  private static void continueStream(Place place, boolean isConnected) {
+    Consumer<Boolean> next = place.nextPart;
+    if (next != null) {
+      place.nextPart = null;
+      next.accept(isConnected);
+    }
+  }
 
   /**
    * Writes a message that is no reply, after the replies to all open requests. A command that waits
@@ -203,7 +214,8 @@ private static void continueStream(Place place, boolean isConnected) {
 
   void release() {
     writer.buffer().release();
-    for (Place place : places) { continueStream(place, false);
+    for (Place place : places) {
+      continueStream(place, false);
       if (place.early != null) {
         place.early.release();
         place.early = null;

@@ -121,7 +121,8 @@ final class CommandCatalog {
                 new SecureRandom(),
                 new HistoryOfKeys(store, parts.dataLimits().maxMemory()),
                 clients.housekeeping()::after,
-                new StoreLog(store))
+                new StoreLog(store),
+                base.largeValues())
             .rows(),
         new EntryCommand(store, clock).rows(),
         new MigrateCommand(new CommandSender(base.loops())).rows());

@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param clock the machine's time, or in a cluster the time that the members agree on
  * @param tls null if nothing is encrypted
  * @param background one thread for work that must not delay an event loop
+ * @param largeValues one thread that copies and restores large collections
  * @param resources closes what the parts open
  */
 record NodeBase(
@@ -35,6 +37,7 @@ record NodeBase(
     NodeData data,
     @Nullable Tls tls,
     Executor background,
+    Executor largeValues,
     EventLoops loops,
     Resources resources) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBase.class);
@@ -65,8 +68,23 @@ record NodeBase(
         resources.add(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-background")),
             ExecutorService::shutdown),
+        resources.add(
+            Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-large-values")),
+            NodeBase::stop),
         resources.add(new EventLoops(new NetworkConfig(config).eventLoops()), EventLoops::close),
         resources);
+  }
+
+  /** Interrupts work that uses the store, and waits for its end. */
+  private static void stop(ExecutorService thread) {
+    thread.shutdownNow();
+    try {
+      if (!thread.awaitTermination(1, TimeUnit.MINUTES)) {
+        LOG.error("a large collection is still being built");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   RocksStore store() {

@@ -36,7 +36,7 @@ public final class BadPayloadException extends RuntimeException {
     return new BadPayloadException("ERR Failed loading library payload");
   }
 
-  static BadPayloadException dataFormat() {
+  public static BadPayloadException dataFormat() {
     return new BadPayloadException("ERR Bad data format");
   }
 }

@@ -1,9 +1,7 @@
 package dev.rondo.server.rdb;
 
-import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import dev.rondo.server.rdb.RdbWriter.Piece;
-import  dev.rondo.server.rdb.RestoredValue.HashValue;
+import dev.rondo.server.rdb.RestoredValue.HashValue;
 import dev.rondo.server.rdb.RestoredValue.HashValue.Field;
 import dev.rondo.server.rdb.RestoredValue.ListValue;
 import dev.rondo.server.rdb.RestoredValue.SetValue;
@@ -16,6 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collections in the RDB format. Reads all encodings of Redis 2.2 to 8.4 and of Valkey, and writes
@@ -53,6 +56,9 @@ final class RdbCollections {
   private static final long MAX_ELEMENTS =
       Math.max(2_000_000, Runtime.getRuntime().maxMemory() / ELEMENT_BYTES);
 
+  /** Elements or containers of a part; a container has up to some thousand elements. */
+  private static final int PART_ITEMS = 8;
+
   private RdbCollections() {}
 
   /**
@@ -63,24 +69,58 @@ final class RdbCollections {
    * @throws UnsupportedRdbTypeException for a type that is no collection, or unknown
    */
   static RestoredValue read(int type, RdbReader from) {
+    LongFunction<RestoredValue> next = counted(type, from);
+    return next == null ? packed(type, from) : next.apply(count(from));
+  }
+
+  /**
+   * As {@link #read}, in small collections of the same type. Elements of different ones are not
+   * compared.
+   */
+  static void readInParts(int type, RdbReader from, Consumer<RestoredValue> parts) {
+    LongFunction<RestoredValue> next = counted(type, from);
+    if (next == null) {
+      parts.accept(packed(type, from));
+      return;
+    }
+    for (long left = count(from); left > 0; left -= PART_ITEMS) {
+      parts.accept(next.apply(Math.min(left, PART_ITEMS)));
+    }
+  }
+
+  /**
+   * For a type with a count of elements or containers: reads up to that count, and returns a reader
+   * of some of them.
+   */
+  private static @Nullable LongFunction<RestoredValue> counted(int type, RdbReader from) {
     return switch (type) {
-      case RdbType.LIST -> new ListValue(some(strings(from, 1)));
+      case RdbType.LIST -> count -> new ListValue(some(strings(from, count)));
+      case RdbType.LIST_ZIPLISTS -> count -> new ListValue(some(listOfZiplists(from, count)));
+      case RdbType.LIST_LISTPACKS -> count -> new ListValue(some(listOfContainers(from, count)));
+      case RdbType.SET -> count -> new SetValue(different(strings(from, count)));
+      case RdbType.HASH -> count -> hash(strings(from, 2 * count));
+      case RdbType.HASH_EXPIRING -> {
+        long first = from.readLittleEndian(Long.BYTES);
+        yield count -> hashWithExpiries(from, count, first);
+      }
+      case RdbType.HASH_OF_VALKEY -> count -> hashOfValkey(from, count);
+      case RdbType.SORTED_SET, RdbType.SORTED_SET_WITH_TEXTS ->
+          count -> sortedSet(from, count, type == RdbType.SORTED_SET);
+      default -> null;
+    };
+  }
+
+  /** Reads a collection that is packed into one string. */
+  private static RestoredValue packed(int type, RdbReader from) {
+    return switch (type) {
       case RdbType.LIST_ZIPLIST -> new ListValue(some(PackedReader.ziplist(from.readString())));
-      case RdbType.LIST_ZIPLISTS -> new ListValue(some(listOfZiplists(from)));
-      case RdbType.LIST_LISTPACKS -> new ListValue(some(listOfContainers(from)));
-      case RdbType.SET -> new SetValue(different(strings(from, 1)));
       case RdbType.SET_INTSET -> new SetValue(different(PackedReader.intset(from.readString())));
       case RdbType.SET_LISTPACK ->
           new SetValue(different(PackedReader.listpack(from.readString())));
-      case RdbType.HASH -> hash(strings(from, 2));
       case RdbType.HASH_ZIPMAP -> hash(PackedReader.zipmap(from.readString()));
-      case RdbType.HASH_EXPIRING -> hashWithExpiries(from);
       case RdbType.HASH_EXPIRING_LISTPACK -> hashWithExpiriesInListpack(from);
-      case RdbType.HASH_OF_VALKEY -> hashOfValkey(from);
       case RdbType.HASH_ZIPLIST -> hash(PackedReader.ziplist(from.readString()));
       case RdbType.HASH_LISTPACK -> hash(PackedReader.listpack(from.readString()));
-      case RdbType.SORTED_SET, RdbType.SORTED_SET_WITH_TEXTS ->
-          sortedSet(from, type == RdbType.SORTED_SET);
       case RdbType.SORTED_SET_ZIPLIST -> sortedSet(PackedReader.ziplist(from.readString()));
       case RdbType.SORTED_SET_LISTPACK -> sortedSet(PackedReader.listpack(from.readString()));
       default -> throw new UnsupportedRdbTypeException(type);
@@ -88,42 +128,62 @@ final class RdbCollections {
   }
 
   /** The type byte and the list. */
-static Stream<Piece> pieces(ListValue list) {
- return pieces(into -> into.writeByte(RdbType.LIST), list.elements(), RdbWriter::writeString); }
+  static Stream<Piece> pieces(ListValue list) {
+    return pieces(into -> into.writeByte(RdbType.LIST), list.elements(), RdbWriter::writeString);
+  }
 
-/** The type byte and the set. */
-static Stream<Piece> pieces(SetValue set) {
- return pieces(into -> into.writeByte(RdbType.SET), set.members(), RdbWriter::writeString); }
+  /** The type byte and the set. */
+  static Stream<Piece> pieces(SetValue set) {
+    return pieces(into -> into.writeByte(RdbType.SET), set.members(), RdbWriter::writeString);
+  }
 
-/** The type byte and the hash, without the expiries of its fields. */
-static Stream<Piece> pieces(HashValue hash) {
- return pieces(into -> into.writeByte(RdbType.HASH), hash.fields(), RdbCollections::writeField); }
+  /** The type byte and the hash, without the expiries of its fields. */
+  static Stream<Piece> pieces(HashValue hash) {
+    return pieces(into -> into.writeByte(RdbType.HASH), hash.fields(), RdbCollections::writeField);
+  }
 
-/** The type byte and the sorted set. */
-static Stream<Piece> pieces(SortedSetValue sortedSet) {
- return pieces(into -> into.writeByte(RdbType.SORTED_SET), sortedSet.members(), (into, member) -> {
-  into.writeString(member.getKey());
-  into.writeLittleEndian(Double.doubleToLongBits(member.getValue()), Double.BYTES); }); }
+  /** The type byte and the sorted set. */
+  static Stream<Piece> pieces(SortedSetValue sortedSet) {
+    return pieces(
+        into -> into.writeByte(RdbType.SORTED_SET),
+        sortedSet.members(),
+        (into, member) -> {
+          into.writeString(member.getKey());
+          into.writeLittleEndian(Double.doubleToLongBits(member.getValue()), Double.BYTES);
+        });
+  }
 
-private static <T> Stream<Piece> pieces(Piece header, List<T> elements, BiConsumer<RdbWriter, T> write) {
- return Stream.concat(Stream.<Piece>of(header, into -> into.writeLength(elements.size())),
-   elements.stream().<Piece>map(element -> into -> write.accept(into, element))); }
+  private static <T> Stream<Piece> pieces(
+      Piece header, List<T> elements, BiConsumer<RdbWriter, T> write) {
+    return Stream.concat(
+        Stream.<Piece>of(header, into -> into.writeLength(elements.size())),
+        elements.stream().<Piece>map(element -> into -> write.accept(into, element)));
+  }
 
-/** The type byte and the hash, some fields of which expire. */
-static Stream<Piece> piecesWithExpiries(HashValue hash) {
- long first = hash.fields().stream().mapToLong(Field::expireAtMillis).min().orElseThrow();
- return pieces(into -> { into.writeByte(RdbType.HASH_EXPIRING); into.writeLittleEndian(first, Long.BYTES); }, hash.fields(), (into, field) -> {
-  into.writeLength(field.hasExpiry() ? field.expireAtMillis() - first + 1 : 0);
-  writeField(into, field); }); }
+  /** The type byte and the hash, some fields of which expire. */
+  static Stream<Piece> piecesWithExpiries(HashValue hash) {
+    long first = hash.fields().stream().mapToLong(Field::expireAtMillis).min().orElseThrow();
+    return pieces(
+        into -> {
+          into.writeByte(RdbType.HASH_EXPIRING);
+          into.writeLittleEndian(first, Long.BYTES);
+        },
+        hash.fields(),
+        (into, field) -> {
+          into.writeLength(field.hasExpiry() ? field.expireAtMillis() - first + 1 : 0);
+          writeField(into, field);
+        });
+  }
 
-private static void writeField(RdbWriter into, Field field) { into.writeString(field.name()); into.writeString(field.value()); }
+  private static void writeField(RdbWriter into, Field field) {
+    into.writeString(field.name());
+    into.writeString(field.value());
+  }
 
-/** A length and so many times {@code each} strings. */
-  private static List<byte[]> strings(RdbReader from, int each) {
-    long count = count(from);
-    requireFew(count * each);
+  private static List<byte[]> strings(RdbReader from, long count) {
+    requireFew(count);
     List<byte[]> strings = new ArrayList<>();
-    for (long i = 0; i < count * each; i++) {
+    for (long i = 0; i < count; i++) {
       strings.add(from.readString());
     }
     return strings;
@@ -144,8 +204,7 @@ private static void writeField(RdbWriter into, Field field) { into.writeString(f
     }
   }
 
-  private static List<byte[]> listOfZiplists(RdbReader from) {
-    long count = count(from);
+  private static List<byte[]> listOfZiplists(RdbReader from, long count) {
     List<byte[]> elements = new ArrayList<>();
     for (long i = 0; i < count; i++) {
       elements.addAll(PackedReader.ziplist(from.readString()));
@@ -154,8 +213,7 @@ private static void writeField(RdbWriter into, Field field) { into.writeString(f
     return elements;
   }
 
-  private static List<byte[]> listOfContainers(RdbReader from) {
-    long count = count(from);
+  private static List<byte[]> listOfContainers(RdbReader from, long count) {
     List<byte[]> elements = new ArrayList<>();
     for (long i = 0; i < count; i++) {
       long container = from.readLength();
@@ -186,9 +244,7 @@ private static void writeField(RdbWriter into, Field field) { into.writeString(f
     return new HashValue(fields);
   }
 
-  private static HashValue hashWithExpiries(RdbReader from) {
-    long first = from.readLittleEndian(Long.BYTES);
-    long count = count(from);
+  private static HashValue hashWithExpiries(RdbReader from, long count, long first) {
     requireFew(count);
     List<Field> fields = new ArrayList<>();
     for (long i = 0; i < count; i++) {
@@ -217,8 +273,7 @@ private static void writeField(RdbWriter into, Field field) { into.writeString(f
     return hashOf(fields);
   }
 
-  private static HashValue hashOfValkey(RdbReader from) {
-    long count = count(from);
+  private static HashValue hashOfValkey(RdbReader from, long count) {
     requireFew(count);
     List<Field> fields = new ArrayList<>();
     for (long i = 0; i < count; i++) {
@@ -246,8 +301,7 @@ private static void writeField(RdbWriter into, Field field) { into.writeString(f
     }
   }
 
-  private static SortedSetValue sortedSet(RdbReader from, boolean binaryScores) {
-    long count = count(from);
+  private static SortedSetValue sortedSet(RdbReader from, long count, boolean binaryScores) {
     requireFew(count);
     List<Map.Entry<byte[], Double>> members = new ArrayList<>();
     for (long i = 0; i < count; i++) {

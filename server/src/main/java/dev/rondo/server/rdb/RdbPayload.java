@@ -1,14 +1,15 @@
 package dev.rondo.server.rdb;
 
-import java.util.Iterator;
-import java.util.stream.Stream;
 import dev.rondo.server.rdb.RdbWriter.Piece;
-import  dev.rondo.server.rdb.RestoredValue.HashValue;
+import dev.rondo.server.rdb.RestoredValue.HashValue;
 import dev.rondo.server.rdb.RestoredValue.ListValue;
 import dev.rondo.server.rdb.RestoredValue.SetValue;
 import dev.rondo.server.rdb.RestoredValue.SortedSetValue;
 import dev.rondo.server.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.rdb.RestoredValue.StringValue;
+import java.util.Iterator;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Makes DUMP payloads and reads them for RESTORE. The bytes are those of a Redis server that writes
@@ -44,7 +45,7 @@ public final class RdbPayload {
 
   private static final int PART_BYTES = 16 << 10;
 
-private final int version;
+  private final int version;
 
   /**
    * Writes each value in the lowest version that has its type: a server only restores versions up
@@ -75,53 +76,80 @@ private final int version;
   public byte[] dump(RestoredValue value) {
     RdbWriter writer = new RdbWriter(expectedBytes(value));
     Form form = formOf(value);
-form.pieces().forEach(piece -> piece.writeTo(writer));
-return withFooter(writer, form.version()); }
-
-/** The same payload in parts of some kilobytes, each of which is computed when it is needed. */
-public Iterator<byte[]> dumpInParts(RestoredValue value) {
- Form form = formOf(value);
- Iterator<Piece> pieces = form.pieces().iterator();
- RdbWriter writer = new RdbWriter(PART_BYTES);
- return new Iterator<>() {
-  private long crc;
-
-  @Override public boolean hasNext() { return pieces.hasNext(); }
-
-  @Override public byte[] next() {
-   writer.clear();
-   do { pieces.next().writeTo(writer); } while (pieces.hasNext() && writer.size() < PART_BYTES);
-   if (!pieces.hasNext()) { return withFooter(writer, form.version(), crc); }
-   crc = writer.crc(crc);
-   return writer.toByteArray();
+    form.pieces().forEach(piece -> piece.writeTo(writer));
+    return withFooter(writer, form.version());
   }
- };
-}
 
-/** What precedes the footer, and the version in the footer. */
-private record Form(Stream<Piece> pieces, int version) {}
+  /** The same payload in parts of some kilobytes, each of which is computed when it is needed. */
+  public Iterator<byte[]> dumpInParts(RestoredValue value) {
+    Form form = formOf(value);
+    Iterator<Piece> pieces = form.pieces().iterator();
+    RdbWriter writer = new RdbWriter(PART_BYTES);
+    return new Iterator<>() {
+      private long crc;
 
-private Form formOf(RestoredValue value) {
- if (value instanceof StringValue string) {
-  return form(SINCE_REDIS_2_6, Stream.of(into -> into.writeByte(RdbType.STRING), into -> into.writeString(string.bytes()))); }
- if (value instanceof ListValue list) { return form(SINCE_REDIS_2_6, RdbCollections.pieces(list)); }
- if (value instanceof SetValue set) { return form(SINCE_REDIS_2_6, RdbCollections.pieces(set)); }
- if (value instanceof SortedSetValue sortedSet) { return form(SINCE_REDIS_4_0, RdbCollections.pieces(sortedSet)); }
- if (value instanceof HashValue hash) {
-  return hash.hasExpiries() && writes(REDIS_7_4_VERSION) ? form(REDIS_7_4_VERSION, RdbCollections.piecesWithExpiries(hash)) : form(SINCE_REDIS_2_6, RdbCollections.pieces(hash)); }
- return form(REDIS_7_0_VERSION, RdbStreamWriter.pieces((StreamValue) value, writes(REDIS_7_0_VERSION)));
-}
+      @Override
+      public boolean hasNext() {
+        return pieces.hasNext();
+      }
 
-private Form form(int since, Stream<Piece> pieces) { return new Form(pieces, version == LOWEST ? since : version); }
+      @Override
+      public byte[] next() {
+        writer.clear();
+        do {
+          pieces.next().writeTo(writer);
+        } while (pieces.hasNext() && writer.size() < PART_BYTES);
+        if (!pieces.hasNext()) {
+          return withFooter(writer, form.version(), crc);
+        }
+        crc = writer.crc(crc);
+        return writer.toByteArray();
+      }
+    };
+  }
+
+  /** What precedes the footer, and the version in the footer. */
+  private record Form(Stream<Piece> pieces, int version) {}
+
+  private Form formOf(RestoredValue value) {
+    if (value instanceof StringValue string) {
+      return form(
+          SINCE_REDIS_2_6,
+          Stream.of(
+              into -> into.writeByte(RdbType.STRING), into -> into.writeString(string.bytes())));
+    }
+    if (value instanceof ListValue list) {
+      return form(SINCE_REDIS_2_6, RdbCollections.pieces(list));
+    }
+    if (value instanceof SetValue set) {
+      return form(SINCE_REDIS_2_6, RdbCollections.pieces(set));
+    }
+    if (value instanceof SortedSetValue sortedSet) {
+      return form(SINCE_REDIS_4_0, RdbCollections.pieces(sortedSet));
+    }
+    if (value instanceof HashValue hash) {
+      return hash.hasExpiries() && writes(REDIS_7_4_VERSION)
+          ? form(REDIS_7_4_VERSION, RdbCollections.piecesWithExpiries(hash))
+          : form(SINCE_REDIS_2_6, RdbCollections.pieces(hash));
+    }
+    return form(
+        REDIS_7_0_VERSION, RdbStreamWriter.pieces((StreamValue) value, writes(REDIS_7_0_VERSION)));
+  }
+
+  private Form form(int since, Stream<Piece> pieces) {
+    return new Form(pieces, version == LOWEST ? since : version);
+  }
 
   private boolean writes(int formOfVersion) {
     return version == LOWEST || version >= formOfVersion;
   }
 
   /** What was written, with the footer that payloads end with. */
-  static byte[] withFooter(RdbWriter writer, int version) { return withFooter(writer, version, 0); }
+  static byte[] withFooter(RdbWriter writer, int version) {
+    return withFooter(writer, version, 0);
+  }
 
-private static byte[] withFooter(RdbWriter writer, int version, long earlierCrc) {
+  private static byte[] withFooter(RdbWriter writer, int version, long earlierCrc) {
     writer.writeLittleEndian(version, VERSION_BYTES);
     writer.writeLittleEndian(writer.crc(earlierCrc), CRC_BYTES);
     return writer.toByteArray();
@@ -159,6 +187,26 @@ private static byte[] withFooter(RdbWriter writer, int version, long earlierCrc)
           new RdbStreamReader(type, reader).read();
       default -> RdbCollections.read(type, reader);
     };
+  }
+
+  /** Whether a payload may be that of a collection. */
+  public static boolean isCollection(byte[] payload) {
+    return payload.length > 0 && payload[0] != RdbType.STRING && RdbType.isValue(payload[0]);
+  }
+
+  /**
+   * As {@link #restore}, for a {@linkplain #isCollection collection} of any size: passes small
+   * collections, in their order. The caller must check that there is one, and that no element
+   * occurs in two.
+   */
+  public void restoreInParts(byte[] payload, Consumer<RestoredValue> parts) {
+    RdbReader reader = checked(payload);
+    int type = reader.readByte();
+    switch (type) {
+      case RdbType.STREAM_1, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4 ->
+          new RdbStreamReader(type, reader).readInParts(parts);
+      default -> RdbCollections.readInParts(type, reader, parts);
+    }
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Reads streams in the RDB format of Redis 5, 7.0 and 7.2, and of 8.6, where more follows.
@@ -49,6 +50,8 @@ final class RdbStreamReader {
   private final int type;
   private final RdbReader from;
   private final List<Map.Entry<StreamId, List<byte[]>>> entries = new ArrayList<>();
+  private long length;
+  private StreamId lowest = StreamId.MIN;
   private StreamId highest = StreamId.MIN;
 
   /**
@@ -71,10 +74,28 @@ final class RdbStreamReader {
    * @throws BadPayloadException for bytes that are none
    */
   StreamValue read() {
+    return read(() -> {});
+  }
+
+  /**
+   * As {@link #read()}: one stream for the entries of each block, and at last one with only figures
+   * and groups.
+   */
+  void readInParts(Consumer<RestoredValue> parts) {
+    parts.accept(
+        read(
+            () -> {
+              parts.accept(new StreamValue(List.copyOf(entries), StreamFigures.NONE, List.of()));
+              entries.clear();
+            }));
+  }
+
+  private StreamValue read(Runnable afterBlock) {
     try {
       long blocks = count();
       for (long i = 0; i < blocks; i++) {
         readBlock();
+        afterBlock.run();
       }
       // the number of entries, which early versions of Redis 5 counted wrong
       from.readLength();
@@ -148,6 +169,7 @@ final class RdbStreamReader {
       boolean isLive = (flags & IS_DELETED) == 0;
       if (isLive) {
         require(id.isAfter(highest) && !fieldsAndValues.isEmpty());
+        lowest = length++ == 0 ? id : lowest;
         highest = id;
         entries.add(Map.entry(id, fieldsAndValues));
       }
@@ -173,7 +195,7 @@ final class RdbStreamReader {
   private StreamFigures readFigures() {
     StreamId lastId = readId();
     if (type == RdbType.STREAM_1) {
-      return new StreamFigures(lastId, entries.size(), StreamId.MIN);
+      return new StreamFigures(lastId, length, StreamId.MIN);
     }
     StreamId unused = readId();
     StreamId maxDeletedId = readId();
@@ -207,10 +229,10 @@ final class RdbStreamReader {
   /** As many entries as a group has read of a stream from which nothing was deleted. */
   private long estimate(StreamFigures figures, StreamId lastId) {
     int order = lastId.compareTo(figures.lastId());
-    if (order == 0 || (entries.isEmpty() && order < 0)) {
-      return entries.size();
+    if (order == 0 || (length == 0 && order < 0)) {
+      return length;
     }
-    int toFirst = entries.isEmpty() ? 1 : lastId.compareTo(entries.get(0).getKey());
+    int toFirst = length == 0 ? 1 : lastId.compareTo(lowest);
     return order > 0 || toFirst > 0 ? StreamGroup.UNKNOWN : toFirst + 1L;
   }
 

@@ -1,10 +1,7 @@
 package dev.rondo.server.rdb;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.stream.Stream;
 import dev.rondo.server.rdb.RdbWriter.Piece;
-import  dev.rondo.server.rdb.RestoredValue.StreamValue;
+import dev.rondo.server.rdb.RestoredValue.StreamValue;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamId;
@@ -14,7 +11,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes streams as Redis 7.0 or 5 does: entries in blocks, each a listpack under the id of its
@@ -37,10 +37,17 @@ final class RdbStreamWriter {
    * @param figures whether to write it as Redis 7.0, with all figures, or as Redis 5
    */
   static Stream<Piece> pieces(StreamValue stream, boolean figures) {
-Piece header = into -> { into.writeByte(figures ? RdbType.STREAM_2 : RdbType.STREAM_1); into.writeLength(blocks(stream.entries()).count()); };
-return Stream.concat(Stream.concat(Stream.of(header), blocks(stream.entries())), Stream.<Piece>of(into -> writeEnd(stream, figures, into))); }
+    Piece header =
+        into -> {
+          into.writeByte(figures ? RdbType.STREAM_2 : RdbType.STREAM_1);
+          into.writeLength(blocks(stream.entries()).count());
+        };
+    return Stream.concat(
+        Stream.concat(Stream.of(header), blocks(stream.entries())),
+        Stream.<Piece>of(into -> writeEnd(stream, figures, into)));
+  }
 
-private static void writeEnd(StreamValue stream, boolean figures, RdbWriter into) {
+  private static void writeEnd(StreamValue stream, boolean figures, RdbWriter into) {
     StreamId first = stream.entries().isEmpty() ? StreamId.MIN : stream.entries().get(0).getKey();
     into.writeLength(stream.entries().size());
     writeId(stream.figures().lastId(), into);
@@ -92,16 +99,23 @@ private static void writeEnd(StreamValue stream, boolean figures, RdbWriter into
   }
 
   private static Stream<Block> blocks(List<Map.Entry<StreamId, List<byte[]>>> entries) {
-return Stream.iterate(block(entries, 0), Objects::nonNull, last -> block(entries, last.first + last.count)); }
+    return Stream.iterate(
+        block(entries, 0), Objects::nonNull, last -> block(entries, last.first + last.count));
+  }
 
-/** The block that begins with an entry; null after the last entry. */
-private static @Nullable Block block(List<Map.Entry<StreamId, List<byte[]>>> entries, int first) {
-Block block = null;
-for (Map.Entry<StreamId, List<byte[]>> entry : entries.subList(first, entries.size())) {
- if (block == null) { block = new Block(first, entry.getKey(), entry.getValue()); }
- else if (!block.hasRoomFor(entry.getValue())) { break; }
- block.add(entry.getKey(), entry.getValue()); }
-return block; }
+  /** The block that begins with an entry; null after the last entry. */
+  private static @Nullable Block block(List<Map.Entry<StreamId, List<byte[]>>> entries, int first) {
+    Block block = null;
+    for (Map.Entry<StreamId, List<byte[]>> entry : entries.subList(first, entries.size())) {
+      if (block == null) {
+        block = new Block(first, entry.getKey(), entry.getValue());
+      } else if (!block.hasRoomFor(entry.getValue())) {
+        break;
+      }
+      block.add(entry.getKey(), entry.getValue());
+    }
+    return block;
+  }
 
   /** Entries in one listpack: the first one's id and fields stand for what others share. */
   private static final class Block implements Piece {
@@ -109,12 +123,13 @@ return block; }
     private static final int END_OF_MASTER = 0;
 
     private final int first;
-private final StreamId master;
+    private final StreamId master;
     private final List<byte[]> masterFields;
     private final PackedWriter body = new PackedWriter();
     private int count;
 
-    Block(int first, StreamId master, List<byte[]> fieldsAndValues) { this.first = first;
+    Block(int first, StreamId master, List<byte[]> fieldsAndValues) {
+      this.first = first;
       this.master = master;
       this.masterFields = fields(fieldsAndValues);
       body.add(DELETED);
@@ -159,7 +174,8 @@ private final StreamId master;
               .allMatch(i -> Arrays.equals(fields.get(i), masterFields.get(i)));
     }
 
-    @Override public void writeTo(RdbWriter into) {
+    @Override
+    public void writeTo(RdbWriter into) {
       RdbWriter key = new RdbWriter(StreamId.BYTES);
       writeRawId(master, key);
       into.writeString(key.toByteArray());

@@ -20,9 +20,11 @@ final class RdbWriter {
   private static final int MIN_SAVING = 4;
 
   /** A small part of a value. */
-interface Piece { void writeTo(RdbWriter into); }
+  interface Piece {
+    void writeTo(RdbWriter into);
+  }
 
-private byte[] buffer;
+  private byte[] buffer;
   private int size;
 
   RdbWriter(int expectedBytes) {
@@ -81,9 +83,11 @@ private byte[] buffer;
   }
 
   /** Drops the bytes written so far. */
-void clear() { size = 0; }
+  void clear() {
+    size = 0;
+  }
 
-/** How many bytes were written so far. */
+  /** How many bytes were written so far. */
   int size() {
     return size;
   }
@@ -94,7 +98,8 @@ void clear() { size = 0; }
   }
 
   /** The check of earlier bytes, 0 for none, continued with those written so far. */
-long crc(long earlier) { return Crc64.continued(earlier, buffer, 0, size);
+  long crc(long earlier) {
+    return Crc64.continued(earlier, buffer, 0, size);
   }
 
   private boolean writeAsInteger(byte[] string) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.routing;
 
-import java.util.function.Supplier;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
@@ -22,6 +21,7 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,9 +200,13 @@ public final class ClusterKeyspace implements Keyspace {
     return local.sizeWithExpiry(database);
   }
 
-  @Override public <T> void execute(Supplier<T> work, Completion<T> done) { local.execute(work, done); }
+  @Override
+  public <T> void execute(Supplier<T> work, Completion<T> done) {
+    local.execute(work, done);
+  }
 
-@Override public int replicas() {
+  @Override
+  public int replicas() {
     return coordinator.replicas();
   }
 }

@@ -101,7 +101,14 @@ final class RestoreTest {
   private Restore.Outcome restore(Path... checkpoints) throws IOException, InterruptedException {
     Path logs = Files.createDirectories(directory.resolve("logs"));
     try (SavedKeys keys = SavedKeys.open(List.of(checkpoints), logs)) {
-      return new Restore(this::put, clock, bytes -> {}, (soFar, fraction) -> {}).run(keys);
+      RestoreTarget target =
+          new RestoreTarget.None() {
+            @Override
+            public int put(int database, List<Row> batch) {
+              return RestoreTest.this.put(database, batch);
+            }
+          };
+      return new Restore(target, clock, bytes -> {}, (soFar, fraction) -> {}).run(keys);
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * The elements that one write adds and removes in a collection. A later edit of an element replaces
@@ -88,6 +89,11 @@ public final class ElementEdits {
   public ElementEdits and(ElementEdits later) {
     edits.putAll(later.edits);
     return this;
+  }
+
+  /** Passes the key and value of each added element. */
+  public void forEachPut(BiConsumer<byte[], byte[]> element) {
+    edits.forEach((key, value) -> value.ifPresent(put -> element.accept(key, put)));
   }
 
   /** How many elements are put or removed. */

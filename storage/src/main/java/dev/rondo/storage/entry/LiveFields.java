@@ -8,11 +8,14 @@ public final class LiveFields {
   private final int[] expired;
 
   public LiveFields(MapElements fields, long nowMillis) {
-    this.expired = fields.fieldExpiries().firstMillis() < nowMillis ? fields.expiredFields(nowMillis) : NONE;
+    this.expired =
+        fields.fieldExpiries().firstMillis() < nowMillis ? fields.expiredFields(nowMillis) : NONE;
     this.size = fields.size() - expired.length;
   }
 
-  public int size() { return size; }
+  public int size() {
+    return size;
+  }
 
   /** The index among all elements of the i-th live field. */
   public int place(int i) {
@@ -21,7 +24,11 @@ public final class LiveFields {
     while (low < high) {
       int middle = (low + high) >>> 1;
       int liveBefore = expired[middle] - middle;
-      if (liveBefore <= i) { low = middle + 1; } else { high = middle; }
+      if (liveBefore <= i) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
     }
     return i + low;
   }

@@ -1,6 +1,5 @@
 package dev.rondo.storage.entry;
 
-import java.util.stream.IntStream;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Murmur3;
 import dev.rondo.storage.version.Dot;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,9 +176,12 @@ public abstract sealed class MapElements implements Elements
   /** When the fields of a hash expire. */
   public abstract HashFields.Expiries fieldExpiries();
 
-/** The indexes of a hash's fields that have expired, ascending. */
-public int[] expiredFields(long nowMillis) {
- return IntStream.range(0, size()).filter(i -> HashFields.expireAtMillis(value(i)) < nowMillis).toArray(); }
+  /** The indexes of a hash's fields that have expired, ascending. */
+  public int[] expiredFields(long nowMillis) {
+    return IntStream.range(0, size())
+        .filter(i -> HashFields.expireAtMillis(value(i)) < nowMillis)
+        .toArray();
+  }
 
   /**
    * These elements after some edits, which replace all siblings of the edited elements.

@@ -87,6 +87,11 @@ public final class TreeElements extends MapElements {
         : of(type, ArrayElements.inMemory(elements));
   }
 
+  /** The same elements with edits of each tree; a {@link TreeBuilder} keeps both consistent. */
+  TreeElements withEdits(List<PageTree.Edit> edits, List<PageTree.Edit> rankEdits) {
+    return with(collection, elements.edit(edits), byValue == null ? null : byValue.edit(rankEdits));
+  }
+
   private static PageTree rankTree(ArrayElements array) {
     MapElements.Ranked ranked = array.ranked();
     List<PageTree.Edit> all = new ArrayList<>(array.size());
@@ -134,10 +139,14 @@ public final class TreeElements extends MapElements {
     return resident;
   }
 
-  /** Keeps the result of a read usable until the returned task is run, whatever happens to its row. */
-public Runnable pin() { return resident ? () -> {} : elements.pin(); }
+  /**
+   * Keeps the result of a read usable until the returned task is run, whatever happens to its row.
+   */
+  public Runnable pin() {
+    return resident ? () -> {} : elements.pin();
+  }
 
-/** The same elements, with pages read from elsewhere. */
+  /** The same elements, with pages read from elsewhere. */
   public TreeElements from(PageSource source) {
     return with(collection, elements.from(source), byValue == null ? null : byValue.from(source));
   }
@@ -260,7 +269,7 @@ public Runnable pin() { return resident ? () -> {} : elements.pin(); }
   }
 
   /** The key of an element in the tree. */
-  private static byte[] placeKey(DataType type, byte[] key) {
+  static byte[] placeKey(DataType type, byte[] key) {
     return isHashed(type)
         ? ByteBuffer.allocate(HASH_BYTES + key.length).putInt((int) hashOf(key)).put(key).array()
         : key;
@@ -299,7 +308,7 @@ public Runnable pin() { return resident ? () -> {} : elements.pin(); }
     };
   }
 
-  private static byte[] rankKey(byte[] value, byte[] key) {
+  static byte[] rankKey(byte[] value, byte[] key) {
     if (value.length != Scores.BYTES) {
       throw StoreException.corrupt("a score of " + value.length + " bytes");
     }
@@ -334,9 +343,19 @@ public Runnable pin() { return resident ? () -> {} : elements.pin(); }
     return new HashFields.Expiries(all.firstEndMillis(), all.lastEndMillis());
   }
 
-  @Override public int[] expiredFields(long nowMillis) { return elements.endedBefore(nowMillis); }
+  @Override
+  public int[] expiredFields(long nowMillis) {
+    return elements.endedBefore(nowMillis);
+  }
 
-// Changes.
+  /** Fails if a page of the elements cannot be read. */
+  public void readAllPages() {
+    for (int i = 0; i < size(); i++) {
+      var unused = elements.at(i);
+    }
+  }
+
+  // Changes.
 
   @Override
   public Elements edit(ElementEdits edits, Dot dot) {
@@ -392,7 +411,7 @@ public Runnable pin() { return resident ? () -> {} : elements.pin(); }
     return collection != UNSTORED && before.collection() == collection ? changes : null;
   }
 
-  private static final byte[] NO_VALUE = {};
+  static final byte[] NO_VALUE = {};
 
   @Override
   public ArrayElements inMemory() {

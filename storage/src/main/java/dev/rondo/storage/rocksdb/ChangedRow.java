@@ -38,6 +38,7 @@ final class ChangedRow {
   /** False while the row in the table is unknown: see {@link LogReplay}. */
   private boolean knowsTable;
 
+  private boolean replacedPages;
   private volatile StoredRow row;
   private volatile int lastUseSecond;
 
@@ -106,6 +107,16 @@ final class ChangedRow {
 
   void attached(TreeElements draft) {
     drafts = Stream.concat(drafts.stream(), Stream.of(draft)).toList();
+  }
+
+  /**
+   * Whether the old pages are still to be deleted; true only once. A tree that is stored again
+   * cannot say which old pages it uses.
+   */
+  boolean beginsToReplacePages() {
+    boolean isFirst = !replacedPages;
+    replacedPages = true;
+    return isFirst;
   }
 
   List<TreeElements> drafts() {

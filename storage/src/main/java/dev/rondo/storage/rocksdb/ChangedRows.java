@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -46,7 +47,10 @@ final class ChangedRows {
     private final AtomicLong weightBytes = new AtomicLong();
     private final AtomicLong rows = new AtomicLong();
     private final AtomicLong replayCost = new AtomicLong();
+    private final Set<Key> moved = ConcurrentHashMap.newKeySet();
+    private final AtomicLong lastMove = new AtomicLong();
     private final boolean replacesTable;
+    private boolean isBegun;
 
     /**
      * Whether everything was removed after these changes, so that they are not visible any more.
@@ -95,6 +99,24 @@ final class ChangedRows {
       List<ChangedRow> ordered = new ArrayList<>(inSlot(slot));
       ordered.sort(Comparator.comparing(ChangedRow::key, RowKey.ORDER_IN_SLOT));
       return ordered;
+    }
+
+    /** The sources and targets of {@link TreeMove}s. */
+    List<ChangedRow> moved() {
+      return moved.stream().map(this::get).filter(Objects::nonNull).toList();
+    }
+
+    /** Whether {@link TableBatch#begin} is done. */
+    boolean isBegun() {
+      return isBegun;
+    }
+
+    void begun() {
+      isBegun = true;
+    }
+
+    long lastMove() {
+      return lastMove.get();
     }
 
     /** The expiry index of these rows. */
@@ -188,6 +210,11 @@ final class ChangedRows {
     }
     if (change.kind() == RowChange.Kind.ATTACH) {
       row.attached((TreeElements) change.after().entry().elements());
+    }
+    if (change.kind() == RowChange.Kind.MOVE) {
+      generation.moved.add(change.move().source());
+      generation.moved.add(change.key());
+      generation.lastMove.accumulateAndGet(change.move().number(), Math::max);
     }
     if (change.addsIndexRow()) {
       generation.expiries.add(change.after().indexedExpiryMillis(), change.key());

@@ -3,6 +3,7 @@ package dev.rondo.storage.rocksdb;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.StoreSettings;
@@ -161,10 +162,14 @@ public final class CheckpointReader implements AutoCloseable {
   private @Nullable Entry read(Key physical) {
     byte[] value = rows.value();
     try {
-      return EntryCodec.decodeStored(
-              ByteBuffer.wrap(value), collection -> new Pages(physical, collection))
-          .entry()
-          .inMemory();
+      Entry stored =
+          EntryCodec.decodeStored(
+                  ByteBuffer.wrap(value), collection -> new Pages(physical, collection))
+              .entry();
+      if (stored.elements() instanceof TreeElements tree) {
+        tree.readAllPages(); // another node may have a copy without damage
+      }
+      return stored;
     } catch (StoreException malformed) {
       unreadable.found(physical, value);
       return null;

@@ -30,6 +30,7 @@ final class LogCodec {
   private static final byte REMOVE_HINTS = 9;
   private static final byte MARK_OVERFLOW = 10;
   private static final byte ATTACH = 11;
+  private static final byte MOVE = 12;
 
   private LogCodec() {}
 
@@ -41,6 +42,8 @@ final class LogCodec {
 
     /** The row takes the tree of a draft; the bytes are those of a row of the table. */
     void attach(Key key, ByteBuffer row);
+
+    void move(TreeMove move);
 
     void remove(Key key);
 
@@ -80,9 +83,17 @@ final class LogCodec {
         StoredRow row = StoredRow.of(change.after().entry());
         EntryCodec.encodeStored(row, record(ATTACH, key, EntryCodec.sizeOfStored(row), into));
       }
+      case MOVE -> encode(change.move(), into);
       case REMOVE -> encodeKey(REMOVE, key, 0, into);
       case REINDEX -> throw new IllegalArgumentException("only this node's index changed");
     }
+  }
+
+  private static void encode(TreeMove move, Frame into) {
+    EntryDeltaCodec.encode(
+        move.version(), record(MOVE, move.target(), EntryDeltaCodec.sizeOf(move.version()), into));
+    withLength((byte) move.source().database(), move.source().bytes(), into);
+    into.room(2 * Long.BYTES).putLong(move.number()).putLong(move.createdMillis());
   }
 
   private static ByteBuffer record(byte kind, Key key, int size, Frame into) {
@@ -162,6 +173,7 @@ final class LogCodec {
         receiver.change(key, EntryDeltaCodec.decode(bytes(from)));
       }
       case ATTACH -> receiver.attach(key(from), part(from));
+      case MOVE -> receiver.move(move(from));
       case REMOVE -> receiver.remove(key(from));
       case COUNTS ->
           receiver.counts(
@@ -187,6 +199,13 @@ final class LogCodec {
       }
       default -> throw StoreException.corrupt("the log has a record of unknown kind " + kind);
     }
+  }
+
+  private static TreeMove move(ByteBuffer from) {
+    Key target = key(from);
+    EntryDelta version = EntryDeltaCodec.decode(bytes(from));
+    Key source = new Key(from.get() & 0xFF, bytes(from));
+    return new TreeMove(from.getLong(), source, target, version, from.getLong());
   }
 
   private static BatchOperation.AddHint hint(ByteBuffer from) {

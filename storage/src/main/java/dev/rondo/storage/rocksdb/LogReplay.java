@@ -55,6 +55,7 @@ final class LogReplay implements LogCodec.Receiver {
   /** The drafts that the log gives to rows. */
   private final Set<Long> attached = new HashSet<>();
 
+  private long lastMoveInTable;
   private long records;
 
   /**
@@ -66,6 +67,7 @@ final class LogReplay implements LogCodec.Receiver {
 
   private LogReplay(RocksParts parts) {
     this.parts = parts;
+    this.lastMoveInTable = MetaRows.readLastMove(parts.files());
   }
 
   /**
@@ -122,6 +124,27 @@ final class LogReplay implements LogCodec.Receiver {
       show(RowChange.attach(key, parts.lookup().find(key, false).row(), entry));
     }
     incomplete.remove(key);
+  }
+
+  @Override
+  public void move(TreeMove move) {
+    applyWaiting();
+    incomplete.remove(move.source());
+    incomplete.remove(move.target());
+    if (move.number() <= lastMoveInTable) {
+      // the table has both rows as they were after this move, or later
+      parts.changed().forget(move.source());
+      parts.changed().forget(move.target());
+      return;
+    }
+    StoredRow source = parts.lookup().find(move.source(), true).row();
+    if (source.entry().clock().equals(move.version().seen())) {
+      show(RowChange.purge(move.source(), source));
+      StoredRow target = parts.lookup().find(move.target(), false).row();
+      show(move.ofTarget(target, source.entry().elements(), parts.pages()));
+    } else {
+      incomplete.put(move.target(), move.version());
+    }
   }
 
   private void applyWaiting() {
@@ -185,6 +208,7 @@ final class LogReplay implements LogCodec.Receiver {
     applyWaiting();
     var unused = parts.changed().removeEverything();
     incomplete.clear();
+    lastMoveInTable = 0;
   }
 
   @Override

@@ -15,6 +15,7 @@ import org.rocksdb.WriteBatch;
 final class MetaRows {
   static final byte[] DATABASES = "databases".getBytes(StandardCharsets.US_ASCII);
 
+  static final byte[] LAST_MOVE = "moved".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] FORMAT = "format".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] COUNT = "count".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] OVERFLOWN = "overflown".getBytes(StandardCharsets.US_ASCII);
@@ -160,6 +161,12 @@ final class MetaRows {
     long opens = 1 + (stored == null ? 0 : ByteBuffer.wrap(stored).getLong());
     files.put(files.meta(), OPENS, ByteBuffer.allocate(Long.BYTES).putLong(opens).array());
     return opens;
+  }
+
+  /** The number of the last {@link TreeMove} that the table has; 0 for none. */
+  static long readLastMove(RocksFiles files) {
+    byte[] stored = files.get(files.meta(), LAST_MOVE);
+    return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
   }
 
   /** Fills a batch. */

@@ -123,7 +123,9 @@ final class OpenBatch {
 
   /** A thousand APPENDs to a large string write one string to the log. */
   private void supersede(RowChange change, long weight) {
-    if (weight >= LARGE_BYTES || !large.isEmpty()) {
+    if (change.kind() == RowChange.Kind.MOVE || !change.isLogged()) {
+      large.remove(change.key()); // a move needs the earlier records of its source
+    } else if (weight >= LARGE_BYTES || !large.isEmpty()) {
       RowChange earlier =
           weight >= LARGE_BYTES ? large.put(change.key(), change) : large.remove(change.key());
       boolean isWhole =

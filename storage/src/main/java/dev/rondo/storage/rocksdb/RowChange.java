@@ -29,6 +29,8 @@ final class RowChange implements BatchOperation {
     DELTA,
     /** The entry with the roots of a {@link TreeDraft}, whose pages are on the disk. */
     ATTACH,
+    /** A {@link TreeMove} to this row. */
+    MOVE,
     /** That the row went. */
     REMOVE,
     /** Nothing: only the row's place in the expiry index is another one. */
@@ -41,6 +43,7 @@ final class RowChange implements BatchOperation {
   private final Kind kind;
   private final @Nullable Entry entry;
   private final @Nullable EntryDelta delta;
+  private @Nullable TreeMove move;
 
   /** Whether the generation of changed rows that has this had no change of the row before. */
   private boolean first;
@@ -98,6 +101,19 @@ final class RowChange implements BatchOperation {
   /** The row becomes an entry whose tree was built as a draft. */
   static RowChange attach(Key physical, StoredRow before, Entry entry) {
     return new RowChange(physical, before, indexed(before, entry), Kind.ATTACH, null, null);
+  }
+
+  /** The row becomes an entry with the tree of another row. */
+  static RowChange move(TreeMove move, StoredRow before, Entry entry) {
+    RowChange change =
+        new RowChange(move.target(), before, indexed(before, entry), Kind.MOVE, null, null);
+    change.move = move;
+    return change;
+  }
+
+  /** What the log gets of a {@link Kind#MOVE}. */
+  TreeMove move() {
+    return Objects.requireNonNull(move);
   }
 
   private static StoredRow indexed(StoredRow before, Entry entry) {
@@ -216,6 +232,7 @@ final class RowChange implements BatchOperation {
     return switch (kind) {
       case PUT -> bytes + after.entry().elements().weightBytes();
       case DELTA -> bytes + EntryDeltaCodec.sizeOf(delta());
+      case MOVE -> bytes + move().source().bytes().length;
       case ATTACH, REMOVE, REINDEX -> bytes;
     };
   }

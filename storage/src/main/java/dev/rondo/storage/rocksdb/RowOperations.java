@@ -189,26 +189,16 @@ final class RowOperations {
       if (outcome == null) {
         return null;
       }
-      RowChange change = change(physical, lookup.remains(physical, before), outcome);
+      RowChange change = pages.change(physical, lookup.remains(physical, before), outcome);
       if (change != null) {
         guard.admit(change);
+        pages.publishing(change);
         publisher.publish(change);
       }
       return new Result<>(outcome.result());
     } finally {
       locks.unlock(stripe);
     }
-  }
-
-  private @Nullable RowChange change(Key physical, StoredRow before, Mutation.Outcome<?> outcome) {
-    Entry entry = outcome.entry();
-    if (entry != null && entry.isTemporary()) {
-      TreeDraft draft = pages.drafts().get(entry.elements().collection());
-      if (draft != null) {
-        return draft.attach(physical, before, entry);
-      }
-    }
-    return RowChange.of(physical, before, outcome, pages::newCollection);
   }
 
   private static boolean usesPages(StoredRow row, boolean needsElements) {

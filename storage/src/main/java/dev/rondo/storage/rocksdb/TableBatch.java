@@ -10,6 +10,9 @@ import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageTree;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -78,7 +81,7 @@ final class TableBatch implements AutoCloseable {
   }
 
   /** Removes all rows, pages and entries of the index. */
-  void removeEverything() {
+  private void removeEverything() {
     add(
         () -> {
           into.deleteRange(files.entries(), NOTHING, AFTER_ALL);
@@ -98,13 +101,38 @@ final class TableBatch implements AutoCloseable {
     add(
         () -> {
           putIndexRow(changed, row);
-          putPages(changed, row);
+          if (changed.tableCollection() != 0
+              || row.entry().elements().collection() != 0
+              || !changed.drafts().isEmpty()) {
+            putPages(List.of(changed));
+          }
           if (!row.isAbsent()) {
             putRow(changed.key(), row);
           } else if (changed.isInTable()) {
             into.delete(files.entries(), RowKey.encode(changed.key()));
           }
         });
+  }
+
+  /**
+   * Adds what precedes the single rows of a generation: the removal of everything, and the rows of
+   * {@link TreeMove}s. A repeated attempt adds nothing, because pages are stored only once.
+   */
+  void begin(ChangedRows.Generation generation) {
+    if (generation.isBegun()) {
+      return;
+    }
+    if (generation.replacesTable()) {
+      removeEverything();
+    }
+    List<ChangedRow> moved = generation.moved();
+    if (!moved.isEmpty()) {
+      add(() -> putPages(moved));
+      moved.forEach(this::put);
+      byte[] last = ByteBuffer.allocate(Long.BYTES).putLong(generation.lastMove()).array();
+      add(() -> into.put(files.meta(), MetaRows.LAST_MOVE, last));
+    }
+    generation.begun();
   }
 
   private void putIndexRow(ChangedRow changed, StoredRow row) throws RocksDBException {
@@ -126,24 +154,31 @@ final class TableBatch implements AutoCloseable {
     }
   }
 
-  /** Stores new pages, and deletes those that are not used any more. */
-  private void putPages(ChangedRow changed, StoredRow row) throws RocksDBException {
-    long before = changed.tableCollection();
-    long after = row.entry().elements().collection();
-    if (before != 0 && before != after) {
-      dropTree(changed.key(), before);
-    }
-    TreeElements stored = before == after ? changed.tableTree() : null;
-    for (TreeElements draft : changed.drafts()) {
-      into.delete(files.meta(), DraftMarks.key(changed.key(), draft.collection()));
-      if (draft.collection() == after) {
-        stored = draft;
-      } else {
-        dropTree(changed.key(), draft.collection());
+  /** A tree that the table has; its elements are null if they were not read. */
+  private record OldTree(Key key, @Nullable TreeElements elements) {}
+
+  /** Stores the new pages of some rows, and deletes those that none of them uses any more. */
+  private void putPages(List<ChangedRow> rows) throws RocksDBException {
+    Map<Long, OldTree> old = new HashMap<>();
+    for (ChangedRow changed : rows) {
+      if (changed.beginsToReplacePages()) {
+        if (changed.tableCollection() != 0) {
+          old.put(changed.tableCollection(), new OldTree(changed.key(), changed.tableTree()));
+        }
+        for (TreeElements draft : changed.drafts()) {
+          into.delete(files.meta(), DraftMarks.key(changed.key(), draft.collection()));
+          old.put(draft.collection(), new OldTree(changed.key(), draft));
+        }
       }
     }
-    if (row.entry().elements() instanceof TreeElements tree) {
-      putTree(changed.key(), stored, tree);
+    for (ChangedRow changed : rows) {
+      if (changed.row().entry().elements() instanceof TreeElements tree) {
+        OldTree before = old.remove(tree.collection());
+        putTree(changed.key(), before == null ? null : before.elements(), tree);
+      }
+    }
+    for (Map.Entry<Long, OldTree> unused : old.entrySet()) {
+      dropTree(unused.getValue().key(), unused.getKey());
     }
   }
 

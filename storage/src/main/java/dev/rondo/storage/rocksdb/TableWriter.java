@@ -259,15 +259,13 @@ final class TableWriter implements AutoCloseable {
   }
 
   private void write(Generation generation) {
-    batch.write(); // what a failed attempt has left
-    if (generation.replacesTable()) {
-      batch.removeEverything();
-    }
+    generation.moved().forEach(this::findInTable);
+    batch.begin(generation);
+    batch.write(); // also what a failed attempt has left
+
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       for (ChangedRow row : generation.ordered(slot)) {
-        if (!row.knowsTable()) {
-          row.replaces(lookup.versionInTable(row.key()));
-        }
+        findInTable(row);
         batch.put(row);
         if (batch.sizeBytes() >= BATCH_BYTES) {
           batch.write();
@@ -276,6 +274,12 @@ final class TableWriter implements AutoCloseable {
     }
     countsAtEnd.forEach(batch::putCounts);
     batch.write();
+  }
+
+  private void findInTable(ChangedRow row) {
+    if (!row.knowsTable()) {
+      row.replaces(lookup.versionInTable(row.key()));
+    }
   }
 
   /** Moves rows to the cache. Contents that were never read do not displace other rows. */

@@ -2,6 +2,7 @@ package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,9 +82,7 @@ final class Transaction implements StoreTransaction.Rows {
       before = readable(key, before);
     }
     Mutation.Outcome<T> outcome = mutation.apply(before.entryOrNull());
-    RowChange change =
-        RowChange.of(
-            physical, base.remains(physical, before), outcome, base.pages()::newCollection);
+    RowChange change = change(physical, base.remains(physical, before), outcome);
     if (change != null) {
       base.admit(change);
       operations.add(change);
@@ -91,6 +91,34 @@ final class Transaction implements StoreTransaction.Rows {
       liveAdded.merge(physical.database(), (long) change.liveAdded(), Long::sum);
     }
     return outcome.result();
+  }
+
+  private @Nullable RowChange change(Key physical, StoredRow before, Mutation.Outcome<?> outcome) {
+    Entry entry = outcome.entry();
+    if (entry != null
+        && canMove(entry)
+        && !operations.isEmpty()
+        && operations.get(operations.size() - 1) instanceof RowChange last
+        && last.kind() == RowChange.Kind.REMOVE
+        && last.before().entry().elements() == entry.elements()) {
+      RowChange move =
+          new TreeMove(
+                  base.pages().newMove(),
+                  last.key(),
+                  physical,
+                  Objects.requireNonNull(EntryDelta.between(last.before().entry(), entry)),
+                  entry.createdMillis())
+              .ofTarget(before, entry.elements(), base.pages());
+      base.admit(move);
+      last.supersede(); // the record of the move includes the removal
+      return move;
+    }
+    return base.pages().change(physical, before, outcome);
+  }
+
+  @Override
+  public boolean canMove(Entry entry) {
+    return TreePages.isMovable(entry.elements().collection());
   }
 
   private static StoredRow readable(Key key, StoredRow row) {
@@ -163,10 +191,12 @@ final class Transaction implements StoreTransaction.Rows {
   }
 
   /**
-   * All operations to write, in order. If flushes left no rows at all, one removal of everything
-   * replaces purging row by row, and the ids of dropped databases are free again.
+   * Ends the transaction, and returns all operations to write, in order. If flushes left no rows at
+   * all, one removal of everything replaces purging row by row, and the ids of dropped databases
+   * are free again.
    */
   List<BatchOperation> operations() {
+    operations.forEach(base.pages()::publishing);
     if (!mapChanged) {
       return operations;
     }

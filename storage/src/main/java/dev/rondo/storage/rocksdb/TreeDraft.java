@@ -94,11 +94,12 @@ final class TreeDraft implements Draft {
     if (!isSealed || tree == null || entry.elements() != tree || !row.equals(physical)) {
       throw new IllegalStateException("not the sealed draft of " + row);
     }
-    RowChange change = RowChange.attach(physical, before, entry.with(tree.from(pages)));
-    parts.guard().admit(change);
+    return RowChange.attach(physical, before, entry.with(tree.from(pages)));
+  }
+
+  /** The row has the tree. */
+  void attached() {
     isAttached = true;
-    parts.pages().drafts().remove(collection);
-    return change;
   }
 
   @Override

@@ -1,8 +1,5 @@
 package dev.rondo.storage.rocksdb;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.rondo.storage.store.Mutation.Outcome;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.rondo.storage.StoreException;
@@ -18,7 +15,10 @@ import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageSource;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -36,6 +36,9 @@ import org.rocksdb.Snapshot;
 final class TreePages {
   private static final int OVERHEAD_BYTES = 120;
   private static final int COUNTER_BITS = 40;
+
+  /** Is set in the ids of collections whose pages are not stored under their row's position. */
+  private static final long MOVABLE = 1L << 62;
 
   private final RocksFiles files;
   private final UnreadableRows unreadable;
@@ -68,7 +71,37 @@ final class TreePages {
 
   /** A new id for a large collection. */
   long newCollection() {
+    return MOVABLE | lastId.incrementAndGet();
+  }
+
+  /** A number for the move of a tree, higher than those of all earlier moves. */
+  long newMove() {
     return lastId.incrementAndGet();
+  }
+
+  /**
+   * Whether another row can take a tree. Those that format 3 or an earlier one began cannot move.
+   */
+  static boolean isMovable(long collection) {
+    return (collection & MOVABLE) != 0;
+  }
+
+  /** What a mutation's outcome means for a row; null when it does not change. */
+  @Nullable RowChange change(Key physical, StoredRow before, Mutation.Outcome<?> outcome) {
+    Entry entry = outcome.entry();
+    TreeDraft draft =
+        entry != null && entry.isTemporary() ? drafts.get(entry.elements().collection()) : null;
+    return entry != null && draft != null
+        ? draft.attach(physical, before, entry)
+        : RowChange.of(physical, before, outcome, this::newCollection);
+  }
+
+  /** A change is about to be published: a draft that it attaches belongs to its row. */
+  void publishing(BatchOperation operation) {
+    if (operation instanceof RowChange change && change.kind() == RowChange.Kind.ATTACH) {
+      Objects.requireNonNull(drafts.remove(change.after().entry().elements().collection()))
+          .attached();
+    }
   }
 
   /** The trees that are being built, by their collection. */
@@ -153,8 +186,8 @@ final class TreePages {
 
   /** An entry whose pages are read from a snapshot. */
   private final class Pinned implements StoreTransaction.Held, PageSource {
-private final AtomicInteger users = new AtomicInteger(1);
-private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final AtomicInteger users = new AtomicInteger(1);
+    private final AtomicBoolean isClosed = new AtomicBoolean();
     private final Snapshot snapshot;
     private final ReadOptions asOfThen;
     private final Source source;
@@ -174,18 +207,32 @@ private final AtomicBoolean isClosed = new AtomicBoolean();
     }
 
     @Override
-    public Page load(long id) { return source.load(id); }
+    public Page load(long id) {
+      return source.load(id);
+    }
 
-@Override public Runnable pin() {
- if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) { throw new IllegalStateException("the snapshot was released"); }
- return this::release;
-}
+    @Override
+    public Runnable pin() {
+      if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+        throw new IllegalStateException("the snapshot was released");
+      }
+      return this::release;
+    }
 
-@Override public void close() { if (isClosed.compareAndSet(false, true)) { release(); } }
+    @Override
+    public void close() {
+      if (isClosed.compareAndSet(false, true)) {
+        release();
+      }
+    }
 
-private void release() {
- if (users.decrementAndGet() == 0) { source.closed = true; asOfThen.close(); files.release(snapshot); }
-}
+    private void release() {
+      if (users.decrementAndGet() == 0) {
+        source.closed = true;
+        asOfThen.close();
+        files.release(snapshot);
+      }
+    }
   }
 
   /** Where one tree's pages are read from. */
@@ -222,9 +269,12 @@ private void release() {
       return page;
     }
 
-    @Override public Runnable pin() { throw new IllegalStateException("these pages can only be read under the lock of their row"); }
+    @Override
+    public Runnable pin() {
+      throw new IllegalStateException("these pages can only be read under the lock of their row");
+    }
 
-/** A collection is unreadable if one of its pages is. */
+    /** A collection is unreadable if one of its pages is. */
     private Page read(long id) {
       byte[] bytes = null;
       try {
@@ -241,7 +291,10 @@ private void release() {
     }
   }
 
-  /** The key of a page: {@code slot(2) hash(4) db(1) collection(8) page(8)}. */
+  /**
+   * The key of a page: {@code slot(2) hash(4) db(1) collection(8) page(8)}; zeros precede a movable
+   * collection.
+   */
   static byte[] key(Key physical, long collection, long id) {
     return key(prefix(physical, collection), id);
   }
@@ -253,7 +306,9 @@ private void release() {
   /** What the keys of all pages of a tree begin with. */
   static byte[] prefix(Key physical, long collection) {
     byte[] rowPrefix = new byte[RowKey.PREFIX_BYTES + Long.BYTES];
-    RowKey.encodePrefix(physical, ByteBuffer.wrap(rowPrefix));
+    if (!isMovable(collection)) {
+      RowKey.encodePrefix(physical, ByteBuffer.wrap(rowPrefix));
+    }
     ByteBuffer.wrap(rowPrefix).putLong(RowKey.PREFIX_BYTES, collection);
     return rowPrefix;
   }

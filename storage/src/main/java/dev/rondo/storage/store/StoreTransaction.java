@@ -52,6 +52,14 @@ public interface StoreTransaction<T extends @Nullable Object> {
     /** Changes a row. The key must be one that was named, unless the transaction is exclusive. */
     <T extends @Nullable Object> T mutate(Key key, Mutation<T> mutation);
 
+    /**
+     * Whether another row can take the contents of an entry without copying them. The entry's row
+     * must be purged, and the very next change must put the same elements into the other row.
+     */
+    default boolean canMove(Entry entry) {
+      return false;
+    }
+
     /** Empties a database; only in an exclusive transaction. */
     default void flush(int database) {
       flush(database, 0);

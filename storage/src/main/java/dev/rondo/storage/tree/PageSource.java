@@ -16,10 +16,12 @@ public interface PageSource {
    */
   Page load(long id);
 
-/**
- * Keeps the pages readable after the call that passed their tree has returned.
- *
- * @return ends that; to be run once
- */
-default Runnable pin() { return () -> {}; }
+  /**
+   * Keeps the pages readable after the call that passed their tree has returned.
+   *
+   * @return ends that; to be run once
+   */
+  default Runnable pin() {
+    return () -> {};
+  }
 }

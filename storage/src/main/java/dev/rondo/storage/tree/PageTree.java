@@ -1,10 +1,11 @@
 package dev.rondo.storage.tree;
 
-import java.util.stream.IntStream;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +53,11 @@ public final class PageTree {
   }
 
   /** See {@link PageSource#pin}. */
-public Runnable pin() { return source.pin(); }
+  public Runnable pin() {
+    return source.pin();
+  }
 
-/** The summary of all elements. */
+  /** The summary of all elements. */
   public Summary summary() {
     return root.summary();
   }
@@ -131,22 +134,33 @@ public Runnable pin() { return source.pin(); }
   }
 
   /** The places of the elements that end before a time, ascending. Reads no other leaves. */
-public int[] endedBefore(long millis) {
- IntStream.Builder places = IntStream.builder();
- findEnded(root, 0, millis, places);
- return places.build().toArray(); }
+  public int[] endedBefore(long millis) {
+    IntStream.Builder places = IntStream.builder();
+    findEnded(root, 0, millis, places);
+    return places.build().toArray();
+  }
 
-private void findEnded(PageRef ref, int first, long millis, IntConsumer places) {
- if (ref.summary().firstEndMillis() >= millis) { return; }
- Page page = ref.page(source);
- if (page instanceof Inner inner) {
-  int place = first;
-  for (PageRef child : inner.children()) { findEnded(child, place, millis, places); place += child.summary().count(); }
- } else if (page instanceof Leaf leaf) {
-  for (int i = 0; i < leaf.size(); i++) {
-   if (measure.of(leaf.keys()[i], leaf.values()[i]).firstEndMillis() < millis) { places.accept(first + i); } } } }
+  private void findEnded(PageRef ref, int first, long millis, IntConsumer places) {
+    if (ref.summary().firstEndMillis() >= millis) {
+      return;
+    }
+    Page page = ref.page(source);
+    if (page instanceof Inner inner) {
+      int place = first;
+      for (PageRef child : inner.children()) {
+        findEnded(child, place, millis, places);
+        place += child.summary().count();
+      }
+    } else if (page instanceof Leaf leaf) {
+      for (int i = 0; i < leaf.size(); i++) {
+        if (measure.of(leaf.keys()[i], leaf.values()[i]).firstEndMillis() < millis) {
+          places.accept(first + i);
+        }
+      }
+    }
+  }
 
-private Spot spotOf(int place) {
+  private Spot spotOf(int place) {
     if (place < 0 || place >= size()) {
       throw new IndexOutOfBoundsException("place " + place + " of " + size());
     }

@@ -196,7 +196,9 @@ final class TreeEditor {
   private List<PageRef> innerPages(List<PageRef> children, boolean overLeaves) {
     int[] bytes = new int[children.size()];
     for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = children.get(i).firstKey().length + Page.Inner.CHILD_BYTES;
+      // pages of one long key each would never lead to a root
+      bytes[i] =
+          Math.min(MAX_BYTES / 4, children.get(i).firstKey().length + Page.Inner.CHILD_BYTES);
     }
     List<PageRef> pages = new ArrayList<>();
     int from = 0;

@@ -119,17 +119,7 @@ class LargeCollectionTest {
   }
 
   private long pages() {
-    store.writeTable();
-    RocksFiles files = store.store.parts().files();
-    return files.walk(
-        files.pages(),
-        rows -> {
-          long count = 0;
-          for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-            count++;
-          }
-          return count;
-        });
+    return store.pages();
   }
 
   @Test

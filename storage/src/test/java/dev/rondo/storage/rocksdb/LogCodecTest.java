@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The records of the log, byte by byte: storage/FORMAT.md. */
@@ -70,6 +71,13 @@ class LogCodecTest {
           }
 
           @Override
+          public void move(TreeMove move) {
+            read.add(
+                "move %d %s %s %d"
+                    .formatted(move.number(), move.source(), move.target(), move.createdMillis()));
+          }
+
+          @Override
           public void remove(Key key) {
             read.add("remove " + key);
           }
@@ -95,6 +103,28 @@ class LogCodecTest {
           }
         });
     return read;
+  }
+
+  @Test
+  void movedTree() {
+    EntryDelta version = Objects.requireNonNull(EntryDelta.between(FIRST, string(2, 1000, 7)));
+    assertThat(
+            written(
+                RowChange.move(
+                    new TreeMove(9, key(2, "s"), KEY, version, 4), StoredRow.ABSENT, FIRST)))
+        .isEqualTo(
+            "0c03016b"
+                + "00000027"
+                + "8101"
+                + "01000000000000000101"
+                + "01000000000000000102"
+                + "00000000000003e8"
+                + "0000000000000007"
+                + "00"
+                + "020000000173"
+                + "0000000000000009"
+                + "0000000000000004"
+                + " [move 9 2/s 3/k 4]");
   }
 
   @Test

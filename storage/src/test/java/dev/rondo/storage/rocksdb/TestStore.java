@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store.Commit;
@@ -330,5 +331,20 @@ final class TestStore implements AutoCloseable {
   @Override
   public void close() {
     store.close();
+  }
+
+  /** How many pages the table has once all changes are written. */
+  int pages() {
+    writeTable();
+    RocksFiles files = store.parts().files();
+    return files.walk(
+        files.pages(),
+        rows -> {
+          int count = 0;
+          for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+            count++;
+          }
+          return count;
+        });
   }
 }

@@ -124,21 +124,7 @@ class TreeDraftTest {
           }
           return true;
         });
-    assertThat(pages()).isEqualTo(used.size());
-  }
-
-  private int pages() {
-    store.writeTable();
-    RocksFiles files = store.store.parts().files();
-    return files.walk(
-        files.pages(),
-        rows -> {
-          int count = 0;
-          for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-            count++;
-          }
-          return count;
-        });
+    assertThat(store.pages()).isEqualTo(used.size());
   }
 
   @Test
@@ -146,12 +132,12 @@ class TreeDraftTest {
     Path crashed;
     try (Draft draft = store.store.draft(KEY)) {
       build(draft);
-      assertThat(pages()).isPositive();
+      assertThat(store.pages()).isPositive();
       crashed = crashedFiles();
     }
-    assertThat(pages()).isZero();
+    assertThat(store.pages()).isZero();
     reopen(crashed);
-    assertThat(pages()).isZero();
+    assertThat(store.pages()).isZero();
     assertThat(store.get(KEY)).isEqualTo("old");
   }
 
@@ -192,6 +178,6 @@ class TreeDraftTest {
       assertThatThrownBy(() -> put(entry)).hasMessageContaining("database was replaced");
     }
     assertThat(store.read(KEY)).isNull();
-    assertThat(pages()).isZero();
+    assertThat(store.pages()).isZero();
   }
 }

@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Edits trees at random, keeps their pages, and compares with a map after each step. */
@@ -60,6 +61,16 @@ class PageTreeTest {
 
   private static PageTree.Edit put(int number, String value) {
     return new PageTree.Edit(key(number), value.getBytes(US_ASCII));
+  }
+
+  @Test
+  void keysMayBeLongerThanPages() {
+    List<PageTree.Edit> edits =
+        IntStream.range(0, 200)
+            .mapToObj(i -> new PageTree.Edit(Arrays.copyOf(key(i), 5000), key(i)))
+            .toList();
+    PageTree tree = PageTree.empty(Measure.COUNT).edit(edits);
+    edits.forEach(edit -> assertThat(tree.get(edit.key())).isEqualTo(edit.value()));
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.backup.BackupException;
 import dev.rondo.server.backup.BackupWriter;
 import dev.rondo.server.backup.NodeBackups;
+import dev.rondo.server.backup.SavedParts;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
@@ -26,9 +27,12 @@ import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.MapElements;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,13 +64,14 @@ public final class BackupCommands {
                     .summary(
                         "Writes this node's part of a backup to its disk, and replies "
                             + "when it is complete."),
-                CommandSpec.named("backup|put", -4, RONDO, BackupCommands::put)
-                    .flags(WRITE, DENYOOM, ADMIN, NOSCRIPT)
-                    .withoutGroupCategory()
-                    .repeatable()
-                    .keys(KeySpec.at(2, "OW", "update"))
+                restoring("backup|put", -4, "OW", BackupCommands::put)
                     .complexity("O(N) with N bytes in the value")
                     .summary("Restores a key from a backup, unless it has a newer write."),
+                restoring("backup|append", 5, "RW", BackupCommands::append)
+                    .complexity("O(N) with N bytes in the part")
+                    .summary("Adds the next part to a large value that is being restored."),
+                restoring("backup|finish", 4, "RW", BackupCommands::finish)
+                    .summary("Ends the restore of a large value."),
                 CommandSpec.named("backup|help", 2, RONDO, help())
                     .flags(LOADING, STALE)
                     .withoutGroupCategory()
@@ -75,12 +80,24 @@ public final class BackupCommands {
             .summary("Writes backups and restores them."));
   }
 
+  private static CommandSpec restoring(String name, int arity, String access, Handler handler) {
+    return CommandSpec.named(name, arity, RONDO, handler)
+        .flags(WRITE, DENYOOM, ADMIN, NOSCRIPT)
+        .withoutGroupCategory()
+        .repeatable()
+        .keys(KeySpec.at(2, access, "update"));
+  }
+
   private static Handler help() {
     return HelpReply.of(
         "BACKUP",
         "WRITE <name> [DIRECTORY <path>] [KEEP <count>] [FULL]",
         "    Write this node's part of a backup, below the directory that backup-dir names.",
         "    KEEP deletes this node's older backups; FULL copies files instead of linking them.",
+        "APPEND <key> <row> <count>",
+        "    Add a part to a large value of which so many elements were restored.",
+        "FINISH <key> <unix-time-milliseconds>",
+        "    End the restore of a large value, and set its expiry.",
         "PUT <key> <row> [REPLACE]",
         "    Restore a key from a backup. Without REPLACE a newer write is kept.");
   }
@@ -162,6 +179,51 @@ public final class BackupCommands {
         (written, out) -> out.integer(written ? 1 : 0));
   }
 
+  private static void append(Invocation call) {
+    Entry part = decode(call.argument(3));
+    long before = Numbers.parseLong(call.argument(4));
+    if (!(part.elements() instanceof MapElements added)) {
+      throw new CommandException("ERR not a part of a large value");
+    }
+    call.update(
+        call.key(2),
+        (current, nowMillis) -> {
+          if (current != null
+              && isUnfinished(current)
+              && current.type() == part.type()
+              && current.elements() instanceof MapElements present) {
+            if (present.size() == before) {
+              return Change.edit(true, part.type(), ElementEdits.copyOf(added));
+            }
+            if (present.size() == before + added.size()
+                && Arrays.equals(present.get(added.key(0)), added.value(0))) {
+              return Change.keep(true); // the request was repeated
+            }
+          }
+          throw changedMeanwhile();
+        },
+        (done, out) -> out.ok());
+  }
+
+  private static void finish(Invocation call) {
+    long expireAtMillis = Numbers.parseLong(call.argument(3));
+    call.update(
+        call.key(2),
+        (current, nowMillis) ->
+            current != null && isUnfinished(current)
+                ? Change.expire(true, expireAtMillis)
+                : Change.keep(true),
+        (done, out) -> out.ok());
+  }
+
+  private static boolean isUnfinished(Entry entry) {
+    return entry.expireAtMillis() == SavedParts.UNFINISHED;
+  }
+
+  private static CommandException changedMeanwhile() {
+    return new CommandException("ERR a large value was changed while it was being restored");
+  }
+
   private static Entry decode(byte[] row) {
     try {
       return EntryCodec.decode(ByteBuffer.wrap(row)).entry();
@@ -173,7 +235,13 @@ public final class BackupCommands {
   /** Hybrid time decides which is newer: another cluster's vector clocks are not comparable. */
   private static Change<Boolean> put(
       Entry saved, @Nullable Entry current, boolean replace, long nowMillis) {
-    boolean isLater = current != null && current.latestHybridTime() >= saved.latestHybridTime();
+    if (isUnfinished(saved) && !saved.isLive(nowMillis)) {
+      throw changedMeanwhile(); // its first fields have just expired
+    }
+    boolean isLater =
+        current != null
+            && !isUnfinished(current)
+            && current.latestHybridTime() >= saved.latestHybridTime();
     if (!saved.isLive(nowMillis) || (isLater && !replace)) {
       return Change.keep(false);
     }

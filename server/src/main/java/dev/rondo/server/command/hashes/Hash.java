@@ -1,14 +1,13 @@
 package dev.rondo.server.command.hashes;
 
-import dev.rondo.storage.entry.LiveFields;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.LiveFields;
 import dev.rondo.storage.entry.MapElements;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +93,9 @@ final class Hash {
   ElementEdits edits() {
     ElementEdits edits = new ElementEdits();
     if (elements != null && hasExpired(elements)) {
-      for (int place : elements.expiredFields(nowMillis)) { edits.remove(elements.key(place)); }
+      for (int place : elements.expiredFields(nowMillis)) {
+        edits.remove(elements.key(place));
+      }
     }
     return edits;
   }
@@ -123,6 +124,10 @@ final class Hash {
     return HashFields.expireAtMillis(stored) < nowMillis;
   }
 
-  private LiveFields live(MapElements all) { if (live == null) { live = new LiveFields(all, nowMillis); } return live;
+  private LiveFields live(MapElements all) {
+    if (live == null) {
+      live = new LiveFields(all, nowMillis);
+    }
+    return live;
   }
 }

@@ -1,10 +1,10 @@
 package dev.rondo.server.command.hashes;
 
-import dev.rondo.server.command.LongReply;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.LongReply;
 import dev.rondo.server.command.RandomElements;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.server.command.keys.ElementScan;
@@ -67,26 +67,41 @@ final class HashReads {
   }
 
   /** HGETALL key. */
-  void hgetall(Invocation call) { readAll(call, true, true); }
+  void hgetall(Invocation call) {
+    readAll(call, true, true);
+  }
 
-/** HKEYS key. */
-void hkeys(Invocation call) { readAll(call, true, false); }
+  /** HKEYS key. */
+  void hkeys(Invocation call) {
+    readAll(call, true, false);
+  }
 
-/** HVALS key. */
-void hvals(Invocation call) { readAll(call, false, true); }
+  /** HVALS key. */
+  void hvals(Invocation call) {
+    readAll(call, false, true);
+  }
 
-private void readAll(Invocation call, boolean fields, boolean values) {
- call.readLong(call.key(1), entry -> {
-  Hash hash = Hash.of(entry, clock.millis());
-  int size = hash.size();
-  return LongReply.of(fields && values ? out -> out.map(size) : out -> out.array(size), size, (out, i) -> {
-    if (fields) { out.bulk(hash.field(i)); }
-    if (values) { hash.writeValue(i, out); }
-  });
- });
-}
+  private void readAll(Invocation call, boolean fields, boolean values) {
+    call.readLong(
+        call.key(1),
+        entry -> {
+          Hash hash = Hash.of(entry, clock.millis());
+          int size = hash.size();
+          return LongReply.of(
+              fields && values ? out -> out.map(size) : out -> out.array(size),
+              size,
+              (out, i) -> {
+                if (fields) {
+                  out.bulk(hash.field(i));
+                }
+                if (values) {
+                  hash.writeValue(i, out);
+                }
+              });
+        });
+  }
 
-/** HRANDFIELD key [count [WITHVALUES]]. */
+  /** HRANDFIELD key [count [WITHVALUES]]. */
   void hrandfield(Invocation call) {
     RandomGenerator draws = new SplittableRandom(random.nextLong());
     if (call.argumentCount() == 2) {

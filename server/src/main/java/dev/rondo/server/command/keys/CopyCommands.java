@@ -5,24 +5,22 @@ import static dev.rondo.server.command.CommandFlag.FAST;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.lists.ListItems;
-import dev.rondo.server.command.streams.StreamDump;
-import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.MapElements;
+import dev.rondo.server.command.Reply;
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The rows of the commands that make one key hold what another holds. COPY and MOVE may reach into
@@ -31,18 +29,21 @@ import org.jspecify.annotations.Nullable;
 final class CopyCommands {
   private final int databases;
 
-  CopyCommands(int databases) {
+  private final Background largeValues;
+
+  CopyCommands(int databases, Background largeValues) {
+    this.largeValues = largeValues;
     this.databases = databases;
   }
 
   List<CommandSpec> rows() {
     return List.of(
-        CommandSpec.named("rename", 3, GENERIC, CopyCommands::rename)
+        CommandSpec.named("rename", 3, GENERIC, this::rename)
             .flags(WRITE)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "update"))
             .since("1.0.0")
             .summary("Gives what a key holds to another key, replacing what that held."),
-        CommandSpec.named("renamenx", 3, GENERIC, CopyCommands::renameIfAbsent)
+        CommandSpec.named("renamenx", 3, GENERIC, this::renameIfAbsent)
             .flags(WRITE, FAST)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "insert"))
             .since("1.0.0")
@@ -62,28 +63,18 @@ final class CopyCommands {
             .summary("Moves a key to another database."));
   }
 
-  private static void rename(Invocation call) {
-    Key source = call.key(1);
-    Key target = call.key(2);
-    call.transact(
-        List.of(source, target),
-        view ->
-            source.equals(target)
-                ? read(view, source) != null
-                : move(view, source, target, true, Events.RENAME_FROM, Events.RENAME_TO),
-        (done, out) -> out.ok());
+  private void rename(Invocation call) {
+    transfer(
+        call,
+        new KeyTransfer(KeyTransfer.Kind.RENAME, call.key(1), call.key(2), true),
+        done -> ReplyWriter::ok);
   }
 
-  private static void renameIfAbsent(Invocation call) {
-    Key source = call.key(1);
-    Key target = call.key(2);
-    call.transact(
-        List.of(source, target),
-        view -> {
-          boolean same = source.equals(target) && read(view, source) != null;
-          return !same && move(view, source, target, false, Events.RENAME_FROM, Events.RENAME_TO);
-        },
-        (done, out) -> out.integer(done ? 1 : 0));
+  private void renameIfAbsent(Invocation call) {
+    transfer(
+        call,
+        new KeyTransfer(KeyTransfer.Kind.RENAME, call.key(1), call.key(2), false),
+        CopyCommands::oneOrZero);
   }
 
   private void copy(Invocation call) {
@@ -92,29 +83,41 @@ final class CopyCommands {
     Key source = call.key(1);
     Key target = call.key(2).inDatabase(options.database());
     requireDifferent(source, target);
-    call.transact(
-        List.of(source, target),
-        view -> {
-          Entry entry = view.lookUp(source);
-          boolean copied = entry != null && put(view, target, entry, options.replace());
-          if (copied) {
-            view.happened(target, Events.COPY_TO);
-          }
-          return copied;
-        },
-        (done, out) -> out.integer(done ? 1 : 0));
+    transfer(
+        call,
+        new KeyTransfer(KeyTransfer.Kind.COPY, source, target, options.replace()),
+        CopyCommands::oneOrZero);
   }
 
   private void move(Invocation call) {
     Key source = call.key(1);
     Key target = source.inDatabase(DatabaseIndex.parse(call.argument(2), databases));
     requireDifferent(source, target);
+    transfer(
+        call,
+        new KeyTransfer(KeyTransfer.Kind.MOVE, source, target, false),
+        CopyCommands::oneOrZero);
+  }
+
+  private static Reply oneOrZero(boolean done) {
+    return out -> out.integer(done ? 1 : 0);
+  }
+
+  private void transfer(Invocation call, KeyTransfer transfer, Function<Boolean, Reply> reply) {
+    Completion<Boolean> answer = call.answering((done, out) -> reply.apply(done).writeTo(out));
+    Replica replica = Steps.replicaOf(call);
+    if (replica == null) {
+      call.transact(transfer.keys(), view -> transfer.run(view, null), answer);
+      return;
+    }
+    Supplier<Reply> inSteps = () -> reply.apply(new LargeCopy(call, replica, transfer).run());
     call.transact(
-        List.of(source, target),
-        view ->
-            view.read(source) != null
-                && move(view, source, target, false, Events.MOVE_FROM, Events.MOVE_TO),
-        (done, out) -> out.integer(done ? 1 : 0));
+        transfer.keys(),
+        transfer::runIfQuick,
+        Completions.<Optional<Boolean>>then(
+            answer,
+            done ->
+                done.ifPresentOrElse(answer::success, () -> largeValues.answer(call, inSteps))));
   }
 
   private int databaseOfCopy(byte[][] arguments) {
@@ -131,61 +134,5 @@ final class CopyCommands {
     if (source.equals(target)) {
       throw new CommandException("ERR source and destination objects are the same");
     }
-  }
-
-  private static Entry read(Transaction.View view, Key source) {
-    Entry entry = view.read(source);
-    if (entry == null) {
-      throw CommandException.noSuchKey();
-    }
-    return entry;
-  }
-
-  /**
-   * Moves what a key holds, expiry included, unless the target is taken; answers whether it did.
-   */
-  private static boolean move(
-      Transaction.View view, Key source, Key target, boolean replace, KeyEvent from, KeyEvent to) {
-    boolean moved = put(view, target, read(view, source), replace);
-    if (moved) {
-      view.update(source, Update.ofVersion((current, nowMillis) -> Change.delete(true).as(from)));
-      view.happened(target, to);
-    }
-    return moved;
-  }
-
-  /**
-   * Lets a key hold an entry's contents and expiry, unless it is taken; answers whether it does.
-   */
-  private static boolean put(Transaction.View view, Key target, Entry entry, boolean replace) {
-    return view.update(
-        target,
-        Update.ofVersion(
-            (current, nowMillis) ->
-                current != null && !replace ? Change.keep(false) : named(current, entry)));
-  }
-
-  /** What is replaced is deleted first, so that the key is new. */
-  private static Change<Boolean> named(@Nullable Entry current, Entry entry) {
-    Change<Boolean> copy = copyOf(entry);
-    return current == null ? copy : copy.as(KeyEvent.NEW);
-  }
-
-  /**
-   * What the entry shows, of a list all that concurrent pushes left at one position, too; of a
-   * stream what its siblings mean together.
-   */
-  private static Change<Boolean> copyOf(Entry entry) {
-    if (entry.type() == DataType.LIST) {
-      return Change.putCollection(
-          true, DataType.LIST, ListItems.of(entry).copying(), entry.expireAtMillis());
-    }
-    if (entry.type() == DataType.STREAM
-        && entry.shownElements() instanceof MapElements elements
-        && elements.hasSiblings()) {
-      return Change.putCollection(
-          true, DataType.STREAM, StreamDump.edits(StreamDump.of(entry)), entry.expireAtMillis());
-    }
-    return Change.putCopy(true, entry);
   }
 }

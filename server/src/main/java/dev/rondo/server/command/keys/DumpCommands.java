@@ -1,7 +1,5 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.LongReply;
 import static dev.rondo.server.command.CommandFlag.ASKING;
 import static dev.rondo.server.command.CommandFlag.DENYOOM;
 import static dev.rondo.server.command.CommandFlag.READONLY;
@@ -12,6 +10,9 @@ import static dev.rondo.server.command.CommandGroup.SERVER;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandGroup;
@@ -19,19 +20,27 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.LongReply;
+import dev.rondo.server.command.Reply;
 import dev.rondo.server.rdb.BadPayloadException;
 import dev.rondo.server.rdb.RdbPayload;
-import dev.rondo.server.rdb.RestoredValue;
 import dev.rondo.server.rdb.UnsupportedRdbTypeException;
+import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of DUMP and RESTORE, which carry one key's value from server to server. */
 final class DumpCommands {
+  /** Restoring more under the key's lock would delay other clients. */
+  private static final int LARGE_PAYLOAD_BYTES = 128 << 10;
+
+  private final Background largeValues;
   private final RdbPayload payloads = new RdbPayload();
 
   private final InstantSource clock;
@@ -41,7 +50,8 @@ final class DumpCommands {
    * @param clock decides which fields of a hash have expired
    * @param history receives the idle time and frequency from RESTORE
    */
-  DumpCommands(InstantSource clock, KeyHistory history) {
+  DumpCommands(InstantSource clock, KeyHistory history, Background largeValues) {
+    this.largeValues = largeValues;
     this.clock = clock;
     this.history = history;
   }
@@ -82,73 +92,105 @@ final class DumpCommands {
           if (entry == null || entry.isExpired(nowMillis)) {
             out.nil();
           } else {
-            out.bulk(payloads.dump(DumpedValue.of(entry, nowMillis))); } }, entry -> { long nowMillis = clock.millis();
-return entry.isExpired(nowMillis) ? LongReply.of(ReplyWriter::nil) : new LongDump(payloads, entry, nowMillis); });
+            out.bulk(payloads.dump(DumpedValue.of(entry, nowMillis)));
+          }
+        },
+        entry -> {
+          long nowMillis = clock.millis();
+          return entry.isExpired(nowMillis)
+              ? LongReply.of(ReplyWriter::nil)
+              : new LongDump(payloads, entry, nowMillis);
+        });
   }
 
   private void restore(Invocation call) {
     RestoreOptions options = RestoreOptions.parse(call.arguments(), 4);
     Key key = call.key(1);
-    call.update(
-        key,
-        new Restore(call.argument(2), call.argument(3), options),
-        (done, out) -> {
+    byte[] payload = call.argument(3);
+    Reply reply =
+        out -> {
           history.restored(key, options.idleMillis(), options.frequency());
           out.ok();
+        };
+    Replica replica = Steps.replicaOf(call);
+    ClientConnection connection = call.session().connection();
+    if (replica != null
+        && payload.length >= LARGE_PAYLOAD_BYTES
+        && RdbPayload.isCollection(payload)
+        && connection.holdQueued(payload.length)) {
+      largeValues.answer(
+          call,
+          () -> {
+            try {
+              restoreInSteps(call, replica, options);
+              return reply;
+            } finally {
+              connection.holdQueued(-payload.length);
+            }
+          });
+      return;
+    }
+    call.update(
+        key,
+        change(
+            call,
+            options,
+            at -> DumpedValue.put(true, checked(() -> payloads.restore(payload)), at)),
+        (done, out) -> reply.writeTo(out));
+  }
+
+  private void restoreInSteps(Invocation call, Replica replica, RestoreOptions options) {
+    Key key = call.key(1);
+    var unused =
+        Steps.transact(call, List.of(key), view -> timeToLive(call, options, view.read(key)));
+    try (LargeRestore restore = new LargeRestore(replica, key)) {
+      Entry contents = checked(() -> restore.read(payloads, call.argument(3)));
+      Update<Boolean> update = change(call, options, at -> Change.adopt(true, contents, at));
+      Steps.transact(call, List.of(key), view -> view.update(key, update));
+    }
+  }
+
+  /**
+   * The change of RESTORE.
+   *
+   * @param contents gives the key its value, with an expiry
+   */
+  private static Update<Boolean> change(
+      Invocation call, RestoreOptions options, LongFunction<Change<Boolean>> contents) {
+    return Update.ofVersion(
+        (current, nowMillis) -> {
+          long ttlMillis = timeToLive(call, options, current);
+          // The sum wraps for enormous times, which then are past, as they are in Redis.
+          long end = options.absoluteTime() ? ttlMillis : ttlMillis + nowMillis;
+          long at = ttlMillis == 0 ? Entry.NO_EXPIRY : Math.min(end, ExpireTime.LATEST_MILLIS);
+          Change<Boolean> put = contents.apply(at);
+          // a replaced key counts as new
+          return at <= nowMillis
+              ? Change.delete(true)
+              : put.as(
+                  current == null ? Events.RESTORE.alone() : List.of(KeyEvent.NEW, Events.RESTORE));
         });
   }
 
-  /** The rest of the arguments is only looked at once it is known that the key may be written. */
-  private final class Restore implements Update<Boolean> {
-    private final byte[] timeToLive;
-    private final byte[] payload;
-    private final RestoreOptions options;
-
-    Restore(byte[] timeToLive, byte[] payload, RestoreOptions options) {
-      this.timeToLive = timeToLive;
-      this.payload = payload;
-      this.options = options;
+  /** As in Redis, the key is checked first, then the time, and the payload last. */
+  private static long timeToLive(Invocation call, RestoreOptions options, @Nullable Entry current) {
+    if (current != null && !options.replace()) {
+      throw new CommandException("BUSYKEY Target key name already exists.");
     }
-
-    @Override
-    public boolean needsElements() {
-      return false;
+    long millis = Numbers.parseLong(call.argument(2));
+    if (millis < 0) {
+      throw new CommandException("ERR Invalid TTL value, must be >= 0");
     }
+    return millis;
+  }
 
-    @Override
-    public Change<Boolean> apply(@Nullable Entry current, long nowMillis) {
-      if (current != null && !options.replace()) {
-        throw new CommandException("BUSYKEY Target key name already exists.");
-      }
-      long ttlMillis = Numbers.parseLong(timeToLive);
-      if (ttlMillis < 0) {
-        throw new CommandException("ERR Invalid TTL value, must be >= 0");
-      }
-      RestoredValue value = value();
-      if (ttlMillis == 0) {
-        return DumpedValue.put(true, value, Entry.NO_EXPIRY).as(restored(current));
-      }
-      // The sum wraps for enormous times, which then are past, as they are in Redis.
-      long at = options.absoluteTime() ? ttlMillis : ttlMillis + nowMillis;
-      return at <= nowMillis
-          ? Change.delete(true)
-          : DumpedValue.put(true, value, Math.min(at, ExpireTime.LATEST_MILLIS))
-              .as(restored(current));
-    }
-
-    /** What is replaced is deleted first, so that the key is new. */
-    private static List<KeyEvent> restored(@Nullable Entry current) {
-      return current == null ? Events.RESTORE.alone() : List.of(KeyEvent.NEW, Events.RESTORE);
-    }
-
-    private RestoredValue value() {
-      try {
-        return payloads.restore(payload);
-      } catch (BadPayloadException e) {
-        throw new CommandException(String.valueOf(e.getMessage()));
-      } catch (UnsupportedRdbTypeException e) {
-        throw new CommandException("ERR values of RDB type " + e.typeId() + " are not supported");
-      }
+  private static <T> T checked(Supplier<T> readPayload) {
+    try {
+      return readPayload.get();
+    } catch (BadPayloadException e) {
+      throw new CommandException(String.valueOf(e.getMessage()));
+    } catch (UnsupportedRdbTypeException e) {
+      throw new CommandException("ERR values of RDB type " + e.typeId() + " are not supported");
     }
   }
 }

@@ -1,8 +1,7 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.storage.entry.LiveFields;
-import dev.rondo.server.command.LazyList;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.server.command.LazyList;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.server.command.streams.StreamDump;
 import dev.rondo.server.rdb.RestoredValue;
@@ -16,12 +15,10 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.LiveFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
-import java.util.List;
 import java.util.Map;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /**
  * What entries hold, as DUMP writes and RESTORE reads it: from elements to plain values, and back.
@@ -31,11 +28,14 @@ final class DumpedValue {
 
   /** The value a loaded entry shows; of a hash, the fields that have not expired. */
   static RestoredValue of(Entry entry, long nowMillis) {
-if (entry.type() != DataType.STRING && entry.shownElements() instanceof MapElements elements) { elements.requireFitsMemory(); }
-return ofAnySize(entry, nowMillis); }
+    if (entry.type() != DataType.STRING && entry.shownElements() instanceof MapElements elements) {
+      elements.requireFitsMemory();
+    }
+    return ofAnySize(entry, nowMillis);
+  }
 
-/** As {@link #of}, for a payload that is written in parts. */
-static RestoredValue ofAnySize(Entry entry, long nowMillis) {
+  /** As {@link #of}, for a payload that is written in parts. */
+  static RestoredValue ofAnySize(Entry entry, long nowMillis) {
     if (entry.type() == DataType.STRING
         || !(entry.shownElements() instanceof MapElements elements)) {
       return new StringValue(entry.stringValue());
@@ -59,10 +59,16 @@ static RestoredValue ofAnySize(Entry entry, long nowMillis) {
 
   private static HashValue hash(MapElements fields, long nowMillis) {
     LiveFields live = new LiveFields(fields, nowMillis);
-return new HashValue(new LazyList<>(live.size(), i -> {
- int place = live.place(i);
- byte[] stored = fields.value(place);
- return new HashValue.Field(fields.key(place), HashFields.value(stored), HashFields.expireAtMillis(stored)); })); }
+    return new HashValue(
+        new LazyList<>(
+            live.size(),
+            i -> {
+              int place = live.place(i);
+              byte[] stored = fields.value(place);
+              return new HashValue.Field(
+                  fields.key(place), HashFields.value(stored), HashFields.expireAtMillis(stored));
+            }));
+  }
 
   /** Lets a key hold a value, with this expiry. */
   static <T> Change<T> put(T result, RestoredValue value, long expireAtMillis) {

@@ -62,7 +62,8 @@ public record Encodings(
     };
   }
 
-  private static String ofShortString(byte[] value) { return Numbers.isLong(value) ? "int" : "embstr";
+  private static String ofShortString(byte[] value) {
+    return Numbers.isLong(value) ? "int" : "embstr";
   }
 
   private String ofHash(MapElements fields) {

@@ -1,8 +1,10 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandSpec;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -18,7 +20,7 @@ public final class KeyCommands {
       KeyHistory history,
       Timer timer,
       LogSync log) {
-    this(databases, Encodings.DEFAULTS, clock, random, history, timer, log);
+    this(databases, Encodings.DEFAULTS, clock, random, history, timer, log, Runnable::run);
   }
 
   /**
@@ -29,6 +31,7 @@ public final class KeyCommands {
    * @param history when and how often keys were used
    * @param timer ends WAIT and WAITAOF
    * @param log knows which writes are on the disk, for WAITAOF
+   * @param largeValues copies and restores large collections, one at a time
    */
   public KeyCommands(
       int databases,
@@ -37,15 +40,17 @@ public final class KeyCommands {
       RandomGenerator random,
       KeyHistory history,
       Timer timer,
-      LogSync log) {
+      LogSync log,
+      Executor largeValues) {
+    Background inSteps = new Background(largeValues);
     rows =
         Stream.of(
                 new ExistenceCommands().rows(),
                 new ExpiryCommands(clock).rows(),
-                new CopyCommands(databases).rows(),
+                new CopyCommands(databases, inSteps).rows(),
                 new DatabaseCommands(databases).rows(),
                 new ScanCommands(random).rows(),
-                new DumpCommands(clock, history).rows(),
+                new DumpCommands(clock, history, inSteps).rows(),
                 new ObjectCommands(encodings, clock, history).rows(),
                 new WaitCommands(clock, timer, log).rows())
             .flatMap(List::stream)

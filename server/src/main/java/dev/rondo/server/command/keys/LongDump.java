@@ -1,12 +1,13 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.LongReply;
+import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.RestoredValue;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.server.command.LongReply;
-import org.jspecify.annotations.Nullable;
-import dev.rondo.server.rdb.RdbPayload;
 import java.util.Iterator;
-import dev.rondo.resp.ReplyWriter;
+import org.jspecify.annotations.Nullable;
+
 /** The reply of DUMP for a large value. Its length comes first, so the value is read twice. */
 final class LongDump implements LongReply {
   private final RdbPayload payloads;
@@ -14,22 +15,31 @@ final class LongDump implements LongReply {
   private final long nowMillis;
   private @Nullable Iterator<byte[]> parts;
 
-  LongDump(RdbPayload payloads, Entry entry, long nowMillis) { this.payloads = payloads; this.entry = entry; this.nowMillis = nowMillis; }
+  LongDump(RdbPayload payloads, Entry entry, long nowMillis) {
+    this.payloads = payloads;
+    this.entry = entry;
+    this.nowMillis = nowMillis;
+  }
 
-  @Override public boolean writeNext(ReplyWriter out) {
+  @Override
+  public boolean writeNext(ReplyWriter out) {
     if (parts == null) {
       RestoredValue value = DumpedValue.ofAnySize(entry, nowMillis);
       LongReply.beginBulk(lengthOf(payloads.dumpInParts(value)), out);
       parts = payloads.dumpInParts(value);
     }
     out.encoded(parts.next());
-    if (!parts.hasNext()) { LongReply.endBulk(out); }
+    if (!parts.hasNext()) {
+      LongReply.endBulk(out);
+    }
     return parts.hasNext();
   }
 
   private static long lengthOf(Iterator<byte[]> parts) {
     long length = 0;
-    while (parts.hasNext()) { length += parts.next().length; }
+    while (parts.hasNext()) {
+      length += parts.next().length;
+    }
     return length;
   }
 }

@@ -1,6 +1,5 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.storage.entry.SingleElement;
 import static dev.rondo.server.command.CommandFlag.LOADING;
 import static dev.rondo.server.command.CommandFlag.READONLY;
 import static dev.rondo.server.command.CommandFlag.STALE;
@@ -13,8 +12,8 @@ import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.text.Numbers;
-import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;

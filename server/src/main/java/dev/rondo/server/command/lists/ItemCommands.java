@@ -1,12 +1,12 @@
 package dev.rondo.server.command.lists;
 
-import dev.rondo.server.command.LongReply;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.LongReply;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.server.text.Ranges;
 import dev.rondo.storage.entry.DataType;
@@ -52,11 +52,17 @@ final class ItemCommands {
   static void lrange(Invocation call) {
     long start = Numbers.parseLong(call.argument(2));
     long end = Numbers.parseLong(call.argument(3));
-    call.readLong(call.key(1), entry -> { ListItems list = ListItems.of(entry);
-Ranges.Span span = Ranges.within(start, end, list.size());
-int count = (int) span.length();
-return LongReply.of(out -> out.array(count), count, (out, i) -> out.bulk(list.get((int) span.from() + i)));
-});
+    call.readLong(
+        call.key(1),
+        entry -> {
+          ListItems list = ListItems.of(entry);
+          Ranges.Span span = Ranges.within(start, end, list.size());
+          int count = (int) span.length();
+          return LongReply.of(
+              out -> out.array(count),
+              count,
+              (out, i) -> out.bulk(list.get((int) span.from() + i)));
+        });
   }
 
   /** The index is looked at only when there is a list. */

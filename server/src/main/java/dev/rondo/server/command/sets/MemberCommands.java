@@ -1,12 +1,12 @@
 package dev.rondo.server.command.sets;
 
-import dev.rondo.server.command.LongReply;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.LongReply;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.server.command.keys.ElementScan;
 import dev.rondo.storage.entry.DataType;
@@ -126,9 +126,17 @@ final class MemberCommands {
 
   /** SMEMBERS key. */
   static void smembers(Invocation call) {
-call.readLong(call.key(1), entry -> { MapElements members = membersOrNull(entry);
-return members == null ? LongReply.of(out -> out.set(0)) : LongReply.of(out -> out.set(members.size()), members.size(), (out, i) -> out.bulk(members.key(i)));
-});
+    call.readLong(
+        call.key(1),
+        entry -> {
+          MapElements members = membersOrNull(entry);
+          return members == null
+              ? LongReply.of(out -> out.set(0))
+              : LongReply.of(
+                  out -> out.set(members.size()),
+                  members.size(),
+                  (out, i) -> out.bulk(members.key(i)));
+        });
   }
 
   /** SSCAN key cursor [MATCH pattern] [COUNT count]. */

@@ -23,8 +23,12 @@ final class RangeCommands {
   static Handler show(Form form) {
     return call -> {
       RangeQuery query = RangeQuery.parse(call.arguments(), 2, form);
-      call.readLong(call.key(1), entry -> { SortedSet set = SortedSet.of(entry);
-return ScoredReplies.of(set, query.in(set), query.reverse(), query.withScores()); });
+      call.readLong(
+          call.key(1),
+          entry -> {
+            SortedSet set = SortedSet.of(entry);
+            return ScoredReplies.of(set, query.in(set), query.reverse(), query.withScores());
+          });
     };
   }
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.server.command.LongReply;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
+import dev.rondo.server.command.LongReply;
 import java.util.List;
 
 /**
@@ -13,10 +13,15 @@ final class ScoredReplies {
   private ScoredReplies() {}
 
   /** A span of a sorted set. */
-static LongReply of(SortedSet set, RankSpan span, boolean reverse, boolean withScores) {
-return LongReply.of(out -> header(span.length(), withScores, out), span.length(), (out, i) -> {
-int rank = reverse ? span.toExclusive() - 1 - i : span.from() + i;
-write(set.member(rank), set.score(rank), withScores, out); }); }
+  static LongReply of(SortedSet set, RankSpan span, boolean reverse, boolean withScores) {
+    return LongReply.of(
+        out -> header(span.length(), withScores, out),
+        span.length(),
+        (out, i) -> {
+          int rank = reverse ? span.toExclusive() - 1 - i : span.from() + i;
+          write(set.member(rank), set.score(rank), withScores, out);
+        });
+  }
 
   /** Writes members in the order given. */
   static void write(List<ScoredMember> members, boolean withScores, ReplyWriter out) {

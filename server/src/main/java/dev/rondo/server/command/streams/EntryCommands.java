@@ -1,12 +1,12 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.LongReply;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.LongReply;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
@@ -103,10 +103,17 @@ final class EntryCommands {
         count = Math.max(0, Numbers.parseLong(call.argument(i + 1)));
       }
       long wanted = count;
-call.readLong(call.key(1), entry -> { StreamView stream = StreamView.of(entry);
-if (stream.exists() && wanted == 0) { return LongReply.of(ReplyWriter::nilArray); }
-List<StreamEntry> range = stream.lazyRange(from, to, Math.max(0, wanted), reversed);
-return LongReply.of(out -> out.array(range.size()), range.size(), (out, i) -> range.get(i).write(out)); });
+      call.readLong(
+          call.key(1),
+          entry -> {
+            StreamView stream = StreamView.of(entry);
+            if (stream.exists() && wanted == 0) {
+              return LongReply.of(ReplyWriter::nilArray);
+            }
+            List<StreamEntry> range = stream.lazyRange(from, to, Math.max(0, wanted), reversed);
+            return LongReply.of(
+                out -> out.array(range.size()), range.size(), (out, i) -> range.get(i).write(out));
+          });
     };
   }
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.command.streams;
 
-import java.util.Objects;
 import dev.rondo.server.command.LazyList;
 import dev.rondo.server.command.streams.GroupView.Consumer;
 import dev.rondo.server.command.streams.GroupView.Pending;
@@ -14,6 +13,7 @@ import dev.rondo.storage.stream.StreamKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Whole streams as plain values, for DUMP, RESTORE and COPY. */
 public final class StreamDump {
@@ -26,8 +26,14 @@ public final class StreamDump {
    */
   public static StreamValue of(Entry entry) {
     StreamView stream = StreamView.of(entry);
-    List<Map.Entry<StreamId, List<byte[]>>> entries = new LazyList<>(stream.length(), i -> Map.entry(stream.id(i), StreamFields.decode(Objects.requireNonNull(stream.entry(i).stored()))));
-return new StreamValue(
+    List<Map.Entry<StreamId, List<byte[]>>> entries =
+        new LazyList<>(
+            stream.length(),
+            i ->
+                Map.entry(
+                    stream.id(i),
+                    StreamFields.decode(Objects.requireNonNull(stream.entry(i).stored()))));
+    return new StreamValue(
         entries, stream.figures(), stream.groups().stream().map(StreamDump::group).toList());
   }
 

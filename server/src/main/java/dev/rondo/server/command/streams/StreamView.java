@@ -110,10 +110,11 @@ final class StreamView {
    * @param count how many at most, the lowest ones, or reversed the highest ones; 0 for all
    */
   List<StreamEntry> range(StreamId from, StreamId to, long count, boolean reversed) {
-return new ArrayList<>(lazyRange(from, to, count, reversed)); }
+    return new ArrayList<>(lazyRange(from, to, count, reversed));
+  }
 
-/** As {@link #range}; usable only as long as the stream is. */
-List<StreamEntry> lazyRange(StreamId from, StreamId to, long count, boolean reversed) {
+  /** As {@link #range}; usable only as long as the stream is. */
+  List<StreamEntry> lazyRange(StreamId from, StreamId to, long count, boolean reversed) {
     int begin = countBelow(from);
     StreamId behind = to.nextOrNull();
     int end = behind == null ? length() : countBelow(behind);

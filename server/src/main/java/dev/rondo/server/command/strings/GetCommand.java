@@ -1,15 +1,15 @@
 package dev.rondo.server.command.strings;
 
-import dev.rondo.server.command.LongReply;
-import dev.rondo.storage.entry.StringParts;
-import dev.rondo.storage.entry.DataType;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.LongReply;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StringParts;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -87,17 +87,24 @@ final class GetCommand {
   }
 
   private static LongReply inParts(Entry entry) {
- if (entry.type() != DataType.STRING) { throw CommandException.wrongType(); }
- long length = entry.stringLength();
- int parts = (int) (length / StringParts.BYTES) + 1;
- return LongReply.of(out -> LongReply.beginBulk(length, out), parts, (out, i) -> {
-  long from = (long) i * StringParts.BYTES;
-  out.encoded(entry.stringRange(from, Math.min(length, from + StringParts.BYTES)));
-  if (i == parts - 1) { LongReply.endBulk(out); }
- });
-}
+    if (entry.type() != DataType.STRING) {
+      throw CommandException.wrongType();
+    }
+    long length = entry.stringLength();
+    int parts = (int) (length / StringParts.BYTES) + 1;
+    return LongReply.of(
+        out -> LongReply.beginBulk(length, out),
+        parts,
+        (out, i) -> {
+          long from = (long) i * StringParts.BYTES;
+          out.encoded(entry.stringRange(from, Math.min(length, from + StringParts.BYTES)));
+          if (i == parts - 1) {
+            LongReply.endBulk(out);
+          }
+        });
+  }
 
-private static void writeValue(@Nullable Entry entry, ReplyWriter out) {
+  private static void writeValue(@Nullable Entry entry, ReplyWriter out) {
     Strings.writeBulk(Strings.valueOrNull(entry), out);
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.server.backup.BackupWriter;
 import dev.rondo.server.backup.Manifest.Origin;
 import dev.rondo.server.backup.NodeBackups;
+import dev.rondo.server.backup.SavedParts;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.HashFields;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,40 @@ final class BackupCommandsTest {
 
   private String value(String key) {
     return Bytes.text(node.existing(key).stringValue());
+  }
+
+  private byte[] part(String member) {
+    Elements elements =
+        MapElements.of(
+            new ElementEdits().add(Bytes.of(member)), new Dot(ACTOR_ELSEWHERE, 1, timeAgo(5000)));
+    return EntryCodec.encode(
+        StoredRow.of(new Entry(DataType.SET, CLOCK, SavedParts.UNFINISHED, 1, elements)));
+  }
+
+  private String backup(String... words) {
+    return Bytes.text(
+        node.runRaw(
+            Stream.concat(Stream.of("BACKUP"), Stream.of(words))
+                .map(Bytes::of)
+                .toArray(byte[][]::new)));
+  }
+
+  @Test
+  void partsMayBeRepeatedButNotSkipped() {
+    put("k", part("a"));
+    assertThat(backup("APPEND", "k", Bytes.text(part("b")), "1")).startsWith("+OK");
+    assertThat(backup("APPEND", "k", Bytes.text(part("b")), "1")).startsWith("+OK");
+    assertThat(backup("APPEND", "k", Bytes.text(part("c")), "1")).contains("was changed");
+    assertThat(backup("APPEND", "k", Bytes.text(part("d")), "3")).contains("was changed");
+    assertThat(backup("APPEND", "missing", Bytes.text(part("b")), "1")).contains("was changed");
+  }
+
+  @Test
+  void interruptedRestoreBeginsAgainButFinishedOneStays() {
+    put("k", part("a"));
+    assertThat(put("k", part("a"))).startsWith(":1");
+    backup("FINISH", "k", Long.toString(Entry.NO_EXPIRY));
+    assertThat(put("k", part("a"))).startsWith(":0");
   }
 
   @Test

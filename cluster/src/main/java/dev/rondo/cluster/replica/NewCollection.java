@@ -1,0 +1,51 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.TreeBuilder;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.util.Optional;
+
+/**
+ * A collection that is built on the disk, invisibly, until its key adopts it. For one thread that
+ * may wait.
+ */
+public final class NewCollection implements AutoCloseable {
+  private static final long BUFFER_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  private final Draft draft;
+  private final DataType type;
+  private final VectorClock clock;
+  private final TreeBuilder builder;
+
+  NewCollection(Draft draft, DataType type, Dot dot) {
+    this.draft = draft;
+    this.type = type;
+    this.clock = VectorClock.EMPTY.advance(dot.actor(), dot.counter());
+    this.builder = new TreeBuilder(type, dot, BUFFER_BYTES, draft::store);
+  }
+
+  /** Adds an element. */
+  public void add(byte[] key, byte[] value) {
+    builder.add(key, value);
+  }
+
+  /**
+   * Forces all elements to disk, and returns them; empty if there are none, or a key was added
+   * twice.
+   */
+  public Optional<Entry> finish() {
+    Optional<TreeElements> tree = builder.finish();
+    draft.seal();
+    return tree.map(elements -> new Entry(type, clock, Entry.NO_EXPIRY, 0, elements));
+  }
+
+  /** Deletes the elements, unless the key has adopted them. */
+  @Override
+  public void close() {
+    draft.close();
+  }
+}

@@ -1,0 +1,103 @@
+package dev.rondo.server.command.keys;
+
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.replica.Claims;
+import dev.rondo.cluster.replica.NewCollection;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Invocation;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.store.StoreTransaction;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies a large collection in steps, without a lock. Writes to both keys wait until the copy is
+ * complete; reads do not. So the command is as atomic as in Redis.
+ */
+final class LargeCopy {
+  /** Copying more under the keys' locks would delay other clients. */
+  private static final long MIN_BYTES = 512 << 10;
+
+  /** Only an older script or a change of the whole database makes an attempt fail. */
+  private static final int MAX_ATTEMPTS = 10;
+
+  private final Invocation call;
+  private final Replica replica;
+  private final KeyTransfer transfer;
+
+  LargeCopy(Invocation call, Replica replica, KeyTransfer transfer) {
+    this.call = call;
+    this.replica = replica;
+    this.transfer = transfer;
+  }
+
+  /** Whether an entry is copied in this way. */
+  static boolean isFor(@Nullable Entry entry) {
+    return entry != null
+        && entry.elements() instanceof TreeElements tree
+        && tree.weightBytes() >= MIN_BYTES
+        && !tree.hasSiblings();
+  }
+
+  /** Returns whether the target was written. */
+  boolean run() {
+    try (Claims.Claim claim = replica.claims().open()) {
+      claim.add(transfer.keys());
+      for (int i = 0; i < MAX_ATTEMPTS; i++) {
+        Optional<Boolean> written = attempt(claim);
+        if (written.isPresent()) {
+          return written.get();
+        }
+      }
+      throw new CommandException("BUSY the key was changed whenever it had been copied");
+    }
+  }
+
+  private Optional<Boolean> attempt(Claims.Claim claim) {
+    try (StoreTransaction.Held held =
+        Steps.transact(call, transfer.keys(), view -> view.hold(transfer.source()))) {
+      Entry source = held.entry();
+      if (source == null || !isFor(source)) {
+        return finish(claim, transfer::runIfQuick);
+      }
+      try (NewCollection collection = replica.newCollection(transfer.target(), source.type())) {
+        MapElements elements = (MapElements) source.elements();
+        BiConsumer<byte[], byte[]> adding = Steps.adding(collection);
+        for (int i = 0; i < elements.size(); i++) {
+          adding.accept(elements.key(i), elements.value(i));
+        }
+        Entry copy = collection.finish().orElseThrow();
+        return finish(
+            claim,
+            view ->
+                isSame(source, view.read(transfer.source()))
+                    ? Optional.of(transfer.run(view, copy))
+                    : transfer.runIfQuick(view));
+      }
+    }
+  }
+
+  private static boolean isSame(Entry copied, @Nullable Entry now) {
+    return now != null
+        && now.elements().collection() == copied.elements().collection()
+        && now.clock().equals(copied.clock());
+  }
+
+  private Optional<Boolean> finish(Claims.Claim claim, Transaction<Optional<Boolean>> work) {
+    return Steps.transact(
+        call,
+        transfer.keys(),
+        view -> {
+          claim.applying(true);
+          try {
+            return work.run(view);
+          } finally {
+            claim.applying(false);
+          }
+        });
+  }
+}

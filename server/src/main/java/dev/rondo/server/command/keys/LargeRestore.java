@@ -1,0 +1,66 @@
+package dev.rondo.server.command.keys;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.replica.NewCollection;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.rdb.BadPayloadException;
+import dev.rondo.server.rdb.RdbPayload;
+import dev.rondo.server.rdb.RestoredValue;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.ListPositions;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.stream.StreamKeys;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the collection of a large payload part by part. For one thread that may wait. */
+final class LargeRestore implements AutoCloseable {
+  private final Replica replica;
+  private final Key key;
+  private @Nullable NewCollection collection;
+  private byte[] listPosition = ListPositions.first();
+
+  LargeRestore(Replica replica, Key key) {
+    this.replica = replica;
+    this.key = key;
+  }
+
+  /** Returns the entry for the key to adopt; fails as {@link RdbPayload#restore}. */
+  Entry read(RdbPayload payloads, byte[] payload) {
+    payloads.restoreInParts(payload, this::add);
+    return Optional.ofNullable(collection)
+        .flatMap(NewCollection::finish)
+        .orElseThrow(BadPayloadException::dataFormat);
+  }
+
+  private void add(RestoredValue part) {
+    if (part instanceof RestoredValue.ListValue list) {
+      for (byte[] item : list.elements()) {
+        adding(DataType.LIST).accept(listPosition, item);
+        listPosition = ListPositions.after(listPosition);
+      }
+      return;
+    }
+    var put = (Change.PutCollection) DumpedValue.put(true, part, Entry.NO_EXPIRY).effect();
+    if (part instanceof RestoredValue.StreamValue stream && !stream.entries().isEmpty()) {
+      put.edits().remove(StreamKeys.figures()); // the last part has them
+    }
+    put.edits().forEachPut(adding(put.type()));
+  }
+
+  private BiConsumer<byte[], byte[]> adding(DataType type) {
+    if (collection == null) {
+      collection = replica.newCollection(key, type);
+    }
+    return Steps.adding(collection);
+  }
+
+  @Override
+  public void close() {
+    if (collection != null) {
+      collection.close();
+    }
+  }
+}
