@@ -1,0 +1,268 @@
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.rondo.storage.entry.MapElements;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * Measures one column of scripts/bench-collections. Arguments: port, elements, batches, requests.
+ * Prints lines of "what|target|result".
+ */
+public final class LargeValues {
+  private static final int SMALL = 1000;
+  private static final int AT_ONCE = 500;
+  private static final int RENAMED_FIELDS = 300_000;
+  private static final int WARM_UP_BATCHES = 10;
+
+  private final Random random = new Random(1);
+  private final int port;
+  private final int large;
+  private final int batches;
+  private final int requests;
+  private final Client client;
+
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  private LargeValues(int[] arguments) throws IOException {
+    port = arguments[0];
+    large = arguments[1];
+    batches = arguments[2];
+    requests = arguments[3];
+    client = new Client(port);
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Locale.setDefault(Locale.ROOT);
+    new LargeValues(Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray()).run();
+  }
+
+  private void run() throws Exception {
+    growth("RPUSH", size -> "job");
+    growth("HSET", size -> element(random.nextInt(size)) + " " + random.nextInt());
+    growth("ZADD", size -> random.nextInt(size) + " " + element(random.nextInt(size)));
+    growth("XADD", size -> "* field value");
+    for (int bytes : new int[] {6 << 10, 6 << 20}) {
+      client.call("SET " + key("SETBIT", bytes) + " " + "U".repeat(bytes));
+    }
+    // these bits of U are 0, and setting them is a change
+    compare("SETBIT", "6 KB / 6 MB", 6 << 10, 6 << 20, size -> 2 * random.nextInt(4 * size) + " 1");
+    rename();
+    String hash = key("HSET", large);
+    Work pings = () -> client.call("PING");
+    bystander(pings); // warms up
+    beside("PINGs", pings);
+    beside("HSETs", () -> client.call("HSET %s %s x".formatted(hash, element(random.nextInt(large)))));
+    beside("HGETALL", () -> client.call("HGETALL " + hash));
+    beside("DUMP", () -> client.call("DUMP " + hash));
+    beside("COPY and DEL", () -> {
+      client.call("COPY " + hash + " copy");
+      client.call("DEL copy");
+    });
+  }
+
+  /** Both sizes are in one slot, so that their requests take the same way through a cluster. */
+  private static String key(String command, int size) {
+    return "{" + command + "}" + size;
+  }
+
+  private static String element(int number) {
+    return "e:" + (100_000_000_000L + number);
+  }
+
+  /** Adds elements in the order in which Rondo stores them, which only shortens the wait. */
+  private void fill(String command, String key, int size) throws IOException {
+    long[] order = IntStream.range(0, size)
+        .mapToLong(i -> MapElements.hashOf(element(i).getBytes(ISO_8859_1)) << 31 | i).sorted().toArray();
+    long began = System.nanoTime();
+    for (int from = 0; from < size; from += AT_ONCE) {
+      List<String> parts = new ArrayList<>();
+      for (int i = from; i < Math.min(size, from + AT_ONCE); i++) {
+        String element = element((int) order[i] & Integer.MAX_VALUE);
+        parts.add(switch (command) {
+          case "HSET" -> element + " value";
+          case "ZADD" -> i + " " + element;
+          case "XADD" -> "XADD " + key + " * field value";
+          default -> element;
+        });
+      }
+      if (command.equals("XADD")) {
+        parts.add(0, "MULTI");
+        parts.add("EXEC");
+        client.call(parts.toArray(String[]::new));
+      } else {
+        client.call(command + " " + key + " " + String.join(" ", parts));
+      }
+    }
+    System.err.printf("filled %s in %.1f s%n", key, (System.nanoTime() - began) / 1e9);
+  }
+
+  private void growth(String command, IntFunction<String> arguments) throws IOException {
+    fill(command, key(command, SMALL), SMALL);
+    fill(command, key(command, large), large);
+    compare(command, "1,000 / all elements", SMALL, large, arguments);
+  }
+
+  /** The sizes take turns, so that other work of the machine delays both. */
+  private void compare(String command, String sizes, int small, int big, IntFunction<String> arguments) throws IOException {
+    double[] ofSmall = new double[batches];
+    double[] ofBig = new double[batches];
+    double[] ratios = new double[batches];
+    for (int batch = -WARM_UP_BATCHES; batch < batches; batch++) {
+      int i = Math.max(0, batch);
+      ofSmall[i] = micros(command, small, arguments);
+      ofBig[i] = micros(command, big, arguments);
+      ratios[i] = ofBig[i] / ofSmall[i];
+    }
+    System.out.printf("%s, %s|3 times|%.0f / %.0f us: %s%n", command, sizes, median(ofSmall), median(ofBig), withSpread(ratios));
+  }
+
+  private double micros(String command, int size, IntFunction<String> arguments) throws IOException {
+    String key = key(command, size);
+    double[] times = new double[requests];
+    for (int i = 0; i < requests; i++) {
+      times[i] = client.call(command + " " + key + " " + arguments.apply(size)) / 1e3;
+    }
+    if (command.equals("RPUSH")) {
+      client.call("LPOP " + key + " " + requests);
+    } else if (command.equals("XADD")) {
+      client.call("XTRIM " + key + " MAXLEN " + size);
+    }
+    return median(times);
+  }
+
+  private void rename() throws IOException {
+    fill("HSET", "name0", RENAMED_FIELDS);
+    System.out.print("RENAME of 300,000 fields to another slot|100 ms; cluster 1 s|");
+    double[] millis = new double[3];
+    try {
+      for (int i = 0; i < millis.length; i++) {
+        millis[i] = client.call("RENAME name" + i + " name" + (i + 1)) / 1e6;
+      }
+      System.out.println(withSpread(millis) + " ms");
+    } catch (ErrorReply e) {
+      System.out.println(e.cell());
+    }
+  }
+
+  private void beside(String name, Work work) throws Exception {
+    System.out.println("99.9 % of GETs and SETs beside " + name + "|5 ms|" + bystander(work));
+  }
+
+  /** Repeats work for at least two seconds while another client reads and writes small keys. */
+  private String bystander(Work work) throws Exception {
+    AtomicBoolean ended = new AtomicBoolean();
+    FutureTask<long[]> other = new FutureTask<>(() -> {
+      LongStream.Builder nanos = LongStream.builder();
+      try (Client second = new Client(port)) {
+        for (int i = 0; !ended.get(); i = (i + 1) % 5000) {
+          nanos.add(second.call("SET small:" + i + " value")).add(second.call("GET small:" + i));
+        }
+      }
+      return nanos.build().sorted().toArray();
+    });
+    new Thread(other).start();
+    try {
+      for (long began = System.nanoTime(); System.nanoTime() - began < 2e9; ) {
+        work.run();
+      }
+    } catch (ErrorReply e) {
+      return e.cell();
+    } finally {
+      ended.set(true);
+    }
+    long[] nanos = other.get();
+    return "%.1f ms, longest %.0f".formatted(nanos[(int) (nanos.length * 0.999)] / 1e6, nanos[nanos.length - 1] / 1e6);
+  }
+
+  private static double median(double[] values) {
+    return Arrays.stream(values).sorted().toArray()[values.length / 2];
+  }
+
+  private static String withSpread(double[] values) {
+    var all = Arrays.stream(values).summaryStatistics();
+    return "%.1f (%.1f - %.1f)".formatted(median(values), all.getMin(), all.getMax());
+  }
+
+  private static final class ErrorReply extends IOException {
+    ErrorReply(String text) {
+      super(text);
+    }
+
+    String cell() {
+      System.err.println(getMessage());
+      return "fails: " + getMessage().split(" ")[0];
+    }
+  }
+
+  private static final class Client implements AutoCloseable {
+    private final Socket socket;
+    private final InputStream in;
+    private final OutputStream out;
+
+    Client(int port) throws IOException {
+      socket = new Socket("127.0.0.1", port);
+      socket.setTcpNoDelay(true);
+      in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
+      out = new BufferedOutputStream(socket.getOutputStream(), 1 << 16);
+    }
+
+    /** Sends commands, and returns the nanoseconds until all are answered. */
+    long call(String... commands) throws IOException {
+      for (String command : commands) {
+        String[] words = command.split(" ");
+        out.write(("*" + words.length + "\r\n").getBytes(ISO_8859_1));
+        for (String word : words) {
+          out.write(("$" + word.length() + "\r\n" + word + "\r\n").getBytes(ISO_8859_1));
+        }
+      }
+      long began = System.nanoTime();
+      out.flush();
+      StringBuilder line = new StringBuilder();
+      for (long missing = commands.length; missing > 0; missing--) {
+        readLine(line);
+        char type = line.charAt(0);
+        if (type == '-') {
+          throw new ErrorReply(line.substring(1));
+        } else if (type == '*') {
+          missing += Math.max(0, Long.parseLong(line, 1, line.length(), 10));
+        } else if (type == '$' && line.charAt(1) != '-') {
+          in.skipNBytes(Long.parseLong(line, 1, line.length(), 10) + 2);
+        }
+      }
+      return System.nanoTime() - began;
+    }
+
+    private void readLine(StringBuilder line) throws IOException {
+      line.setLength(0);
+      for (int next = in.read(); next != '\r'; next = in.read()) {
+        if (next < 0) {
+          throw new EOFException("the server closed the connection");
+        }
+        line.append((char) next);
+      }
+      in.skipNBytes(1);
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+}
