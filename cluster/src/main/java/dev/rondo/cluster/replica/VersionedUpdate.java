@@ -13,7 +13,6 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StringParts;
 import dev.rondo.storage.entry.TreeElements;
-import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;

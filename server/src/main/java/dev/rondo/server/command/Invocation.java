@@ -292,6 +292,9 @@ public final class Invocation {
     LongReply reply;
     try {
       reply = inParts.apply(entry);
+      if (target.isRemote()) {
+        ReplyStream.requireFitsMessage(entry, reply.elements());
+      }
       if (target instanceof StreamTarget stream && ReplyStream.isLong(entry, reply.elements())) {
         new ReplyStream(this, stream, entry, reply).start();
         return;

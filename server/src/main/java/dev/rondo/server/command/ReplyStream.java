@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
@@ -24,6 +25,7 @@ final class ReplyStream implements Completion<List<byte[]>> {
   /** Elements of up to this weight are answered at once: some thousands of small ones. */
   private static final long MAX_SHORT_BYTES = 512 << 10;
 
+  private static final long MAX_FORWARDED_BYTES = 8 << 20;
   private static final int PART_BYTES = 64 << 10;
 
   private final Invocation call;
@@ -44,7 +46,7 @@ final class ReplyStream implements Completion<List<byte[]>> {
   }
 
   /** About how many bytes of memory some elements of an entry take; 0 for a whole string. */
-  static long weightBytes(Entry entry, int elements) {
+  private static long weightBytes(Entry entry, int elements) {
     if (!(entry.elements() instanceof MapElements all)) {
       return 0;
     }
@@ -57,6 +59,14 @@ final class ReplyStream implements Completion<List<byte[]>> {
   /** Whether a reply with so many elements of an entry is sent in parts. */
   static boolean isLong(Entry entry, int elements) {
     return weightBytes(entry, elements) > MAX_SHORT_BYTES;
+  }
+
+  /** Refuses a forwarded read with a very long reply: the client's node then reads the replicas. */
+  static void requireFitsMessage(Entry entry, int elements) {
+    if (weightBytes(entry, elements) > MAX_FORWARDED_BYTES) {
+      throw new ClusterException(
+          ClusterException.Kind.UNAVAILABLE, "the reply is too long for one message");
+    }
   }
 
   void start() {

@@ -9,6 +9,11 @@ public interface ReplyTarget {
   /** Takes the reply; called once a command, on any thread. */
   void deliver(Reply reply);
 
+  /** Whether the reply goes to another node, in one message. */
+  default boolean isRemote() {
+    return false;
+  }
+
   /** Takes a reply that the client gets whatever CLIENT REPLY said, instead of {@link #deliver}. */
   default void deliverAlways(Reply reply) {
     deliver(reply);

@@ -249,6 +249,11 @@ public final class ForwardService implements ForwardHandler {
   private ReplyTarget target(Session session, Completion<byte[]> done) {
     return new ReplyTarget() {
       @Override
+      public boolean isRemote() {
+        return true;
+      }
+
+      @Override
       public void deliver(Reply reply) {
         byte[] encoded;
         try {

@@ -2,6 +2,7 @@ package dev.rondo.storage.tree;
 
 import dev.rondo.storage.bytes.Varint;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Totals of some elements of a tree.
@@ -47,6 +48,30 @@ public record Summary(
         Math.max(lastEndMillis, other.lastEndMillis),
         bytes + other.bytes,
         hasDigest() && other.hasDigest() ? digest + other.digest : NO_DIGEST);
+  }
+
+  /**
+   * This summary after some of its elements were replaced; null if all others must be read to know
+   * it.
+   */
+  @Nullable Summary replacing(Summary removed, Summary added) {
+    boolean keepsExtremes =
+        (removed.latestHybridTime < latestHybridTime || added.latestHybridTime >= latestHybridTime)
+            && (removed.firstEndMillis > firstEndMillis || added.firstEndMillis <= firstEndMillis)
+            && (removed.lastEndMillis < lastEndMillis || added.lastEndMillis >= lastEndMillis);
+    boolean gainsDigest = !hasDigest() && added.hasDigest();
+    if (!keepsExtremes || gainsDigest) {
+      return null;
+    }
+    return new Summary(
+            count - removed.count,
+            dottedValues - removed.dottedValues,
+            latestHybridTime,
+            firstEndMillis,
+            lastEndMillis,
+            bytes - removed.bytes,
+            hasDigest() ? digest - removed.digest : NO_DIGEST)
+        .plus(added);
   }
 
   boolean hasDigest() {

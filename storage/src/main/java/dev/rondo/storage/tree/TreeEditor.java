@@ -5,6 +5,7 @@ import dev.rondo.storage.tree.Page.Leaf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the new pages of an edited tree. Pages that become too large are split, and those that
@@ -68,11 +69,14 @@ final class TreeEditor {
   /** The pages that replace a page: none, one, or several of the same height. */
   private List<PageRef> edited(PageRef ref, List<PageTree.Edit> edits) {
     Page page = ref.page(source);
+    if (page instanceof Inner inner) {
+      return editedInner(ref, inner, edits);
+    }
     drop(ref);
-    return page instanceof Inner inner ? editedInner(inner, edits) : editedLeaf((Leaf) page, edits);
+    return editedLeaf(ref.summary(), (Leaf) page, edits);
   }
 
-  private List<PageRef> editedLeaf(Leaf leaf, List<PageTree.Edit> edits) {
+  private List<PageRef> editedLeaf(Summary before, Leaf leaf, List<PageTree.Edit> edits) {
     List<byte[]> keys = new ArrayList<>(leaf.size() + edits.size());
     List<byte[]> values = new ArrayList<>(leaf.size() + edits.size());
     int from = 0;
@@ -93,24 +97,67 @@ final class TreeEditor {
       keys.add(leaf.keys()[from]);
       values.add(leaf.values()[from]);
     }
+    if (edits.size() <= SMALL_ENTRIES && !keys.isEmpty() && keys.size() <= MAX_ENTRIES) {
+      Leaf edited = new Leaf(keys.toArray(new byte[0][]), values.toArray(new byte[0][]));
+      Summary after = edited.weightBytes() <= MAX_BYTES ? summaryAfter(before, leaf, edits) : null;
+      if (after != null) {
+        return List.of(held(keys.get(0), after, edited));
+      }
+    }
     return leaves(keys, values);
   }
 
-  private List<PageRef> editedInner(Inner inner, List<PageTree.Edit> edits) {
+  /** Measures only the edited elements; null if that is not enough. */
+  private @Nullable Summary summaryAfter(Summary before, Leaf leaf, List<PageTree.Edit> edits) {
+    Summary removed = Summary.NONE;
+    Summary added = Summary.NONE;
+    for (PageTree.Edit edit : edits) {
+      int found = leaf.indexOf(edit.key());
+      if (found >= 0) {
+        removed = removed.plus(measure.of(edit.key(), leaf.values()[found]));
+      }
+      if (edit.value() != null) {
+        added = added.plus(measure.of(edit.key(), edit.value()));
+      }
+    }
+    return before.replacing(removed, added);
+  }
+
+  private List<PageRef> editedInner(PageRef ref, Inner inner, List<PageTree.Edit> edits) {
     List<PageRef> before = Arrays.asList(inner.children());
     List<PageRef> after = new ArrayList<>(before.size() + 1);
     int child = 0;
     int from = 0;
+    // as long as one page replaces one, the other children need not be looked at
+    Summary summary = ref.summary();
+    long grownBytes = 0;
     while (from < edits.size()) {
       int next = inner.childOf(edits.get(from).key());
       after.addAll(before.subList(child, next));
       child = next + 1;
       int to =
           child < before.size() ? endOf(edits, from, before.get(child).firstKey()) : edits.size();
-      after.addAll(edited(before.get(next), edits.subList(from, to)));
+      PageRef old = before.get(next);
+      List<PageRef> pages = edited(old, edits.subList(from, to));
+      if (summary != null && pages.size() == 1 && !isSmall(pages.get(0))) {
+        summary = summary.replacing(old.summary(), pages.get(0).summary());
+        grownBytes += pages.get(0).firstKey().length - old.firstKey().length;
+      } else {
+        summary = null;
+      }
+      after.addAll(pages);
       from = to;
     }
     after.addAll(before.subList(child, before.size()));
+    if (summary != null && grownBytes == 0) {
+      heldBytes += ref.held() == null ? inner.weightBytes() : 0;
+      return List.of(
+          new PageRef(
+              after.get(0).firstKey(),
+              summary,
+              new Inner(after.toArray(PageRef[]::new), inner.overLeaves())));
+    }
+    drop(ref);
     return innerPages(joined(after, inner.overLeaves()), inner.overLeaves());
   }
 

@@ -64,6 +64,31 @@ class PageTreeTest {
   }
 
   @Test
+  void summaryEqualsThatOfAllElementsAfterEachEdit() {
+    Measure measure =
+        (key, value) -> new Summary(1, 1, value[0], value[1], value[1], value.length, 1 + value[0]);
+    Random random = new Random(1);
+    PageTree tree = PageTree.empty(measure);
+    for (int step = 0; step < 3000; step++) {
+      byte[] value = {(byte) random.nextInt(128), (byte) random.nextInt(128)};
+      tree =
+          tree.edit(
+              List.of(new PageTree.Edit(key(random.nextInt(200)), step % 3 == 2 ? null : value)));
+      List<Summary> all =
+          IntStream.range(0, tree.size())
+              .mapToObj(tree::at)
+              .map(each -> measure.of(each.key(), each.value()))
+              .toList();
+      assertThat(tree.summary()).isEqualTo(all.stream().reduce(Summary.NONE, Summary::plus));
+      assertThat(tree.endedBefore(3))
+          .containsExactly(
+              IntStream.range(0, all.size())
+                  .filter(i -> all.get(i).firstEndMillis() < 3)
+                  .toArray());
+    }
+  }
+
+  @Test
   void keysMayBeLongerThanPages() {
     List<PageTree.Edit> edits =
         IntStream.range(0, 200)
