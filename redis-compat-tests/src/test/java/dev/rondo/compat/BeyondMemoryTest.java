@@ -36,9 +36,7 @@ class BeyondMemoryTest {
     RondoProcess.requirePackaged();
     node = RondoProcess.start(RondoProcess.jvmOptions("96m"));
     client = connect();
-    for (int i = 0; i < JOBS; i += 2) {
-      client.call("RPUSH", "jobs", job(i), job(i + 1));
-    }
+    for (int i = 0; i < JOBS; i += 100) { client.call(Stream.concat(Stream.of("RPUSH", "jobs"), IntStream.range(i, i + 100).mapToObj(BeyondMemoryTest::job)).toArray(String[]::new)); }
   }
 
   @AfterAll

@@ -348,12 +348,7 @@ public final class TreeElements extends MapElements {
     return elements.endedBefore(nowMillis);
   }
 
-  /** Fails if a page of the elements cannot be read. */
-  public void readAllPages() {
-    for (int i = 0; i < size(); i++) {
-      var unused = elements.at(i);
-    }
-  }
+  
 
   // Changes.
 

@@ -166,9 +166,7 @@ public final class CheckpointReader implements AutoCloseable {
           EntryCodec.decodeStored(
                   ByteBuffer.wrap(value), collection -> new Pages(physical, collection))
               .entry();
-      if (stored.elements() instanceof TreeElements tree) {
-        tree.readAllPages(); // another node may have a copy without damage
-      }
+      stored.readAllPages(); // another node may have a copy without damage
       return stored;
     } catch (StoreException malformed) {
       unreadable.found(physical, value);

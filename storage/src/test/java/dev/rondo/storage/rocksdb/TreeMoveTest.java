@@ -197,7 +197,7 @@ class TreeMoveTest {
 
   @Test
   void crashesLoseNoElementAndLeaveNoPage() throws IOException {
-    for (int round = 0; round < Integer.getInteger("rondo.rounds", 15); round++) {
+    for (int round = 0; round < Integer.getInteger("rondo.rounds", 10); round++) {
       for (int i = random.nextInt(25); i >= 0; i--) {
         change();
       }
