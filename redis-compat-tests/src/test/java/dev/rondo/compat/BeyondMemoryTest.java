@@ -36,7 +36,13 @@ class BeyondMemoryTest {
     RondoProcess.requirePackaged();
     node = RondoProcess.start(RondoProcess.jvmOptions("96m"));
     client = connect();
-    for (int i = 0; i < JOBS; i += 100) { client.call(Stream.concat(Stream.of("RPUSH", "jobs"), IntStream.range(i, i + 100).mapToObj(BeyondMemoryTest::job)).toArray(String[]::new)); }
+    for (int i = 0; i < JOBS; i += 100) {
+      client.call(
+          Stream.concat(
+                  Stream.of("RPUSH", "jobs"),
+                  IntStream.range(i, i + 100).mapToObj(BeyondMemoryTest::job))
+              .toArray(String[]::new));
+    }
   }
 
   @AfterAll

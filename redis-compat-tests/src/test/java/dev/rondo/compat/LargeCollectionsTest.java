@@ -1,6 +1,5 @@
 package dev.rondo.compat;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RondoCluster;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -85,12 +85,22 @@ class LargeCollectionsTest {
     assertAllNodesHave(hash, scores);
   }
 
-  @Test void everyNodeAnswersWithAllOfALongList() {
-List<String> items = IntStream.range(0, 1000).mapToObj(i -> i + "x".repeat(10_000)).toList();
-try (Jedis jedis = connect(0)) { for (int i = 0; i < items.size(); i += 20) { jedis.rpush("large:list", items.subList(i, i + 20).toArray(String[]::new)); } }
-for (int node = 0; node < 3; node++) { try (Jedis jedis = connect(node)) { assertThat(jedis.lrange("large:list", 0, -1)).isEqualTo(items); } } }
+  @Test
+  void everyNodeAnswersWithAllOfALongList() {
+    List<String> items = IntStream.range(0, 1000).mapToObj(i -> i + "x".repeat(10_000)).toList();
+    try (Jedis jedis = connect(0)) {
+      for (int i = 0; i < items.size(); i += 20) {
+        jedis.rpush("large:list", items.subList(i, i + 20).toArray(String[]::new));
+      }
+    }
+    for (int node = 0; node < 3; node++) {
+      try (Jedis jedis = connect(node)) {
+        assertThat(jedis.lrange("large:list", 0, -1)).isEqualTo(items);
+      }
+    }
+  }
 
-private static void fill(Jedis jedis, Map<String, String> hash, Map<String, Double> scores) {
+  private static void fill(Jedis jedis, Map<String, String> hash, Map<String, Double> scores) {
     for (int i = 0; i < ELEMENTS; i += 100) {
       Map<String, String> fields = new HashMap<>();
       Map<String, Double> members = new HashMap<>();

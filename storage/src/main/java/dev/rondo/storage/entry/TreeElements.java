@@ -348,8 +348,6 @@ public final class TreeElements extends MapElements {
     return elements.endedBefore(nowMillis);
   }
 
-  
-
   // Changes.
 
   @Override

@@ -3,7 +3,6 @@ package dev.rondo.storage.rocksdb;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.StoreSettings;
