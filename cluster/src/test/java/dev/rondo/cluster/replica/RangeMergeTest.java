@@ -1,0 +1,122 @@
+package dev.rondo.cluster.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.coordinator.InFlightLimits;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.RangeLimits;
+import dev.rondo.storage.entry.Scores;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.VectorClock;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Merges in ranges into a store on the disk, in memory and through a draft. */
+class RangeMergeTest {
+  private static final Key KEY = TestPeers.key("scores");
+
+  @TempDir Path directory;
+
+  private static Entry added(Entry before, long actor, int from, int to) {
+    ElementEdits edits = new ElementEdits().remove(Scores.encode((double) actor));
+    IntStream.range(from, to).forEach(i -> edits.put(Scores.encode(i), Scores.encode(-i)));
+    Dot dot = new Dot(actor, to, to);
+    return new Entry(
+        DataType.SORTED_SET,
+        before.clock().advance(actor, to),
+        Entry.NO_EXPIRY,
+        0,
+        before.elements() instanceof MapElements map
+            ? map.edit(edits, dot)
+            : MapElements.of(edits, dot));
+  }
+
+  private static <T> T await(Consumer<Completion<T>> operation) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    operation.accept(Completions.of(result::complete, result::completeExceptionally));
+    return result.orTimeout(60, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void collectionOutgrowsAFrameOnlyIfAllNodesKnowRanges() {
+    byte[] shared = new byte[1 << 20];
+    ElementEdits items = new ElementEdits();
+    IntStream.range(0, 256).forEach(i -> items.put(Scores.encode(i), shared));
+    Entry full =
+        new Entry(
+                DataType.LIST,
+                VectorClock.EMPTY.advance(1, 1),
+                Entry.NO_EXPIRY,
+                0,
+                MapElements.of(items, new Dot(1, 1, 1)))
+            .fitting(TreeElements.MIN_ELEMENTS);
+    AtomicBoolean allKnow = new AtomicBoolean();
+    Versioning versioning =
+        new Versioning(
+            1,
+            new HybridClock(InstantSource.system()),
+            Deletions.KEEP_TOMBSTONE,
+            ClockPruning.DEFAULT,
+            () -> true,
+            allKnow::get);
+    VersionedUpdate<Boolean> push =
+        new VersionedUpdate<>(
+            versioning,
+            (current, now) ->
+                Change.edit(true, DataType.LIST, new ElementEdits().add(Scores.encode(256))),
+            0);
+
+    assertThatThrownBy(() -> push.apply(full)).hasMessageContaining("at most 256 MB");
+    allKnow.set(true);
+    assertThat(push.apply(full).entry()).isNotNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {10_000, 100_000_000})
+  void concurrentCopiesAreMergedAndSurviveARestart(long memoryBytes) {
+    Entry common = added(StoredRow.ABSENT.entry(), 1, 0, 2000);
+    Entry one = added(common, 2, 1900, 2200);
+    Entry other = added(common, 3, 2100, 2400);
+    for (Entry copy : List.of(common, one, other)) {
+      try (TestPeers node = new TestPeers(directory, InFlightLimits.DEFAULT)) {
+        node.replica.rangeLimits(new RangeLimits(0, 4, 256, 10_000, memoryBytes));
+        RangeSource source = RangeSource.of(copy.fitting(TreeElements.MIN_ELEMENTS));
+        boolean changed =
+            await(
+                done ->
+                    node.replica
+                        .merges()
+                        .mergeRanges(KEY, source, copy.clock(), Merges.NOT_COMPARED, done));
+        assertThat(changed).isTrue();
+      }
+    }
+
+    try (TestPeers node = new TestPeers(directory, InFlightLimits.DEFAULT)) {
+      Optional<byte[]> stored = await(done -> node.replica.encoded(KEY, false, done));
+      assertThat(stored.orElseThrow()).isEqualTo(node.replica.encode(one.merge(other)));
+    }
+  }
+}
