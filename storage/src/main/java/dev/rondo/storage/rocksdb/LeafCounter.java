@@ -7,14 +7,20 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Returns the leaves of slots. Unknown ones are computed from the rows, one slot at a time and in
- * limited steps, while others read and write.
+ * Returns the leaves of slots. Unknown ones are computed from the rows, a few slots at a time and
+ * in limited steps, while others read and write.
  */
 final class LeafCounter {
   private static final int STEP_ROWS = 2048;
+
+  /** Slots that share one wait for writers and one iterator, which cost more than a small slot. */
+  private static final int SLOTS_AT_ONCE = 64;
+
   private static final byte[] END = {};
 
   /** After so many attempts, a slot that changes too fast is left for later. */
@@ -36,44 +42,60 @@ final class LeafCounter {
     List<SlotLeaves> all = new ArrayList<>(lastSlot - firstSlot + 1);
     for (int slot = firstSlot; slot <= lastSlot; slot++) {
       SlotLeaves known = parts.leaves().known(slot);
-      all.add(known != null ? known : counted(slot));
+      all.add(known != null ? known : counted(slot, Math.min(lastSlot, slot + SLOTS_AT_ONCE - 1)));
     }
     return all;
   }
 
-  private synchronized SlotLeaves counted(int slot) {
+  private synchronized SlotLeaves counted(int slot, int lastSlot) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       SlotLeaves known = parts.leaves().known(slot);
       if (known != null) {
         return known;
       }
-      count(slot);
+      count(slot, lastSlot);
     }
     throw StoreException.overloaded("slot " + slot + " changes too much to be counted");
   }
 
-  private void count(int slot) {
-    MerkleLeaves.Counting counting = parts.leaves().begin(slot);
+  private void count(int firstSlot, int lastSlot) {
+    MerkleLeaves leaves = parts.leaves();
+    // each with the row key at which it continues
+    Map<MerkleLeaves.Counting, byte[]> open = new LinkedHashMap<>();
     try {
+      for (int slot = firstSlot; slot <= lastSlot; slot++) {
+        if (leaves.known(slot) == null) {
+          open.put(leaves.begin(slot), RowKey.firstAt(ScanPage.cursorAt(slot, 0)));
+        }
+      }
       parts.locks().awaitChanges();
-      byte[] next = RowKey.firstAt(ScanPage.cursorAt(slot, 0));
-      while (next.length > 0) {
-        byte[] from = next;
+      while (!open.isEmpty()) {
         List<ChangedRows.Generation> changed = parts.changed().generations();
-        next =
+        var unused =
             parts
                 .files()
                 .walkOnce(
                     parts.files().entries(),
-                    rows ->
-                        step(
-                            new MergedRows(changed, rows, parts.unreadable(), slot),
-                            from,
-                            counting));
+                    rows -> {
+                      open.replaceAll(
+                          (counting, from) ->
+                              step(
+                                  new MergedRows(
+                                      changed, rows, parts.unreadable(), counting.slot()),
+                                  from,
+                                  counting));
+                      return true;
+                    });
+        open.forEach(
+            (counting, from) -> {
+              if (from.length == 0) {
+                var unusedResult = leaves.finish(counting);
+              }
+            });
+        open.values().removeIf(from -> from.length == 0);
       }
-      var unused = parts.leaves().finish(counting);
     } finally {
-      parts.leaves().giveUp(counting);
+      open.keySet().forEach(leaves::giveUp);
     }
   }
 

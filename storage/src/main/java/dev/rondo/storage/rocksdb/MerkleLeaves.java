@@ -24,7 +24,7 @@ final class MerkleLeaves {
 
   private final long[][] sums = new long[Slots.COUNT][];
   private final int[] tombstones = new int[Slots.COUNT];
-  private @Nullable Counting counting;
+  private final @Nullable Counting[] counting = new Counting[Slots.COUNT];
 
   /** How many slots are known or being counted. */
   private volatile int watched;
@@ -97,9 +97,8 @@ final class MerkleLeaves {
     int slot = physical.slot();
     synchronized (this) {
       long[] known = sums[slot];
-      Counting current = counting;
-      boolean counts = current != null && current.slot == slot;
-      if (known == null && !counts) {
+      Counting current = counting[slot];
+      if (known == null && current == null) {
         return;
       }
       if (known != null && before.isUnreadable()) {
@@ -116,23 +115,16 @@ final class MerkleLeaves {
       } else if (current != null) {
         current.change(physical, less, more);
         if (current.changed.size() > MAX_CHANGED) {
-          abort();
+          giveUp(current);
         }
       }
-    }
-  }
-
-  private synchronized void abort() {
-    if (counting != null) {
-      counting = null;
-      watched--;
     }
   }
 
   /** Many rows were removed at once: all slots are unknown again. */
   synchronized void forgetAll() {
     Arrays.fill(sums, null);
-    counting = null;
+    Arrays.fill(counting, null);
     watched = 0;
   }
 
@@ -156,34 +148,35 @@ final class MerkleLeaves {
   }
 
   /**
-   * Starts to count an unknown slot, one at a time. Everything that was appended before this call
-   * must be visible before rows are visited.
+   * Starts to count an unknown slot. Everything that was appended before this call must be visible
+   * before rows are visited.
    */
   synchronized Counting begin(int slot) {
-    if (counting != null || sums[slot] != null) {
+    if (counting[slot] != null || sums[slot] != null) {
       throw new IllegalStateException("slot " + slot + " cannot be counted now");
     }
     Counting begun = new Counting(slot);
-    counting = begun;
+    counting[slot] = begun;
     watched++;
     return begun;
   }
 
   /** All rows were visited; false when counting was cancelled meanwhile. */
   synchronized boolean finish(Counting ended) {
-    if (counting != ended) {
+    if (counting[ended.slot] != ended) {
       return false;
     }
     ended.changed.forEach((key, share) -> ended.add(key, share, Share.NONE));
-    abort();
+    giveUp(ended);
     become(ended.slot, ended.counted, ended.countedTombstones);
     return true;
   }
 
   /** Counting was abandoned. */
   synchronized void giveUp(Counting ended) {
-    if (counting == ended) {
-      abort();
+    if (counting[ended.slot] == ended) {
+      counting[ended.slot] = null;
+      watched--;
     }
   }
 }
