@@ -2,6 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -52,7 +53,12 @@ public final class PeerForwarder implements Forwarder {
           @Override
           public void failure(Throwable cause) {
             int left = forward.timeoutMillis() / 2; // so that it does not go round in circles
-            if (cause instanceof MovedException moved && left >= MIN_RELAY_MILLIS) {
+            // The sender may have repeated a late command, and a third node cannot measure that
+            // delay
+            // on a new connection. If the sender still waits, it sends the command again.
+            boolean isLate =
+                requests.monotonicMillis() - forward.sentMillis() >= OtherAttempt.LATE_MILLIS;
+            if (cause instanceof MovedException moved && left >= MIN_RELAY_MILLIS && !isLate) {
               forward(
                   moved.coordinator(),
                   forward.command(),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OtherAttempt(long since, boolean isLater) {
   /** A later attempt begins at least so long after an earlier one. */
-  private static final long LATE_MILLIS = 50;
+  public static final long LATE_MILLIS = 50;
 
   /**
    * Whether the other attempt may have run by now. A later one runs here after this one, unless

@@ -74,6 +74,9 @@ public final class Leases implements SlotLeases {
 
   private volatile long lastRoundNanos;
 
+  /** When rounds last continued after a pause of this process. */
+  private volatile long resumedNanos;
+
   /** Whether this node may have to hold other slots than before. */
   private volatile boolean hasChanged = true;
 
@@ -111,6 +114,7 @@ public final class Leases implements SlotLeases {
     this.states = new LeaseStates(state::replicas);
     this.granted = new GrantedLeases(nanoClock.getAsLong());
     this.lastRoundNanos = nanoClock.getAsLong();
+    this.resumedNanos = lastRoundNanos;
   }
 
   // What the coordinator uses.
@@ -135,7 +139,9 @@ public final class Leases implements SlotLeases {
   @Override
   public boolean isOverdue(int slot) {
     long since = states.missingSinceNanos(slot);
-    return since != 0 && nanoClock.getAsLong() - since > MAX_WAIT_NANOS;
+    // only the time in which this node ran and sent requests counts
+    long last = lastRoundNanos;
+    return since != 0 && Math.min(last - since, last - resumedNanos) > MAX_WAIT_NANOS;
   }
 
   @Override
@@ -201,6 +207,9 @@ public final class Leases implements SlotLeases {
         now - lastRoundNanos
             >= (hasChanged || isAwaited ? Terms.SHORTEST_ROUND_NANOS : Terms.RENEWAL_NANOS);
     if (isDue && state.isReady()) {
+      if (now - lastRoundNanos > 3 * Terms.RENEWAL_NANOS) {
+        resumedNanos = now;
+      }
       lastRoundNanos = now;
       if (storeAnswers()) {
         isAwaited = false;

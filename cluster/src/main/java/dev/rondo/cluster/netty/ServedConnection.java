@@ -37,6 +37,7 @@ final class ServedConnection implements Wire.Owner {
   private final Consumer<ServedConnection> whenClosed;
   private final Wire wire;
   private final Lateness lateness = new Lateness();
+  private final long openedMillis;
   private boolean paused;
 
   /** Whether this node closes the connection itself; then no listener is notified. */
@@ -56,6 +57,7 @@ final class ServedConnection implements Wire.Owner {
     this.inbox = inbox;
     this.gate = gate;
     this.whenClosed = whenClosed;
+    this.openedMillis = context.nanoClock().getAsLong() / NANOS_PER_MILLI;
     this.wire = new Wire(channel, loop, remote, context, this);
   }
 
@@ -86,7 +88,8 @@ final class ServedConnection implements Wire.Owner {
       answer.send(
           ForwardReply.refusal(forward.id(), Status.NOT_READY, "the command came too late"));
     } else {
-      inbox.receive(remote.node(), forward.sentAt(nowMillis - lateMillis), answer);
+      long sentMillis = lateness.isKnown(nowMillis) ? nowMillis - lateMillis : openedMillis;
+      inbox.receive(remote.node(), forward.sentAt(sentMillis), answer);
     }
   }
 

@@ -14,6 +14,9 @@ public final class Lateness {
   /** Two clocks drift apart by at most one part in so many. */
   private static final long DRIFT = 5_000;
 
+  /** Messages that waited for a paused receiver are read within this time. */
+  private static final long BURST_MILLIS = 50;
+
   private long windowStartMillis;
   private long leastNow = Long.MAX_VALUE;
   private long leastBefore = Long.MAX_VALUE;
@@ -36,5 +39,10 @@ public final class Lateness {
     long difference = cameMillis - sentMillis;
     leastNow = Math.min(leastNow, difference);
     return difference - Math.min(leastNow, leastBefore);
+  }
+
+  /** False for the first messages: all of them may have waited, and none shows the usual time. */
+  public boolean isKnown(long nowMillis) {
+    return leastBefore != Long.MAX_VALUE || nowMillis - windowStartMillis >= BURST_MILLIS;
   }
 }

@@ -412,6 +412,22 @@ final class LeaseSimulationTest {
         });
   }
 
+  /** The client's node may have repeated the command meanwhile. */
+  @Test
+  void commandThatWaitedInAPauseIsNotPassedOn() {
+    play(
+        3,
+        s -> {
+          s.a.pause();
+          s.begin(s.c, Kind.SET, "2");
+          s.awaitLease(s.b);
+          s.done(s.b, Kind.SET, "3");
+          s.a.resume();
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(s.get(s.b)).isEqualTo("3");
+        });
+  }
+
   @Test
   void pausedHolderDelaysReadsAndWritesOnlyBriefly() {
     play(

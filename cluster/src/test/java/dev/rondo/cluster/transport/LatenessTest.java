@@ -15,6 +15,14 @@ class LatenessTest {
   }
 
   @Test
+  void firstBurstDoesNotShowTheUsualTime() {
+    Lateness first = new Lateness();
+    assertThat(first.of(0, 5000)).isZero();
+    assertThat(first.isKnown(5001)).isFalse();
+    assertThat(first.isKnown(5100)).isTrue();
+  }
+
+  @Test
   void isMeasuredAgainstFastestMessage() {
     assertThat(way(0, 5)).isZero();
     assertThat(way(10, 2)).isZero();
