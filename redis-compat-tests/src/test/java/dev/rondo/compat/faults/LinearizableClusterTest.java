@@ -76,7 +76,13 @@ class LinearizableClusterTest {
     assertThat(calls).isGreaterThan(MIN_CALLS);
     Linearizability check = new Linearizability(EXPIRY_TOLERANCE);
     histories.forEach(
-        (key, history) -> assertThat(check.contradiction(List.copyOf(history))).as(key).isNull());
+        (key, history) -> {
+          String contradiction = check.contradiction(List.copyOf(history));
+          if (contradiction != null) {
+            history.forEach(System.out::println);
+          }
+          assertThat(contradiction).as(key).isNull();
+        });
   }
 
   private static void letPass(RandomGenerator random) {
