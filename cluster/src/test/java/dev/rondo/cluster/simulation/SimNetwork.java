@@ -63,6 +63,10 @@ public final class SimNetwork {
   private final TreeSet<Link> cuts = new TreeSet<>();
   private final TreeSet<Link> open = new TreeSet<>();
   private final Map<Link, Wire> wires = new HashMap<>();
+
+  /** Cut off from nodes that are added later, too. */
+  private final List<SimNode> isolated = new ArrayList<>();
+
   private final List<Tap> taps = new ArrayList<>();
   private LinkQuality quality = LinkQuality.PERFECT;
 
@@ -81,6 +85,7 @@ public final class SimNetwork {
     if (nodes.putIfAbsent(id, node) != null || byAddress.putIfAbsent(address, node) != null) {
       throw new IllegalArgumentException("there is a node " + id + " or one at " + address);
     }
+    isolated.forEach(other -> cut(node, other));
     return node;
   }
 
@@ -112,6 +117,7 @@ public final class SimNetwork {
 
   /** Nothing passes between the nodes of one group and all others any more. */
   public void isolate(List<SimNode> group) {
+    isolated.addAll(group);
     for (SimNode other : nodes.values()) {
       if (!group.contains(other)) {
         group.forEach(node -> cut(node, other));
@@ -123,6 +129,7 @@ public final class SimNetwork {
   public void heal() {
     simulation.trace("heal", cuts.size());
     cuts.clear();
+    isolated.clear();
   }
 
   /** Breaks what is connected between two nodes; both notice, as far as they run. */

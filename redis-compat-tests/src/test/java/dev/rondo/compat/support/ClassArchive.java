@@ -56,7 +56,11 @@ final class ClassArchive {
     try (RondoProcess node =
         RondoProcess.start(
             options, "--port", port, "--bind", "127.0.0.1", "--seeds", "127.0.0.1:" + port)) {
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> RondoCluster.upNodes(node) == 1);
+      // another thread would wait until this class is initialized
+      Awaitility.await()
+          .pollInSameThread()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> RondoCluster.upNodes(node) == 1);
       try (RawClient client = node.connect()) {
         client.call("SET", "k", "v");
         client.call("HSET", "h", "f", "v");
