@@ -9,15 +9,21 @@ import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,6 +34,7 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "dev.rondo", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
 
+  private static final String MAY_USE = "<p>In this module it may use";
   private static final String RESP = "dev.rondo.resp..";
   private static final String STORAGE = "dev.rondo.storage..";
   private static final String ROCKSDB = "dev.rondo.storage.rocksdb..";
@@ -111,6 +118,36 @@ final class ArchitectureTest {
           .resideOutsideOfPackage(CLI)
           .should(ACCESS_STANDARD_STREAMS)
           .allowEmptyShould(true);
+
+  /** The last paragraph of a package's page is the rule, for the packages below it, too. */
+  @ArchTest
+  static void packagesUseOnlyWhatTheirPagesAllow(JavaClasses classes) throws IOException {
+    for (JavaPackage module : classes.getPackage("dev.rondo").getSubpackages()) {
+      for (JavaPackage user : module.getSubpackages()) {
+        Path page =
+            Path.of(
+                "..",
+                module.getRelativeName(),
+                "src/main/java",
+                user.getName().replace('.', '/'),
+                "package-info.java");
+        String text = Files.readString(page);
+        assertThat(text).as("%s", page).contains(MAY_USE);
+        String allowed = text.substring(text.indexOf(MAY_USE));
+        String[] forbidden =
+            module.getSubpackages().stream()
+                .filter(
+                    other ->
+                        !other.equals(user)
+                            && !allowed.contains(" " + other.getRelativeName() + "}"))
+                .map(other -> other.getName() + "..")
+                .toArray(String[]::new);
+        mayNotKnow(user.getName() + "..", forbidden)
+            .because(page + " does not name them")
+            .check(classes);
+      }
+    }
+  }
 
   private static ArchRule mayNotKnow(String module, String... others) {
     return noClasses()

@@ -5,6 +5,9 @@
  * clock would hide or delete live keys. So every node uses a {@link
  * dev.rondo.cluster.clock.ClusterClock}. {@link dev.rondo.cluster.clock.ClockComparison} asks the
  * other nodes for their machines' clocks, and sets it to the time that most of them show.
+ *
+ * <p>In this module it may use {@code coordinator}, {@code membership}, {@code replica} and {@code
+ * transport}.
  */
 @NullMarked
 package dev.rondo.cluster.clock;

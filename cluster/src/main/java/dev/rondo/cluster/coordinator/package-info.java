@@ -12,6 +12,9 @@
  * counts the answers, and completes exactly once. {@link dev.rondo.cluster.coordinator.Requests}
  * matches replies with requests and checks deadlines. Several threads may drive one operation; it
  * has its own lock for that.
+ *
+ * <p>In this module it may use {@code keyspace}, {@code membership}, {@code replica} and {@code
+ * transport}.
  */
 @NullMarked
 package dev.rondo.cluster.coordinator;

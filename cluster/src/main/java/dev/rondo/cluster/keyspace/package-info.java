@@ -2,7 +2,7 @@
  * What command handlers see of the data: the {@link dev.rondo.cluster.keyspace.Keyspace}, the pure
  * updates and transactions that change it, and the consistency levels of a request.
  *
- * <p>May use the module {@code storage}, and no other sub-package.
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.cluster.keyspace;

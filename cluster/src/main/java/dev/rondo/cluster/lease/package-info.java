@@ -16,6 +16,9 @@
  * dev.rondo.cluster.coordinator} describes. The package uses the coordinator's requests and its
  * view of the cluster. {@link dev.rondo.cluster.coordinator.SlotLeases} is what the coordinator
  * sees of it.
+ *
+ * <p>In this module it may use {@code clock}, {@code coordinator}, {@code replica} and {@code
+ * transport}.
  */
 @NullMarked
 package dev.rondo.cluster.lease;

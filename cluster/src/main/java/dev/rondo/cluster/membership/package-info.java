@@ -23,6 +23,8 @@
  *
  * <p>The package has no thread, clock, socket or randomness of its own. It uses {@code
  * dev.rondo.cluster} and its {@code transport}. It only observes: other packages move data.
+ *
+ * <p>In this module it may use {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.membership;

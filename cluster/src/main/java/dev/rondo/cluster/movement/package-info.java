@@ -9,6 +9,9 @@
  * Fetching a row twice is harmless, because rows are merged.
  *
  * <p>The package has no thread, clock or disk of its own.
+ *
+ * <p>In this module it may use {@code coordinator}, {@code replica}, {@code ring} and {@code
+ * transport}.
  */
 @NullMarked
 package dev.rondo.cluster.movement;

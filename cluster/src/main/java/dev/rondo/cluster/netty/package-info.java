@@ -17,6 +17,8 @@
  * <p>Both kinds of connections begin with a {@code Handshake}, which {@code HandshakeHandler} runs,
  * and then become a {@code Wire}. It reads frames with a {@code FrameReader}, writes them with a
  * {@code FrameWriter}, and flushes once in an iteration of the event loop.
+ *
+ * <p>In this module it may use {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.netty;

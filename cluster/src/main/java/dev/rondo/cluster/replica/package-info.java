@@ -3,7 +3,9 @@
  * under the key's lock, advances the entry's vector clock, stores the result and notifies
  * listeners. It also merges what other replicas have written.
  *
- * <p>May use {@code keyspace} and the module {@code storage}. It sends no messages.
+ * <p>It sends no messages.
+ *
+ * <p>In this module it may use {@code keyspace}.
  */
 @NullMarked
 package dev.rondo.cluster.replica;

@@ -33,6 +33,8 @@
  *
  * <p>The package may use {@link dev.rondo.cluster.NodeId} and {@link dev.rondo.storage.key.Slots},
  * and nothing else of this project.
+ *
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.cluster.ring;

@@ -6,6 +6,8 @@
  * <p>A message may be lost without notice, so the sender of a request needs a timer. While a
  * connection lasts, messages of one {@link dev.rondo.cluster.transport.ConnectionClass} between two
  * nodes arrive in order.
+ *
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.cluster.transport;

@@ -9,6 +9,8 @@
  *
  * <p>Commands are known here by their names and categories alone, which the command table gives;
  * {@code command.AccessControl} checks calls.
+ *
+ * <p>In this module it may use {@code shared} and {@code text}.
  */
 @NullMarked
 package dev.rondo.server.acl;

@@ -12,6 +12,8 @@
  * order of the ring and merges the versions of each key, and {@link
  * dev.rondo.server.backup.Restore} sends live keys to a {@link
  * dev.rondo.server.backup.RestoreTarget} in batches.
+ *
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.server.backup;

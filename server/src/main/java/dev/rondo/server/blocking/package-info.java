@@ -9,6 +9,8 @@
  * wait for it.
  *
  * <p>Timers and clocks are passed in; nothing here blocks a thread.
+ *
+ * <p>In this module it may use {@code command} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.blocking;

@@ -6,6 +6,9 @@
  * and one line on standard error gives the reason) or 2 (wrong usage). Standard output is meant for
  * scripts. {@link dev.rondo.server.cli.NodeStarter} starts the node, so this package does not
  * create one itself.
+ *
+ * <p>In this module it may use {@code backup}, {@code config}, {@code load}, {@code metrics},
+ * {@code migration}, {@code net} and {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.cli;

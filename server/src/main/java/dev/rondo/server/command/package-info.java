@@ -12,6 +12,10 @@
  * a pure function to the keyspace, and says how the result is written as a reply. It uses neither
  * Netty nor RocksDB, and runs unchanged on a single node, inside MULTI and in a cluster. The
  * handlers are in the packages below, one for each family of commands.
+ *
+ * <p>In this module it may use {@code acl}, {@code backup}, {@code config}, {@code consistency},
+ * {@code functions}, {@code load}, {@code lua}, {@code metrics}, {@code rdb}, {@code script},
+ * {@code session}, {@code shared}, {@code text} and {@code tracking}.
  */
 @NullMarked
 package dev.rondo.server.command;

@@ -8,6 +8,8 @@
  * REWRITE use. {@link dev.rondo.server.config.MemoryPlan} divides {@code node-memory}.
  *
  * <p>The package reads and writes only config files. It does not use sessions or commands.
+ *
+ * <p>In this module it may use {@code consistency}, {@code eviction} and {@code text}.
  */
 @NullMarked
 package dev.rondo.server.config;

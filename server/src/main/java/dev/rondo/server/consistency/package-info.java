@@ -6,6 +6,8 @@
  * dev.rondo.server.consistency.ConsistencyRule} sets it for a user or a pattern of keys, and {@link
  * dev.rondo.server.consistency.ConsistencyPolicy} decides. All are immutable values; the package
  * does not use commands, sessions or settings.
+ *
+ * <p>In this module it may use {@code text}.
  */
 @NullMarked
 package dev.rondo.server.consistency;

@@ -6,6 +6,8 @@
  * node's subscribers, and through {@link dev.rondo.server.events.RemoteSubscribers} to those of
  * other nodes. All replicas notice an expiry; {@link dev.rondo.server.events.ExpiryTurns} decides
  * which of them publishes it.
+ *
+ * <p>In this module it may use {@code config} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.events;

@@ -5,6 +5,8 @@
  * {@link dev.rondo.server.eviction.MaxMemory} before a command that adds data. {@link
  * dev.rondo.server.eviction.Evictor} deletes keys in the background: it reads some rows at a random
  * position of the ring, and deletes those that the policy ranks first.
+ *
+ * <p>In this module it may use {@code command} and {@code text}.
  */
 @NullMarked
 package dev.rondo.server.eviction;

@@ -9,6 +9,8 @@
  *
  * <p>The functions of a library are found when it is loaded, and stored with it, so listing and
  * merging need no interpreter.
+ *
+ * <p>In this module it may use {@code command}, {@code lua}, {@code script} and {@code shared}.
  */
 @NullMarked
 package dev.rondo.server.functions;

@@ -6,6 +6,8 @@
  *
  * <p>Memory use is limited for any set of keys, and nothing is stored: the counts begin anew at
  * each start.
+ *
+ * <p>In this module it may use {@code config}.
  */
 @NullMarked
 package dev.rondo.server.load;

@@ -7,6 +7,8 @@
  * need no interpreter. Only {@link dev.rondo.server.lua.LuaStack} and {@link
  * dev.rondo.server.lua.LuaState} use the native binding. A script calls the server through {@link
  * dev.rondo.server.lua.ScriptHost}; the package does not use commands, keys or threads.
+ *
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.server.lua;

@@ -9,6 +9,8 @@
  * dev.rondo.server.metrics.AdminServer} serves that over HTTP.
  *
  * <p>The package does not use commands, sessions or connections: those report to it.
+ *
+ * <p>In this module it may use {@code acl}, {@code config}, {@code load} and {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.metrics;

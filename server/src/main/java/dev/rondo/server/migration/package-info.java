@@ -11,6 +11,8 @@
  * <p>{@link dev.rondo.server.migration.Migration} is the entry; it runs a {@link
  * dev.rondo.server.migration.LiveCopy} for each server that has keys, or a {@link
  * dev.rondo.server.migration.FileCopy} for a dump file.
+ *
+ * <p>In this module it may use {@code backup} and {@code rdb}.
  */
 @NullMarked
 package dev.rondo.server.migration;

@@ -14,6 +14,8 @@
  * the same client run if they use other keys.
  *
  * <p>Of the server's packages only this one, {@code tls} and {@code cli} may use Netty.
+ *
+ * <p>In this module it may use {@code acl}, {@code command}, {@code session} and {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.net;

@@ -3,7 +3,12 @@
  * dev.rondo.server.node.RondoServer} is the place to begin; {@code OtherNodes} hides whether the
  * node is a member of a cluster.
  *
- * <p>May use all packages except {@code cli}. Only {@code Main} uses this one.
+ * <p>Only {@code Main} uses this one.
+ *
+ * <p>In this module it may use {@code acl}, {@code backup}, {@code blocking}, {@code command},
+ * {@code config}, {@code consistency}, {@code events}, {@code eviction}, {@code functions}, {@code
+ * load}, {@code metrics}, {@code net}, {@code rdb}, {@code routing}, {@code script}, {@code
+ * session}, {@code shared}, {@code tls} and {@code tracking}.
  */
 @NullMarked
 package dev.rondo.server.node;

@@ -15,6 +15,8 @@
  *
  * <p>All functions are pure. Payloads come from clients, so reading one allocates no more memory
  * than a valid payload of its size needs.
+ *
+ * <p>In this module it may use {@code text}.
  */
 @NullMarked
 package dev.rondo.server.rdb;

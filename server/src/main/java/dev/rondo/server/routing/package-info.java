@@ -9,6 +9,9 @@
  *
  * <p>A forwarded command is not forwarded again. The package uses commands, sessions and the
  * coordinator; it has no sockets, threads or clocks of its own.
+ *
+ * <p>In this module it may use {@code acl}, {@code blocking}, {@code command}, {@code consistency},
+ * {@code events}, {@code session}, {@code shared} and {@code text}.
  */
 @NullMarked
 package dev.rondo.server.routing;

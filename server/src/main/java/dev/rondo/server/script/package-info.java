@@ -9,6 +9,8 @@
  * dev.rondo.server.script.ScriptCache} keeps scripts by their SHA-1.
  *
  * <p>The package uses the keyspace and the interpreter, but not the commands that scripts call.
+ *
+ * <p>In this module it may use {@code command}, {@code lua} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.script;

@@ -6,6 +6,8 @@
  * <p>Only a session's event loop changes it. Fields that other threads read, for CLIENT LIST and
  * CLIENT KILL, are volatile. A session uses its socket through {@link
  * dev.rondo.server.session.ClientConnection}, without Netty.
+ *
+ * <p>In this module it may use {@code acl}, {@code consistency} and {@code text}.
  */
 @NullMarked
 package dev.rondo.server.session;

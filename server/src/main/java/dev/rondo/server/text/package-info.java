@@ -7,6 +7,8 @@
  *
  * <p>An invalid argument raises {@link dev.rondo.server.text.InvalidValueException}, whose message
  * is the complete error text for the client.
+ *
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.server.text;

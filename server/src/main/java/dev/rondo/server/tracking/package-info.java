@@ -8,6 +8,8 @@
  * dev.rondo.server.tracking.Invalidations}. A node without a copy of a key is notified by the node
  * that coordinates the key's writes; see {@code RemoteTracking} in {@code
  * dev.rondo.server.routing}.
+ *
+ * <p>In this module it may use {@code acl}, {@code command} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.tracking;

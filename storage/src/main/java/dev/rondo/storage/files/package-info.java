@@ -1,4 +1,8 @@
-/** Writes files that survive a power failure, for everything that RocksDB does not store. */
+/**
+ * Writes files that survive a power failure, for everything that RocksDB does not store.
+ *
+ * <p>In this module it may use no other sub-package.
+ */
 @NullMarked
 package dev.rondo.storage.files;
 

@@ -1,4 +1,8 @@
-/** The name of an entry, and the slot that it belongs to. May use {@code bytes}. */
+/**
+ * The name of an entry, and the slot that it belongs to.
+ *
+ * <p>In this module it may use {@code bytes}.
+ */
 @NullMarked
 package dev.rondo.storage.key;
 

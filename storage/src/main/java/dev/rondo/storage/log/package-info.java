@@ -6,6 +6,8 @@
  * dev.rondo.storage.log.LogReader} reads the log after a restart and distinguishes an incomplete
  * end, as a crash leaves it, from damage. The format is specified in {@code storage/FORMAT.md},
  * "Commit log".
+ *
+ * <p>In this module it may use {@code files}.
  */
 @NullMarked
 package dev.rondo.storage.log;

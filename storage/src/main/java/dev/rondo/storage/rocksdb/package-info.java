@@ -23,6 +23,9 @@
  * <p><b>Lock order:</b> the table writer's lock, the commit lock, key locks in ascending order, the
  * lock of a target's hints, the lock of the open batch. No thread waits for a commit while it holds
  * a key lock.
+ *
+ * <p>In this module it may use {@code bytes}, {@code entry}, {@code files}, {@code hint}, {@code
+ * key}, {@code log}, {@code store}, {@code tree} and {@code version}.
  */
 @NullMarked
 package dev.rondo.storage.rocksdb;

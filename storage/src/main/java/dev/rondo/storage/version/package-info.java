@@ -1,4 +1,8 @@
-/** What orders writes: dots, vector clocks and hybrid time. Uses no other sub-package. */
+/**
+ * What orders writes: dots, vector clocks and hybrid time.
+ *
+ * <p>In this module it may use no other sub-package.
+ */
 @NullMarked
 package dev.rondo.storage.version;
 
