@@ -9,7 +9,8 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
-import dev.rondo.compat.support.SharedCluster;
+import dev.rondo.compat.support.ServerKind;
+import dev.rondo.compat.support.SharedServers;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.LettuceFutures;
 import io.lettuce.core.RedisFuture;
@@ -45,7 +46,7 @@ import redis.clients.jedis.exceptions.JedisClusterOperationException;
 
 /** Clients that know of clusters, and send each command to the node that its key belongs to. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(SharedCluster.Resolver.class)
+@ExtendWith(SharedServers.Resolver.class)
 class ClusterClientsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int MANY = 2_000;
@@ -53,8 +54,8 @@ class ClusterClientsTest {
 
   private final RedisUnderTest cluster;
 
-  ClusterClientsTest(SharedCluster shared) {
-    cluster = shared.get();
+  ClusterClientsTest(SharedServers shared) {
+    cluster = shared.get(ServerKind.CLUSTER);
   }
 
   @BeforeEach

@@ -134,4 +134,9 @@ abstract class LettuceTestCase extends AgainstEachServer {
   final Link<byte[], byte[]> binary() {
     return connect(ByteArrayCodec.INSTANCE);
   }
+
+  @Override
+  protected boolean sharesServers() {
+    return true;
+  }
 }

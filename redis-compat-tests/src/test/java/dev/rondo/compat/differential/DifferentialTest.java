@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
-import dev.rondo.compat.support.SharedCluster;
+import dev.rondo.compat.support.SharedServers;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * cluster 300), {@code rondo.differential.kinds}, after how many kinds of difference to stop
  * (default 10).
  */
-@ExtendWith(SharedCluster.Resolver.class)
+@ExtendWith(SharedServers.Resolver.class)
 class DifferentialTest {
 
   /** The ordinary build repeats these sequences; a longer hunt draws its own. */
@@ -43,11 +43,11 @@ class DifferentialTest {
 
   /** Each connection of a sequence is to another node. */
   @Test
-  void aClusterAnswersLikeRedis(SharedCluster cluster, TestReporter reporter) {
+  void aClusterAnswersLikeRedis(SharedServers cluster, TestReporter reporter) {
     try (RedisUnderTest redis = ServerKind.REDIS.start()) {
       Terms terms = Terms.ofCluster(ReferenceVersion.of(redis));
       run(
-          new Campaign(terms, redis, cluster.get(), InstantSource.system()),
+          new Campaign(terms, redis, cluster.get(ServerKind.CLUSTER), InstantSource.system()),
           ORDINARY_SEQUENCES_ON_CLUSTER,
           reporter);
     }

@@ -9,7 +9,7 @@ import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
-import dev.rondo.compat.support.SharedCluster;
+import dev.rondo.compat.support.SharedServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code redis-cli -c} for a cluster: what is printed is the same.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(SharedCluster.Resolver.class)
+@ExtendWith(SharedServers.Resolver.class)
 class RedisCliScriptTest {
   private static final String BYTE = "\\\\x[0-9a-f]{2}|\\\\.|[^\\\\]";
 
@@ -52,9 +52,9 @@ class RedisCliScriptTest {
   private final RedisUnderTest rondo;
   private final Script script;
 
-  RedisCliScriptTest(SharedCluster shared) {
+  RedisCliScriptTest(SharedServers shared) {
     assumeTrue(RedisProcess.find("redis-cli").isPresent(), "redis-cli is not installed");
-    cluster = shared.get();
+    cluster = shared.get(ServerKind.CLUSTER);
     redis = ServerKind.REDIS.start();
     rondo = ServerKind.RONDO.start();
     try (RawClient reference = redis.connect()) {

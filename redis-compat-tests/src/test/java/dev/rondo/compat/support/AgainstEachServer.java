@@ -32,7 +32,7 @@ import org.opentest4j.TestAbortedException;
 @ParameterizedClass(name = "{0}")
 @ArgumentsSource(Pairing.Provider.class)
 @TestInstance(PER_CLASS)
-@ExtendWith({ShowServerOutput.class, SharedCluster.Resolver.class})
+@ExtendWith({ShowServerOutput.class, SharedServers.Resolver.class})
 public abstract class AgainstEachServer {
 
   private static final Pattern VERSION = Pattern.compile("redis_version:(\\d+\\.\\d+)");
@@ -44,6 +44,11 @@ public abstract class AgainstEachServer {
   /** Options for the server, which both kinds must understand. */
   protected String[] options() {
     return new String[0];
+  }
+
+  /** Whether the tests change only data, so that single servers can be shared, too. */
+  protected boolean sharesServers() {
+    return false;
   }
 
   /** Why the whole class is not for a cluster; empty when it is. */
@@ -97,21 +102,21 @@ public abstract class AgainstEachServer {
   }
 
   @BeforeParameterizedClassInvocation
-  final void startServer(Pairing started, SharedCluster shared) {
+  final void startServer(Pairing started, SharedServers shared) {
     absence = null;
     try {
       if (isCluster()) {
         Assumptions.assumeTrue(notForACluster().isEmpty(), notForACluster());
       }
-      boolean ofItsOwn = !isCluster() || options().length > 0;
-      server = ofItsOwn ? started.server().start(options()) : shared.get();
+      boolean ofItsOwn = !(isCluster() || sharesServers()) || options().length > 0;
+      server = ofItsOwn ? started.server().start(options()) : shared.get(started.server());
     } catch (TestAbortedException e) {
       absence = e; // Thrown again for each test, so that each is reported as skipped.
     }
   }
 
   @AfterParameterizedClassInvocation
-  final void stopServer(Pairing stopped, SharedCluster shared) {
+  final void stopServer(Pairing stopped, SharedServers shared) {
     if (server != null && !shared.is(server)) {
       server.close();
     }
