@@ -8,6 +8,10 @@
  * by position. Pages are read when they are needed, through a {@link
  * dev.rondo.storage.tree.PageSource}. The package does not interpret keys and values, and does not
  * use RocksDB.
+ *
+ * <p>In this module it may use {@code bytes}.
  */
-@org.jspecify.annotations.NullMarked
+@NullMarked
 package dev.rondo.storage.tree;
+
+import org.jspecify.annotations.NullMarked;
