@@ -168,6 +168,21 @@ class TlsClientsTest {
     }
   }
 
+  @Test
+  void manyClientsConnectAtOnceAndNeedOneHello() {
+    int port = freePort();
+    try (RondoProcess node = RondoProcess.start(options(port, "--tls-auth-clients", "no"));
+        Jedis connected = jedis(node.port())) {
+      String storm = "redis-benchmark --tls --insecure -c 300 -n 300 -p " + port + " INCR served";
+      assertThat(Program.run(LIMIT, "", List.of(storm.split(" "))).exitCode()).isZero();
+      assertThat(connected.get("served")).isEqualTo("300");
+
+      String traced = "openssl s_client -msg -groups P-256:X25519 -connect 127.0.0.1:" + port;
+      assertThat(Program.run(LIMIT, "", List.of(traced.split(" "))).output())
+          .containsOnlyOnce("ClientHello");
+    }
+  }
+
   private static String[] with(String[] first, String... rest) {
     List<String> all = new ArrayList<>(List.of(first));
     all.addAll(List.of(rest));

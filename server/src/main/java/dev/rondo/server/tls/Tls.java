@@ -8,6 +8,7 @@ import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.config.TlsSettings.CertificateUser;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -19,7 +20,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +65,9 @@ public final class Tls implements AutoCloseable {
           TlsSettings.SESSION_CACHE_SIZE,
           TlsSettings.SESSION_CACHE_TIMEOUT);
 
+  /** Includes the wait for a turn. When thousands reconnect, the clients' machines are slow too. */
+  private static final Duration CLIENT_HANDSHAKE_TIME = Duration.ofMinutes(2);
+
   private static final int CHECK_SECONDS = 5;
   private static final Duration WARNING_TIME = Duration.ofDays(14);
   private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
@@ -76,6 +82,8 @@ public final class Tls implements AutoCloseable {
    */
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "rondo-tls"));
+
+  private final Map<EventLoop, HandshakeQueue> queues = new ConcurrentHashMap<>();
 
   private volatile TlsContexts contexts;
 
@@ -212,19 +220,39 @@ public final class Tls implements AutoCloseable {
    *     before the first request is read; on the channel's event loop
    */
   public void acceptClient(Channel channel, Consumer<String> logIn) {
-    SslHandler handler = encrypt(channel, contexts.forClients());
+    PacedHandshake pacing =
+        new PacedHandshake(queues.computeIfAbsent(channel.eventLoop(), this::newQueue));
+
+    SslHandler handler = newHandler(channel, contexts.forClients());
+    handler.setHandshakeTimeoutMillis(CLIENT_HANDSHAKE_TIME.toMillis());
+    channel.pipeline().addLast(pacing, handler, new PromptFlush());
     handler
         .handshakeFuture()
         .addListener(
             done -> {
-              if (done.isSuccess()
-                  && config.get(TlsSettings.AUTH_CLIENTS_USER) == CertificateUser.CN) {
-                String name = commonName(handler.engine().getSession());
-                if (name != null) {
-                  logIn.accept(name);
-                }
+              if (done.isSuccess()) {
+                pacing.succeeded();
+                logInByCertificate(handler, logIn);
               }
             });
+  }
+
+  private HandshakeQueue newQueue(EventLoop loop) {
+    // unlike a task that is executed, a scheduled one lets the loop read its sockets first
+    return new HandshakeQueue(
+        turn -> {
+          var unused = loop.schedule(turn, 0, TimeUnit.SECONDS);
+        },
+        thread);
+  }
+
+  private void logInByCertificate(SslHandler handler, Consumer<String> logIn) {
+    if (config.get(TlsSettings.AUTH_CLIENTS_USER) == CertificateUser.CN) {
+      String name = commonName(handler.engine().getSession());
+      if (name != null) {
+        logIn.accept(name);
+      }
+    }
   }
 
   /** The common name in the certificate that the other side has presented; null for none. */
@@ -266,13 +294,13 @@ public final class Tls implements AutoCloseable {
       if (optional) {
         channel.pipeline().addLast(new DetectTls(context), new PromptFlush());
       } else {
-        var unused = encrypt(channel, context);
+        encrypt(channel, context);
       }
     }
 
     @Override
     public void connect(Channel channel) {
-      var unused = encrypt(channel, contexts.toNodes());
+      encrypt(channel, contexts.toNodes());
     }
 
     @Override
@@ -293,19 +321,17 @@ public final class Tls implements AutoCloseable {
     }
   }
 
-  private SslHandler encrypt(Channel channel, SslContext context) {
-    SslHandler handler = newHandler(channel, context);
-    channel.pipeline().addLast(handler, new PromptFlush());
-    return handler;
+  private void encrypt(Channel channel, SslContext context) {
+    channel.pipeline().addLast(newHandler(channel, context), new PromptFlush());
   }
 
   private SslHandler newHandler(Channel channel, SslContext context) {
     SslHandler handler = context.newHandler(channel.alloc(), thread);
-    if (config.get(TlsSettings.PREFER_SERVER_CIPHERS)) {
-      SSLParameters parameters = handler.engine().getSSLParameters();
-      parameters.setUseCipherSuitesOrder(true);
-      handler.engine().setSSLParameters(parameters);
-    }
+    SSLParameters parameters = handler.engine().getSSLParameters();
+    // Netty's default is the server's order, which costs some clients a second hello
+    parameters.setUseCipherSuitesOrder(config.get(TlsSettings.PREFER_SERVER_CIPHERS));
+    parameters.setCipherSuites(null); // unchanged, and expensive to parse again
+    handler.engine().setSSLParameters(parameters);
     return handler;
   }
 

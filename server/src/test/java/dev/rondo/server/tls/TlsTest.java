@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +100,20 @@ class TlsTest {
             new Config.Change("tls-cert-file", files.file("other.crt").toString()),
             new Config.Change("tls-key-file", files.file("other.key").toString())));
     assertThat(serial()).isNotEqualTo(before);
+  }
+
+  @Test
+  void aHandshakeMayTakeAMinuteButNotForEver() {
+    EmbeddedChannel client = new EmbeddedChannel();
+    tls.acceptClient(client, name -> {});
+
+    client.advanceTimeBy(1, TimeUnit.MINUTES);
+    client.runPendingTasks();
+    assertThat(client.isOpen()).isTrue();
+
+    client.advanceTimeBy(2, TimeUnit.MINUTES);
+    client.runPendingTasks();
+    assertThat(client.isOpen()).isFalse();
   }
 
   @Test
