@@ -45,4 +45,19 @@ final class ClusterScriptTest {
       assertThat(script("stop", "--dir", directory.toString()).exitCode()).isZero();
     }
   }
+
+  @Test
+  void startsAndAsksNodesThatAcceptOnlyTls() {
+    String port = RondoCluster.freePorts(1).get(0).toString();
+    String dir = directory.toString();
+    try {
+      Program.Result started = script("start", "1", "--tls", "--port", port, "--dir", dir);
+      assertThat(started.exitCode()).as(started.output()).isZero();
+      assertThat(script("status", "--dir", dir).exitCode()).isZero();
+      assertThat(Program.run(LIMIT, "", List.of("redis-cli", "-p", port, "PING")).output())
+          .doesNotContain("PONG");
+    } finally {
+      script("stop", "--dir", dir);
+    }
+  }
 }

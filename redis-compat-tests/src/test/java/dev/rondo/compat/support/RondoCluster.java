@@ -78,7 +78,7 @@ public final class RondoCluster implements AutoCloseable {
   }
 
   /** Ports that are free, and whose bus ports are. */
-  static List<Integer> freePorts(int count) {
+  public static List<Integer> freePorts(int count) {
     RandomGenerator random = new SplittableRandom();
     List<Integer> ports = new ArrayList<>();
     while (ports.size() < count) {
