@@ -21,6 +21,9 @@ public sealed interface LuaData {
   LuaData TRUE = new Bool(true);
   LuaData FALSE = new Bool(false);
 
+  /** The most frequent reply of a command. */
+  LuaData OK = table("ok", of("OK"));
+
   /** See {@link #NIL}. */
   record Nil() implements LuaData {
     @Override

@@ -35,12 +35,14 @@ final class LuaStack {
   private final LuaNatives natives;
   private final long thread;
   private final StringChunk strings;
+  private final KnownStrings known;
   private int values;
 
-  LuaStack(Lua lua, StringChunk strings) {
+  LuaStack(Lua lua, StringChunk strings, KnownStrings known) {
     this.natives = lua.getLuaNatives();
     this.thread = lua.getPointer();
     this.strings = strings;
+    this.known = known;
   }
 
   int size() {
@@ -75,16 +77,24 @@ final class LuaStack {
       throw LuaFailure.reply("ERR Please specify at least one argument for this redis lib call");
     }
     for (int i = 0; i < command.length; i++) {
-      command[i] =
-          switch (natives.lua_type(thread, i + 1)) {
-            case STRING -> bytes(i + 1);
-            case NUMBER -> text(natives.lua_tonumber(thread, i + 1));
-            default ->
-                throw LuaFailure.reply(
-                    "ERR Lua redis lib command arguments must be strings or integers");
-          };
+      byte[] repeated = known.argument(thread, i);
+      command[i] = repeated != null ? repeated : readArgument(i);
     }
     return command;
+  }
+
+  private byte[] readArgument(int position) {
+    int index = position + 1;
+    byte[] bytes =
+        switch (natives.lua_type(thread, index)) {
+          case STRING -> bytes(index);
+          case NUMBER -> text(natives.lua_tonumber(thread, index));
+          default ->
+              throw LuaFailure.reply(
+                  "ERR Lua redis lib command arguments must be strings or integers");
+        };
+    known.remember(thread, position, bytes);
+    return bytes;
   }
 
   /** A number without the sign that a Lua zero may have. */
@@ -150,6 +160,8 @@ final class LuaStack {
       pushBytes(text.bytes());
     } else if (value instanceof LuaData.Null) {
       natives.lua_pushlightuserdata(thread, 0);
+    } else if (value == LuaData.OK) {
+      known.pushOk(thread);
     } else if (value instanceof Table table) {
       pushTable(table);
     } else {

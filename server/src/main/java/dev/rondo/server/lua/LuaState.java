@@ -52,6 +52,7 @@ public final class LuaState implements AutoCloseable {
   private final LuaNatives natives;
   private final long thread;
   private final StringChunk strings;
+  private final KnownStrings known;
   private final CjsonLibrary cjson = new CjsonLibrary();
   private final Random48 random = new Random48();
   private final Map<String, Integer> compiled = new HashMap<>();
@@ -77,6 +78,7 @@ public final class LuaState implements AutoCloseable {
     }
     natives.lua_settop(thread, 0);
     strings = new StringChunk(lua);
+    known = new KnownStrings(lua);
     pushNatives(version);
     lua.setGlobal("native");
     String failure = load(prelude(), "=prelude");
@@ -103,7 +105,7 @@ public final class LuaState implements AutoCloseable {
   }
 
   private LuaStack stack() {
-    return new LuaStack(lua, strings);
+    return new LuaStack(lua, strings, known);
   }
 
   /** Whether no script may run in it any more. */
@@ -338,7 +340,7 @@ public final class LuaState implements AutoCloseable {
 
   /** Adds a function that leaves its results on top of the stack and returns their number. */
   private void function(String name, ToIntFunction<LuaStack> function) {
-    lua.push(caller -> call(new LuaStack(caller, strings), function));
+    lua.push(caller -> call(new LuaStack(caller, strings, known), function));
     lua.setField(-2, name);
   }
 

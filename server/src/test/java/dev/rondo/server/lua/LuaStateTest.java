@@ -26,6 +26,9 @@ class LuaStateTest {
       if (name.equals("fail")) {
         throw LuaFailure.reply("ERR failed");
       }
+      if (name.equals("ok")) {
+        return LuaData.OK;
+      }
       return LuaData.listOf(Arrays.stream(command).map(LuaData::of).toList());
     }
 
@@ -91,6 +94,29 @@ class LuaStateTest {
     assertThat(value("return #ARGV[1]", "a\0b")).isEqualTo(LuaData.of(3));
     assertThat(value("return redis.call('x', ARGV[1])[2]", "\0\u00ff"))
         .isEqualTo(LuaData.of("\0\u00ff"));
+  }
+
+  @Test
+  void repeatedAndChangedArgumentsReachTheirCommands() {
+    String script =
+        """
+    local seen = {}
+    local function call(...) seen[#seen + 1] = table.concat(redis.call(...), ' ') end
+    call('a', '', 1, 'd', 'e')
+    call('a', 'b', 1, 'd', 'f')
+    redis.pcall('a', 'x', {})
+    coroutine.wrap(call)('a', 'b', '1.0')
+    collectgarbage()
+    call('b', 'a', 1.0, 'd')
+    return table.concat(seen, ',')
+    """;
+    assertThat(value(script)).isEqualTo(LuaData.of("a  1 d e,a b 1 d f,a b 1.0,b a 1 d"));
+  }
+
+  @Test
+  void eachOkIsANewTable() {
+    assertThat(value("redis.call('ok').ok = 'changed' return redis.call('ok')"))
+        .isEqualTo(LuaData.OK);
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.rondo.server.lua.LuaData;
 import dev.rondo.server.lua.LuaData.Field;
 import dev.rondo.server.lua.LuaData.Table;
 import dev.rondo.server.lua.LuaFailure;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.List;
  * conversion"). The bytes are our own, so they are taken to be right.
  */
 final class ReplyReader {
+  private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+
   private static final int FORMAT_BYTES = 4;
 
   private final byte[] reply;
@@ -33,7 +36,7 @@ final class ReplyReader {
       at = 1;
       throw LuaFailure.ofCommand(line());
     }
-    return value();
+    return Arrays.equals(reply, OK) ? LuaData.OK : value();
   }
 
   private LuaData value() {
