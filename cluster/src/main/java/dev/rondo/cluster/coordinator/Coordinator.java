@@ -22,7 +22,10 @@ import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -322,16 +325,19 @@ public final class Coordinator implements Keyspace {
       AppliedTransaction<T> applied,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       Completion<T> done) {
-    Map<Key, Entry> written = applied.written();
+    Map<Key, EncodedEntry> written = new LinkedHashMap<>();
+    applied
+        .written()
+        .forEach((key, entry) -> written.put(key, encoded(key, entry, applied.deltas().get(key))));
     List<NodeId> flushing = applied.flushed().isEmpty() ? List.of() : otherReplicas(request);
-    TransactionWriter writer = new TransactionWriter(client, state, applied.flushed());
+    TransactionWriter writer = new TransactionWriter(client, state, applied.flushed(), written);
     AllOf<T> all = new AllOf<>(written.size() + flushing.size() + 1, applied.result(), done);
     written.forEach(
         (key, entry) ->
             replicate(
                 writer,
                 key,
-                encoded(key, entry, applied.deltas().get(key)),
+                entry,
                 request,
                 lease,
                 open.getOrDefault(key, UnconfirmedKeys.UNTRACKED),
@@ -339,7 +345,8 @@ public final class Coordinator implements Keyspace {
                 all));
     long number = WriteOperation.leaseNumber(lease, !request.level().isLocal());
     writer.send(flushing, number, request.deadlineNanos(), all);
-    List<Key> onlyRead = request.keys().stream().filter(key -> !written.containsKey(key)).toList();
+    List<Key> onlyRead = new ArrayList<>(request.keys());
+    onlyRead.removeIf(written::containsKey);
     answerConfirmed(
         request, onlyRead, lease, !written.isEmpty() || !applied.flushed().isEmpty(), true, all);
   }

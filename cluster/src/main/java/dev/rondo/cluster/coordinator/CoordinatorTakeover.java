@@ -31,6 +31,9 @@ final class CoordinatorTakeover {
   /** Reading smaller entries as a whole costs little, and repairs the other copies, too. */
   private static final long LARGE_BYTES = 16 << 10;
 
+  /** One round trip for each key would let a large transaction miss its deadline. */
+  private static final int KEYS_AT_ONCE = 128;
+
   private final ClusterState state;
   private final Replica local;
   private final SlotLeases leases;
@@ -59,7 +62,12 @@ final class CoordinatorTakeover {
     List<NodeId> replicas = state.replicasOfLevel(request.level(), state.replicas(request.slot()));
     if (!request.keys().isEmpty()
         && request.isForAny(slot -> mayMissWrites(slot, lease, replicas))) {
-      bringUpToDate(request, 0, levelFor(request, replicas), write, done);
+      Level level = levelFor(request, replicas);
+      Steps.run(
+          request.keys().size(),
+          KEYS_AT_ONCE,
+          (i, merged) -> bringUpToDate(request, request.keys().get(i), level, merged),
+          Completions.then(done, all -> write.run()));
     } else {
       write.run(); // a write that may use all keys has waited until this node has everything
     }
@@ -92,14 +100,9 @@ final class CoordinatorTakeover {
   }
 
   private void bringUpToDate(
-      Writes.Request request, int from, Level level, Runnable then, Completion<?> done) {
-    if (from == request.keys().size()) {
-      then.run();
-      return;
-    }
-    Key key = request.keys().get(from);
-    Runnable next = () -> bringUpToDate(request, from + 1, level, then, done);
-    Runnable again = () -> bringUpToDate(request, from, level, then, done);
+      Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+    Runnable next = () -> done.success(true);
+    Runnable again = () -> bringUpToDate(request, key, level, done);
     local.stored(
         key,
         false,

@@ -433,7 +433,17 @@ final class ReplicaClient implements RowWriter {
    */
   void writeAll(
       NodeId node, TransactionRows changes, long lease, long deadlineNanos, Outcome outcome) {
-    byte[] encoded = changes.encode();
+    writeAll(node, changes, changes.encode(), lease, deadlineNanos, outcome);
+  }
+
+  /** As the other, with changes that were encoded once for all replicas. */
+  void writeAll(
+      NodeId node,
+      TransactionRows changes,
+      byte[] encoded,
+      long lease,
+      long deadlineNanos,
+      Outcome outcome) {
     requests.send(
         node,
         state.addressOf(node),
@@ -444,7 +454,7 @@ final class ReplicaClient implements RowWriter {
             node,
             outcome,
             () ->
-                new TransactionResend(this, node, changes, lease, deadlineNanos, outcome).next()));
+                new TransactionResend(this, node, changes, lease, deadlineNanos, outcome).start()));
   }
 
   /**

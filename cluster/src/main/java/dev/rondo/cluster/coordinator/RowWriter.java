@@ -71,9 +71,4 @@ interface RowWriter {
       long lease,
       long deadlineNanos,
       Outcome outcome);
-
-  /** Whether a row may be sent without others; not so for those of a transaction. */
-  default boolean sendsRowsAlone() {
-    return true;
-  }
 }

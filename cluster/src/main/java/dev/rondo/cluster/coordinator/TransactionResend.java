@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.KeyedRow;
@@ -8,7 +9,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Sends a transaction again to a replica that could not use its deltas, with this node's present
@@ -40,37 +40,47 @@ final class TransactionResend {
     this.outcome = outcome;
   }
 
-  /** Prepares the next row, or sends all. */
-  void next() {
-    if (rows.size() == changes.rows().size()) {
-      client.writeAll(
-          node, new TransactionRows(changes.flushed(), rows), lease, deadlineNanos, outcome);
-      return;
-    }
-    KeyedRow sent = changes.rows().get(rows.size());
+  /** Prepares one row after the other, and sends all. */
+  void start() {
+    Steps.run(
+        changes.rows().size(),
+        1,
+        (i, done) -> prepare(changes.rows().get(i), Completions.map(done, rows::add)),
+        Completions.of(all -> send(), cause -> outcome.failed()));
+  }
+
+  private void send() {
+    client.writeAll(
+        node, new TransactionRows(changes.flushed(), rows), lease, deadlineNanos, outcome);
+  }
+
+  private void prepare(KeyedRow sent, Completion<KeyedRow> done) {
     client
         .local()
         .encoded(
             sent.key(),
-            then(
+            Completions.then(
+                done,
                 present -> {
                   if (present.isEmpty()) {
-                    outcome.failed();
+                    done.failure(
+                        new ClusterException(ClusterException.Kind.UNAVAILABLE, "the row is gone"));
                   } else if (!EntryCodec.isOffer(present.get())) {
-                    add(new KeyedRow(sent.key(), present.get()));
+                    done.success(new KeyedRow(sent.key(), present.get()));
                   } else if (EntryDeltaCodec.isDelta(sent.bytes())) {
                     client.missing(
                         node,
                         sent.key(),
                         deadlineNanos,
-                        then(missed -> addLarge(sent, missed.orElse(sent.bytes()))));
+                        Completions.then(
+                            done, missed -> prepareLarge(sent, missed.orElse(sent.bytes()), done)));
                   } else {
-                    add(sent);
+                    done.success(sent);
                   }
                 }));
   }
 
-  private void addLarge(KeyedRow sent, byte[] missed) {
+  private void prepareLarge(KeyedRow sent, byte[] missed, Completion<KeyedRow> done) {
     if (EntryCodec.isOffer(missed)) {
       client.writeOwn(
           node,
@@ -78,18 +88,9 @@ final class TransactionResend {
           null,
           lease,
           deadlineNanos,
-          RowWriter.Outcome.of(then(fetched -> add(sent))));
+          RowWriter.Outcome.of(Completions.map(done, fetched -> sent)));
     } else {
-      add(new KeyedRow(sent.key(), missed));
+      done.success(new KeyedRow(sent.key(), missed));
     }
-  }
-
-  private void add(KeyedRow row) {
-    rows.add(row);
-    next();
-  }
-
-  private <T> Completion<T> then(Consumer<T> next) {
-    return Completions.of(next, cause -> outcome.failed());
   }
 }

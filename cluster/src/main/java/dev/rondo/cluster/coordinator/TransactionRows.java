@@ -22,9 +22,17 @@ record TransactionRows(Map<Integer, Long> flushed, List<KeyedRow> rows) {
   /** The most bytes of one message; a frame may have a little more. */
   static final long MAX_BYTES = 512L << 20;
 
+  /** The number of bytes when encoded. */
+  long size() {
+    long bytes = 1 + 9L * flushed.size();
+    for (KeyedRow row : rows) {
+      bytes += row.size();
+    }
+    return bytes;
+  }
+
   byte[] encode() {
-    long bytes = 1 + 9L * flushed.size() + rows.stream().mapToLong(KeyedRow::size).sum();
-    ByteArrayOutputStream out = new ByteArrayOutputStream(Math.toIntExact(bytes));
+    ByteArrayOutputStream out = new ByteArrayOutputStream(Math.toIntExact(size()));
     out.write(flushed.size());
     flushed.forEach(
         (database, upTo) ->

@@ -9,30 +9,46 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of one transaction. It collects what each replica must receive, until {@link
- * #send} is called, and sends that in one message. So a replica has all rows or none of them, even
- * if this node fails meanwhile. What is written later, such as hints, is sent row by row.
+ * Writes the rows of one transaction. Whichever row a replica is to receive, it receives all of
+ * them in one message, also when a write is repeated. So a replica has all rows or none of them,
+ * even if this node fails meanwhile. Hints are kept row by row. Thread-safe.
  */
 final class TransactionWriter implements RowWriter {
-  /** A row that waits, and its operation. */
-  private record Waiting(Key key, EncodedEntry entry, Outcome outcome) {}
-
   private final ReplicaClient client;
   private final ClusterState state;
-  private final Map<Integer, Long> flushed;
-  private final Map<NodeId, List<Waiting>> waiting = new LinkedHashMap<>();
+  private final TransactionRows changes;
+
+  /**
+   * The message's contents; null if rows travel alone: there is one, or no frame takes them all.
+   */
+  private final byte @Nullable [] encoded;
+
+  /** The operations that wait for each node's answer. Guarded by this. */
+  private final Map<NodeId, List<Outcome>> waiting = new LinkedHashMap<>();
+
   private boolean isSent;
 
   /**
    * @param flushed as in {@link dev.rondo.cluster.replica.AppliedTransaction#flushed}
    */
-  TransactionWriter(ReplicaClient client, ClusterState state, Map<Integer, Long> flushed) {
+  TransactionWriter(
+      ReplicaClient client,
+      ClusterState state,
+      Map<Integer, Long> flushed,
+      Map<Key, EncodedEntry> entries) {
     this.client = client;
     this.state = state;
-    this.flushed = flushed;
+    List<KeyedRow> rows = new ArrayList<>(entries.size());
+    entries.forEach((key, entry) -> rows.add(new KeyedRow(key, entry.bytes())));
+    this.changes = new TransactionRows(flushed, rows);
+    boolean travelAlone =
+        flushed.isEmpty() && (rows.size() <= 1 || changes.size() > TransactionRows.MAX_BYTES);
+    this.encoded = travelAlone ? null : changes.encode();
   }
 
   @Override
@@ -44,18 +60,22 @@ final class TransactionWriter implements RowWriter {
       long lease,
       long deadlineNanos,
       Outcome outcome) {
-    if (hintFor != null
-        || !state.knowsTransactions(node)
-        || !isWaiting(node, new Waiting(key, entry, outcome))) {
+    if (encoded == null || hintFor != null || !state.knowsTransactions(node)) {
       client.write(node, key, entry, hintFor, lease, deadlineNanos, outcome);
+    } else if (awaitAnswer(node, outcome)) {
+      sendTo(node, lease, deadlineNanos);
     }
   }
 
-  private synchronized boolean isWaiting(NodeId node, Waiting row) {
-    if (!isSent) {
-      waiting.computeIfAbsent(node, id -> new ArrayList<>()).add(row);
-    }
-    return !isSent;
+  /** Returns whether the caller has to send the message, because none is planned or under way. */
+  private synchronized boolean awaitAnswer(NodeId node, Outcome outcome) {
+    List<Outcome> outcomes = waiting.computeIfAbsent(node, id -> new ArrayList<>());
+    outcomes.add(outcome);
+    return isSent && outcomes.size() == 1;
+  }
+
+  private synchronized List<Outcome> takeWaiting(NodeId node) {
+    return Objects.requireNonNull(waiting.remove(node));
   }
 
   @Override
@@ -76,34 +96,23 @@ final class TransactionWriter implements RowWriter {
    * @param flushedAt completes once for each of them
    */
   void send(List<NodeId> flushing, long lease, long deadlineNanos, Completion<Boolean> flushedAt) {
+    List<NodeId> nodes;
     synchronized (this) {
+      flushing.forEach(node -> awaitAnswer(node, outcomeOfFlush(flushedAt)));
+      nodes = new ArrayList<>(waiting.keySet());
       isSent = true;
     }
-    flushing.forEach(node -> waiting.computeIfAbsent(node, id -> new ArrayList<>()));
-    waiting.forEach(
-        (node, rows) -> {
-          List<Outcome> outcomes = new ArrayList<>();
-          rows.forEach(row -> outcomes.add(row.outcome()));
-          if (flushing.contains(node)) {
-            outcomes.add(outcomeOfFlush(flushedAt));
-          }
-          send(node, rows, new BatchOutcome(outcomes), lease, deadlineNanos);
-        });
+    nodes.forEach(node -> sendTo(node, lease, deadlineNanos));
   }
 
-  private void send(
-      NodeId node, List<Waiting> rows, Outcome outcome, long lease, long deadlineNanos) {
-    List<KeyedRow> encoded =
-        rows.stream().map(row -> new KeyedRow(row.key(), row.entry().bytes())).toList();
-    long bytes = encoded.stream().mapToLong(KeyedRow::size).sum();
-    boolean isOne = rows.size() == 1;
-    if (flushed.isEmpty() && (isOne || bytes > TransactionRows.MAX_BYTES)) {
-      for (Waiting row : rows) {
-        client.write(node, row.key(), row.entry(), null, lease, deadlineNanos, row.outcome());
-      }
-    } else {
-      client.writeAll(node, new TransactionRows(flushed, encoded), lease, deadlineNanos, outcome);
-    }
+  private void sendTo(NodeId node, long lease, long deadlineNanos) {
+    client.writeAll(
+        node,
+        changes,
+        Objects.requireNonNull(encoded),
+        lease,
+        deadlineNanos,
+        new BatchOutcome(() -> takeWaiting(node)));
   }
 
   private static Outcome outcomeOfFlush(Completion<Boolean> flushedAt) {
@@ -123,30 +132,25 @@ final class TransactionWriter implements RowWriter {
   }
 
   /** Passes the outcome of the message to the operation of each row. */
-  private record BatchOutcome(List<Outcome> rows) implements Outcome {
+  private record BatchOutcome(Supplier<List<Outcome>> rows) implements Outcome {
     @Override
     public void written() {
-      rows.forEach(Outcome::written);
+      rows.get().forEach(Outcome::written);
     }
 
     @Override
     public void failed() {
-      rows.forEach(Outcome::failed);
+      rows.get().forEach(Outcome::failed);
     }
 
     @Override
     public void superseded() {
-      rows.forEach(Outcome::superseded);
+      rows.get().forEach(Outcome::superseded);
     }
 
     @Override
     public void writtenBesideLease(boolean byHolder) {
-      rows.forEach(row -> row.writtenBesideLease(byHolder));
+      rows.get().forEach(row -> row.writtenBesideLease(byHolder));
     }
-  }
-
-  @Override
-  public boolean sendsRowsAlone() {
-    return false;
   }
 }

@@ -10,7 +10,9 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,7 @@ public final class UnconfirmedKeys {
   /** The state of one key; guarded by itself. */
   private static final class Progress {
     int openWrites;
+    boolean isAwaited;
 
     /** A majority has a version with this time. */
     long reached;
@@ -57,6 +60,10 @@ public final class UnconfirmedKeys {
   }
 
   private final ConcurrentHashMap<Key, Progress> byKey = new ConcurrentHashMap<>();
+
+  /** Those for which readers may wait. A transaction can add thousands of others. */
+  private final Queue<Progress> awaited = new ConcurrentLinkedQueue<>();
+
   private final Replica local;
   private volatile SlotLeases leases;
 
@@ -204,6 +211,10 @@ public final class UnconfirmedKeys {
       if (progress.waiting.isEmpty()) {
         progress.waiting = new ArrayList<>();
       }
+      if (!progress.isAwaited) {
+        progress.isAwaited = true;
+        awaited.add(progress);
+      }
       progress.waiting.add(new Waiting(time, deadlineNanos, later, tooLate));
       return Verdict.WAITS;
     }
@@ -212,7 +223,8 @@ public final class UnconfirmedKeys {
   /** Ends the waiting of readers whose time is over; called every few milliseconds. */
   public void tick(long nowNanos) {
     List<Runnable> tooLate = new ArrayList<>(0);
-    for (Progress progress : byKey.values()) {
+    for (Iterator<Progress> all = awaited.iterator(); all.hasNext(); ) {
+      Progress progress = all.next();
       synchronized (progress) {
         for (Iterator<Waiting> each = progress.waiting.iterator(); each.hasNext(); ) {
           Waiting waiting = each.next();
@@ -220,6 +232,10 @@ public final class UnconfirmedKeys {
             each.remove();
             tooLate.add(waiting.tooLate());
           }
+        }
+        if (progress.waiting.isEmpty()) {
+          progress.isAwaited = false;
+          all.remove();
         }
       }
     }

@@ -228,7 +228,6 @@ final class WriteOperation {
     }
     if (!isNeeded
         || request.lease() == null
-        || !writer.sendsRowsAlone()
         || requests.deadlineIn(2 * REFUSED_MILLIS) - request.deadlineNanos() >= 0) {
       ended();
     } else if (state.isLive(replica)) {

@@ -8,9 +8,10 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import java.util.BitSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,39 +50,43 @@ final class Writes {
    * One write.
    *
    * @param keys those that are named; none when it may use all
-   * @param slots null if the keys have the same one. Several slots need a ring that {@linkplain
-   *     ClusterState#keepsTogether keeps them together}
+   * @param slots of the keys, ascending; null if they have the same one. Several slots need a ring
+   *     that {@linkplain ClusterState#keepsTogether keeps them together}
    */
-  record Request(List<Key> keys, @Nullable BitSet slots, Level level, long deadlineNanos) {
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Request(List<Key> keys, int @Nullable [] slots, Level level, long deadlineNanos) {
+    private static final int[] ALL_SLOTS = IntStream.range(0, Slots.COUNT).toArray();
+
     /** A write of some keys. */
     static Request of(List<Key> keys, Level level, long deadlineNanos) {
-      int first = keys.get(0).slot();
-      BitSet slots = null;
-      for (Key key : keys) {
-        if (key.slot() != first) {
-          slots = new BitSet(Slots.COUNT);
-          keys.stream().mapToInt(Key::slot).forEach(slots::set);
-          break;
-        }
-      }
-      return new Request(keys, slots, level, deadlineNanos);
+      int[] slots = new int[keys.size()];
+      Arrays.setAll(slots, i -> keys.get(i).slot());
+      Arrays.sort(slots);
+      boolean isOne = slots[0] == slots[slots.length - 1];
+      return new Request(keys, isOne ? null : slots, level, deadlineNanos);
     }
 
     /** A write that may use all keys. */
     static Request ofAll(Level level, long deadlineNanos) {
-      BitSet slots = new BitSet(Slots.COUNT);
-      slots.set(0, Slots.COUNT);
-      return new Request(List.of(), slots, level, deadlineNanos);
+      return new Request(List.of(), ALL_SLOTS, level, deadlineNanos);
     }
 
     /** One of the slots. */
     int slot() {
-      return slots == null ? keys.get(0).slot() : slots.nextSetBit(0);
+      return slots == null ? keys.get(0).slot() : slots[0];
     }
 
     /** Whether something is true for one of the slots. */
     boolean isForAny(IntPredicate condition) {
-      return slots == null ? condition.test(slot()) : slots.stream().anyMatch(condition);
+      if (slots == null) {
+        return condition.test(slot());
+      }
+      for (int slot : slots) {
+        if (condition.test(slot)) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 
@@ -199,13 +204,13 @@ final class Writes {
 
   /** A write of several slots runs under the oldest of their leases. */
   private Decision decideByLeases(Request request) {
-    BitSet slots = request.slots();
+    int[] slots = request.slots();
     if (slots == null) {
       return decideByLease(request, request.slot());
     }
     Lease oldest = null;
     int leased = 0;
-    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+    for (int slot : slots) {
       Decision decision = decideByLease(request, slot);
       if (!(decision instanceof Decision.Run run)) {
         return decision;
@@ -216,14 +221,12 @@ final class Writes {
         leased++;
       }
     }
-    if (leased > 0 && leased < slots.cardinality()) {
+    if (leased > 0 && leased < slots.length) {
       return new Decision.Wait(
           HANDOVER_MILLIS, unavailable("the lease of a slot was not granted in time"));
     }
     boolean missesKeys =
-        request.keys().isEmpty()
-            && leased > 0
-            && slots.stream().anyMatch(slot -> !leases.isSettled(slot));
+        request.keys().isEmpty() && leased > 0 && request.isForAny(slot -> !leases.isSettled(slot));
     return missesKeys
         ? new Decision.Wait(
             HANDOVER_MILLIS, unavailable("this node took over a moment ago, and misses keys"))
