@@ -79,11 +79,9 @@ public final class AccessControl {
           return new Found(Denial.ofKey(user, arguments[key.position()]), key.position());
         }
       }
-      if (!selector.allowsReadingAllKeys()) {
-        String option = spec.readsUnnamedKeys(arguments).orElse(null);
-        if (option != null) {
-          return new Found(Denial.ofOption(option, spec), arguments.length);
-        }
+      String option = spec.readsUnnamedKeys(arguments).orElse(null);
+      if (option != null && !selector.allowsReadingAllKeys()) {
+        return new Found(Denial.ofOption(option, spec), arguments.length);
       }
     }
     ChannelSpec channels = spec.channels();
