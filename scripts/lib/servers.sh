@@ -59,3 +59,15 @@ start_rondo() {
   rondo_port=$(sed -n 's/.*ready on [^ ]*:\([0-9]*\).*/\1/p' "$work/rondo.out" | head -n 1)
   await "$rondo_port" "$pid"
 }
+
+# Starts a redis-server and sets redis_port; redis_pids has all that were started.
+redis_pids=()
+start_redis() {
+  redis_port=$(free_port)
+  redis-server --port "$redis_port" --bind 127.0.0.1 --dir "$work" --save "" --appendonly yes \
+    --appendfilename "$redis_port.aof" --appenddirname "$redis_port" --appendfsync everysec \
+    --daemonize no "$@" >"$work/redis-$redis_port.log" 2>&1 &
+  pids+=($!)
+  redis_pids+=($!)
+  await "$redis_port" $!
+}
