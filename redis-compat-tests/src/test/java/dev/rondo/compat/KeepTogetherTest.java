@@ -74,6 +74,11 @@ final class KeepTogetherTest {
         assertThat(transact(client, "a", "b", "c")).containsExactly(1L, 1L, 1L);
         assertThat(client.eval("redis.call('rename', 'a', 'd') return redis.call('get', 'd')"))
             .isEqualTo("1");
+        Transaction scripted = client.multi();
+        scripted.eval("return redis.call('incr', 'b') + redis.call('incr', 'c')");
+        scripted.get("b");
+        assertThat(scripted.exec()).as("a script that names no keys").containsExactly(4L, "2");
+
         Transaction all = client.multi();
         all.sendCommand(Protocol.Command.SELECT, "3");
         all.set("in3", "x");

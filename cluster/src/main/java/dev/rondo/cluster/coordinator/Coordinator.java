@@ -23,7 +23,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

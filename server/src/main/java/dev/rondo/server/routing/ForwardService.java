@@ -327,11 +327,12 @@ public final class ForwardService implements ForwardHandler {
   }
 
   private static boolean mayBeQueued(CommandSpec spec, byte[][] arguments) {
+    Queued queued = new Queued(spec, arguments);
     return spec.accepts(arguments.length)
         && !spec.is(CommandFlag.NO_MULTI)
         && !spec.is(CommandFlag.CONTROLS_TRANSACTION)
         && !spec.is(CommandFlag.ONE_NODE_ONLY)
-        && new Queued(spec, arguments).usesData();
+        && (queued.usesData() || queued.isProgram());
   }
 
   private void run(

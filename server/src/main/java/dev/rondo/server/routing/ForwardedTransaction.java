@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * An EXEC that is forwarded to the coordinator of its keys. Commands with keys run there. Commands
@@ -21,6 +22,8 @@ final class ForwardedTransaction implements Attempts.Task {
   private final RoutedCall call;
   private final Router router;
   private final QueuedTransaction transaction;
+  private final Predicate<Queued> isForwarded;
+  private final QueuedTransaction forwarded;
   private final byte[] request;
   private final EarlierAttempts earlier;
 
@@ -34,13 +37,14 @@ final class ForwardedTransaction implements Attempts.Task {
     this.earlier = earlier;
     this.router = router;
     this.transaction = transaction;
-    QueuedTransaction remote = transaction.withData();
-    List<byte[][]> queue =
-        remote.commands().stream()
-            .map(queued -> queued.spec().forwarded(queued.arguments()))
-            .toList();
+    this.isForwarded = router.forwardedCommands();
+    this.forwarded = transaction.with(isForwarded);
+    List<byte[][]> queue = new ArrayList<>(forwarded.commands().size());
+    for (Queued queued : forwarded.commands()) {
+      queue.add(queued.spec().forwarded(queued.arguments()));
+    }
     this.request =
-        ForwardCodec.encode(new ForwardRequest.Transaction(caller, queue, remote.watched()));
+        ForwardCodec.encode(new ForwardRequest.Transaction(caller, queue, forwarded.watched()));
   }
 
   @Override
@@ -103,20 +107,20 @@ final class ForwardedTransaction implements Attempts.Task {
   }
 
   private void complete(List<byte[]> remote) {
-    QueuedTransaction rest = transaction.withoutData();
+
     selectAsThere(remote);
-    if (remote.size() + rest.commands().size() != transaction.commands().size()) {
+    if (remote.size() != forwarded.commands().size()) {
       call.refuse("TIMEOUT another node answered for other commands");
-    } else if (rest.commands().isEmpty()) {
+    } else if (remote.size() == transaction.commands().size()) {
       call.target().deliver(out -> writeAll(remote, out));
     } else {
-      call.session().connection().execute(() -> run(rest, remote));
+      call.session().connection().execute(() -> run(transaction.without(isForwarded), remote));
     }
   }
 
   /** A SELECT that the other node has run is for this connection too. */
   private void selectAsThere(List<byte[]> replies) {
-    List<Queued> commands = transaction.withData().commands();
+    List<Queued> commands = forwarded.commands();
     for (int i = 0; i < Math.min(commands.size(), replies.size()); i++) {
       boolean isDone = replies.get(i).length > 0 && replies.get(i)[0] == '+';
       if (isDone && commands.get(i).spec().name().equals("select")) {
@@ -168,7 +172,7 @@ final class ForwardedTransaction implements Attempts.Task {
     var fromHere = local.iterator();
     var fromThere = remote.iterator();
     return transaction.commands().stream()
-        .map(queued -> queued.usesData() ? fromThere.next() : fromHere.next())
+        .map(queued -> isForwarded.test(queued) ? fromThere.next() : fromHere.next())
         .toList();
   }
 

@@ -13,6 +13,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,8 +121,10 @@ public final class Router {
    * more than their keys, because no node can lock all keys then.
    */
   public Route route(QueuedTransaction transaction, Consistency consistency) {
+    boolean mayUseAnyKey = false;
     for (Queued queued : transaction.commands()) {
       CommandSpec spec = queued.spec();
+      mayUseAnyKey |= spec.is(CommandFlag.WHOLE_KEYSPACE) || queued.isProgram();
       if (spec.is(CommandFlag.ONE_NODE_ONLY)) {
         return new Route.Refuse("EXECABORT Transaction discarded because of: " + oneNodeOnly(spec));
       }
@@ -129,7 +132,8 @@ public final class Router {
         return new Route.Refuse(ErrorReplies.crossSlot(spec));
       }
     }
-    int slot = state.keepsTogether() && transaction.has(CommandFlag.WHOLE_KEYSPACE) ? 0 : NO_SLOT;
+
+    int slot = state.keepsTogether() && mayUseAnyKey ? 0 : NO_SLOT;
     for (Key key : transaction.keys()) {
       if (slot == NO_SLOT) {
         slot = key.slot();
@@ -138,6 +142,13 @@ public final class Router {
       }
     }
     return slot == NO_SLOT ? Route.HERE : toCoordinator(slot, consistency.write());
+  }
+
+  /** Chooses the commands of a forwarded transaction that run on its coordinator. */
+  Predicate<Queued> forwardedCommands() {
+    return state.keepsTogether()
+        ? queued -> queued.usesData() || queued.isProgram()
+        : Queued::usesData;
   }
 
   private Route toCoordinator(int slot, Level level) {

@@ -19,12 +19,12 @@ import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +52,11 @@ public final class QueuedTransaction {
               || (spec.is(CommandFlag.WHOLE_KEYSPACE) && !spec.name().startsWith("client|")));
     }
 
+    /** Whether it runs a script or function, which may use keys that it does not name. */
+    public boolean isProgram() {
+      return denial == null && spec.hasKeys() && spec.transactionRunner() != null;
+    }
+
     private List<Key> keys(int database) {
       return denial == null ? spec.keysOf(database, arguments) : List.of();
     }
@@ -68,6 +73,8 @@ public final class QueuedTransaction {
   private final int database;
   private final List<Queued> commands;
   private final WatchedKeys watched;
+  private final Set<Key> keys;
+  private final Set<Key> writtenKeys = new LinkedHashSet<>();
 
   /**
    * @param database the database selected when EXEC came
@@ -76,6 +83,14 @@ public final class QueuedTransaction {
     this.database = database;
     this.commands = List.copyOf(commands);
     this.watched = watched;
+    this.keys = new LinkedHashSet<>(watched.keys());
+    for (Queued queued : commands) {
+      List<Key> named = queued.keys(database);
+      keys.addAll(named);
+      if (queued.spec().changesData()) {
+        writtenKeys.addAll(named);
+      }
+    }
   }
 
   /** What a session has queued and watches. */
@@ -131,44 +146,54 @@ public final class QueuedTransaction {
 
   /** Whether a command has a flag. */
   public boolean has(CommandFlag flag) {
-    return commands.stream().anyMatch(queued -> queued.spec().is(flag));
+    for (Queued queued : commands) {
+      if (queued.spec().is(flag)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether a command is one that runs others. */
   public boolean runsScripts() {
-    return commands.stream().anyMatch(queued -> queued.spec().transactionRunner() != null);
+    return scriptRunner() != null;
+  }
+
+  private @Nullable TransactionRunner scriptRunner() {
+    for (Queued queued : commands) {
+      TransactionRunner runner = queued.spec().transactionRunner();
+      if (runner != null) {
+        return runner;
+      }
+    }
+    return null;
   }
 
   /** The keys the commands name, and those that are watched. */
   public Set<Key> keys() {
-    Set<Key> keys = new LinkedHashSet<>(watched.keys());
-    for (Queued queued : commands) {
-      keys.addAll(queued.keys(database));
-    }
-    return keys;
+    return Collections.unmodifiableSet(keys);
   }
 
   /** The keys named by those commands that may change data. */
   public List<Key> writtenKeys() {
-    return commands.stream()
-        .filter(queued -> queued.spec().changesData())
-        .flatMap(queued -> queued.keys(database).stream())
-        .distinct()
-        .toList();
+    return List.copyOf(writtenKeys);
   }
 
-  /** The commands that use data, with all watched keys. */
-  public QueuedTransaction withData() {
-    return new QueuedTransaction(database, those(Queued::usesData), watched);
+  /** Some of the commands, with all watched keys. */
+  public QueuedTransaction with(Predicate<Queued> chosen) {
+    List<Queued> using = those(chosen);
+    return using.size() == commands.size() ? this : new QueuedTransaction(database, using, watched);
   }
 
-  /** The commands that use no data: they concern clients or the node. */
-  public QueuedTransaction withoutData() {
-    return new QueuedTransaction(database, those(queued -> !queued.usesData()), WatchedKeys.NONE);
+  /** The commands that {@link #with} leaves out. */
+  public QueuedTransaction without(Predicate<Queued> chosen) {
+    return new QueuedTransaction(database, those(chosen.negate()), WatchedKeys.NONE);
   }
 
   private List<Queued> those(Predicate<Queued> condition) {
-    return commands.stream().filter(condition).toList();
+    List<Queued> chosen = new ArrayList<>(commands);
+    chosen.removeIf(condition.negate());
+    return chosen;
   }
 
   /** Whether it may be retried when its outcome is unknown. */
@@ -192,17 +217,13 @@ public final class QueuedTransaction {
     Run run = new Run(dispatcher, session, keyspace.replicas(), consistency, done);
     Transaction<Optional<Replies>> work =
         Transaction.isolated(session.origin(), session.otherAttempt(), run::work);
-    Optional<TransactionRunner> runner =
-        commands.stream()
-            .map(queued -> queued.spec().transactionRunner())
-            .flatMap(Stream::ofNullable)
-            .findFirst();
-    if (runner.isPresent()) {
-      runner.get().transact(keyspace, List.copyOf(keys()), consistency, work, run);
+    TransactionRunner runner = scriptRunner();
+    if (runner != null) {
+      runner.transact(keyspace, List.copyOf(keys()), consistency, work, run);
     } else if (has(CommandFlag.WHOLE_KEYSPACE)) {
       keyspace.transactExclusively(work, run);
     } else {
-      keyspace.transact(List.copyOf(keys()), consistency, work, run);
+      keyspace.transact(keys(), consistency, work, run);
     }
   }
 
