@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * the work starts again, and has more time.
  */
 final class MultiSlotTransaction<T extends @Nullable Object> {
-  /** The more time for each byte of a large value in memory: a second for 8 MB. */
+  /** The extra time for each byte of a large value in memory: a second for 8 MB. */
   private static final long NANOS_PER_BYTE = 120;
 
   private static final long MAX_MORE_NANOS = 10_000_000_000L;

@@ -52,10 +52,11 @@ public final class PeerForwarder implements Forwarder {
 
           @Override
           public void failure(Throwable cause) {
-            int left = forward.timeoutMillis() / 2; // so that it does not go round in circles
-            // The sender may have repeated a late command, and a third node cannot measure that
-            // delay
-            // on a new connection. If the sender still waits, it sends the command again.
+            int left =
+                forward.timeoutMillis()
+                    / 2; // Prevents forwarding loops. The sender may have repeated a late command,
+                         // and a third node cannot measure that delay on a new connection. If the
+                         // sender still waits, it sends the command again.
             boolean isLate =
                 requests.monotonicMillis() - forward.sentMillis() >= OtherAttempt.LATE_MILLIS;
             if (cause instanceof MovedException moved && left >= MIN_RELAY_MILLIS && !isLate) {

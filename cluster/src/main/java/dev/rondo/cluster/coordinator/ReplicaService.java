@@ -114,8 +114,8 @@ public final class ReplicaService {
             byte[] row;
             try {
               row = stored == null ? null : encode(stored, read.kind(), local);
-            } catch (StoreException lacksPages) {
-              failure(lacksPages);
+            } catch (StoreException missingPages) {
+              failure(missingPages);
               return;
             }
             replyTo.send(new Message.ReadReply(read.id(), Status.OK, row));

@@ -141,8 +141,8 @@ public final class SlotSender {
           if (entry != null) {
             filled.add(rows.get(at).key(), entry);
           }
-        } catch (StoreException lacksPages) {
-          failure(lacksPages);
+        } catch (StoreException missingPages) {
+          failure(missingPages);
           return;
         }
         at++;

@@ -23,7 +23,7 @@ public final class CommitGate implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitGate.class);
 
   /** A connection with replies to send. */
-  public interface Entrant {
+  public interface Sender {
     /** Sends the replies now. */
     void leave();
 
@@ -51,7 +51,7 @@ public final class CommitGate implements Runnable {
   private final Executor loop;
   private final Executor endOfIteration;
   private final Deque<Group> waiting = new ArrayDeque<>();
-  private List<Entrant> entered = new ArrayList<>();
+  private List<Sender> entered = new ArrayList<>();
 
   /**
    * @param loop runs tasks on the gate's event loop, from any thread
@@ -64,7 +64,7 @@ public final class CommitGate implements Runnable {
   }
 
   /** Sends replies after the commit at the end of this iteration. */
-  public void enter(Entrant sender) {
+  public void enter(Sender sender) {
     if (entered.isEmpty()) {
       endOfIteration.execute(this);
     }
@@ -74,7 +74,7 @@ public final class CommitGate implements Runnable {
   /** The end of an iteration: commits, and sends or holds all replies. */
   @Override
   public void run() {
-    List<Entrant> leaving = entered;
+    List<Sender> leaving = entered;
     entered = new ArrayList<>(leaving.size());
     Group group = new Group();
     Store.Commit commit;
@@ -85,10 +85,10 @@ public final class CommitGate implements Runnable {
       group.failure = e;
     }
     if (commit == Store.Commit.DONE && group.failure == null && waiting.isEmpty()) {
-      leaving.forEach(Entrant::leave);
+      leaving.forEach(Sender::leave);
       return;
     }
-    for (Entrant sender : leaving) {
+    for (Sender sender : leaving) {
       group.answers.add(sender.hold());
     }
     waiting.add(group);

@@ -132,7 +132,7 @@ final class ServedConnection implements Wire.Owner {
   // Called by the gate.
 
   /** A reply that is sent when its changes are committed. */
-  private final class GivenReply implements CommitGate.Entrant, CommitGate.Held {
+  private final class GivenReply implements CommitGate.Sender, CommitGate.Held {
     private final Reply reply;
 
     GivenReply(Reply reply) {

@@ -5,7 +5,7 @@
  *   transport -> Node -> Membership (gossip)      -> MembershipView --+
  *                     -> ReplicaService (reads, writes)               +--> NodeState, which the
  *                     -> ForwardHandler (clients' commands)           |    Coordinator uses
- *                     -> MemberLife (its state)        RingHolder ----+
+ *                     -> MemberLifecycle (its state)   RingHolder ----+
  *
  *   regularly: RingKeeper founds the ring and adds waiting nodes, PlanDriver leads the plan that
  *              changes it, HintDelivery delivers hints, AntiEntropy compares replicas

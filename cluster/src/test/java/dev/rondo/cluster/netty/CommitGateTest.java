@@ -32,7 +32,7 @@ final class CommitGateTest {
   }
 
   /** An answer that can leave at once or be held, and says what became of it. */
-  private final class Answer implements CommitGate.Entrant, CommitGate.Held {
+  private final class Answer implements CommitGate.Sender, CommitGate.Held {
     private final String name;
 
     Answer(String name) {

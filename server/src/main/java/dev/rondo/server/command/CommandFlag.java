@@ -48,7 +48,7 @@ public enum CommandFlag {
    * In a cluster it runs on the node that was asked, whatever its keys: MIGRATE, which waits for
    * another server.
    */
-  WHERE_ASKED(false),
+  NEVER_FORWARDED(false),
   /** A preceding CLIENT CACHING still applies to the command after this one: CLIENT, MULTI. */
   KEEPS_CACHING_FLAG(false),
   /** In a cluster it is refused, as Redis Cluster refuses it: SWAPDB. */

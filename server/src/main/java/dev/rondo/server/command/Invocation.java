@@ -60,7 +60,7 @@ public final class Invocation {
     this.otherAttempt = session.otherAttempt();
   }
 
-  /** What runs the call; for commands that run others, or speak about commands. */
+  /** The dispatcher of this call; for commands that run or describe other commands. */
   public Dispatcher dispatcher() {
     return dispatcher;
   }
@@ -81,10 +81,7 @@ public final class Invocation {
     return consistency;
   }
 
-  /**
-   * Whether the answer may come when something else has happened. Not inside EXEC, which has all
-   * answers when it ends.
-   */
+  /** Whether the reply may be deferred. False inside EXEC, which needs all replies when it ends. */
   public boolean mayWait() {
     return keyspace == dispatcher.keyspace();
   }
@@ -94,7 +91,7 @@ public final class Invocation {
     return mayWait()
         && spec.changesData()
         && !spec.is(CommandFlag.ENDS_TRANSACTION)
-        && !spec.is(CommandFlag.WHERE_ASKED);
+        && !spec.is(CommandFlag.NEVER_FORWARDED);
   }
 
   /** How many arguments there are, the command's name included. */
@@ -102,7 +99,7 @@ public final class Invocation {
     return arguments.length;
   }
 
-  /** All arguments, the command's name first; not to be changed. */
+  /** All arguments, the command's name first; must not be changed. */
   public byte[][] arguments() {
     return arguments;
   }
@@ -126,7 +123,7 @@ public final class Invocation {
     return replyBytes;
   }
 
-  /** An argument; 0 is the command's name. Not to be changed. */
+  /** An argument; 0 is the command's name. Must not be changed. */
   public byte[] argument(int i) {
     return arguments[i];
   }
@@ -178,9 +175,7 @@ public final class Invocation {
     return repliesError;
   }
 
-  /**
-   * Answers even a client that CLIENT REPLY keeps from getting replies: as if it were a message.
-   */
+  /** Replies even if CLIENT REPLY has turned replies off, as for a pushed message. */
   public void replyAlways(Reply reply) {
     target.deliverAlways(out -> write(reply, out));
   }
@@ -200,8 +195,8 @@ public final class Invocation {
   }
 
   /**
-   * Answers with what a failure means to a client. If another node has become the coordinator of
-   * the key meanwhile, that node runs the command instead.
+   * Replies with the error for a failure. If another node has become the coordinator of the key
+   * meanwhile, that node runs the command instead.
    */
   public void fail(Throwable failure) {
     if (failure instanceof MovedException && dispatcher.routes() && mayRunElsewhere()) {
@@ -306,7 +301,7 @@ public final class Invocation {
     replyEncodedNow(reply::writeAll);
   }
 
-  /** Answers with what can be read now, but not any more when it is written to the client. */
+  /** Encodes the reply immediately, for data that will no longer be readable when it is sent. */
   private void replyEncodedNow(Reply reply) {
     List<byte[]> encoded;
     ReplyBuffer buffer = session.connection().newReplyBuffer();
@@ -353,7 +348,7 @@ public final class Invocation {
     };
   }
 
-  /** Counts a use of what a key holds, where a policy of eviction wants to know. */
+  /** Records an access to a key, if the eviction policy needs it. */
   private void noteUse(Key key) {
     if (dispatcher.dataLimit().countsUses() && !session.noTouch()) {
       dispatcher.dataLimit().used(key);
@@ -372,7 +367,7 @@ public final class Invocation {
     keyspace.update(key, consistency, by(update), answering(reply));
   }
 
-  /** Works on several keys at once and answers with the result. */
+  /** Runs a transaction on several keys and replies with the result. */
   public <T extends @Nullable Object> void transact(
       List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     transact(keys, work, answering(reply));
@@ -386,11 +381,11 @@ public final class Invocation {
   }
 
   /**
-   * One attempt of a blocking command, or all that its sibling does that never waits: works on
-   * several keys at once and answers with the result.
+   * Runs one attempt of a blocking command, or its non-blocking variant, atomically on several
+   * keys, and replies with the result.
    *
-   * @param work answers nothing when nothing was there; then it has changed nothing
-   * @param nothing what is answered to a client that does not wait
+   * @param work returns no result, and changes nothing, if there is no data
+   * @param nothing the reply to a client that does not wait
    */
   public <T> void attempt(
       List<Key> keys,
@@ -447,7 +442,7 @@ public final class Invocation {
     return origin == 0 && otherAttempt == null ? work : Transaction.by(origin, otherAttempt, work);
   }
 
-  /** Works on everything at once and answers with the result. */
+  /** Runs a transaction on the whole keyspace and replies with the result. */
   public <T extends @Nullable Object> void transactExclusively(
       Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     keyspace.transactExclusively(work, answering(reply));

@@ -354,8 +354,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** What was written since the last time, on its way through the gate. */
-  private final class Answers implements CommitGate.Entrant {
+  /** The replies written since the last flush, while they wait for the commit gate. */
+  private final class Answers implements CommitGate.Sender {
     @Override
     public void leave() {
       atGate = false;

@@ -32,10 +32,10 @@ final class FlowControl {
   private static final long UNACCOUNTED_BYTES = 2L << 10;
 
   /** How often a client is checked that is not read from because memory is scarce. */
-  static final long LOOK_MILLIS = 500;
+  static final long CHECK_MILLIS = 500;
 
   /** After so many checks without progress, the client is considered stuck. */
-  static final int MAX_LOOKS = 10;
+  static final int MAX_CHECKS = 10;
 
   /** A reply in parts keeps an old version of its value, so a client must not pause for longer. */
   static final long MAX_STREAM_PAUSE_SECONDS = 120;
@@ -50,8 +50,8 @@ final class FlowControl {
   /** The memory of this connection that {@link NetworkMemory} counts. */
   private long accountedBytes;
 
-  /** Whether {@link #lookAgain} will be called. */
-  private boolean looksAgain;
+  /** Whether {@link #checkProgress} will be called. */
+  private boolean isCheckScheduled;
 
   /** Whether {@link #checkStream} will be called. */
   private boolean watchesStream;
@@ -105,8 +105,8 @@ final class FlowControl {
     boolean waits = waitsForClient();
     boolean hasRoom = context.waitingMemory().hasRoom();
     channel.config().setAutoRead(waits && hasRoom);
-    if (waits && !hasRoom && !looksAgain) {
-      lookAgainSoon(0, takenBytes());
+    if (waits && !hasRoom && !isCheckScheduled) {
+      scheduleCheck(0, takenBytes());
     }
   }
 
@@ -148,32 +148,33 @@ final class FlowControl {
     }
   }
 
-  private void lookAgainSoon(int looks, long takenBefore) {
-    looksAgain = true;
+  private void scheduleCheck(int checks, long takenBefore) {
+    isCheckScheduled = true;
     var unused =
         channel
             .eventLoop()
-            .schedule(() -> lookAgain(looks, takenBefore), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            .schedule(
+                () -> checkProgress(checks, takenBefore), CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
    * Checks a client that is not read from because memory is scarce. If it does not read either,
    * both sides wait for each other, and other clients must free memory.
    */
-  private void lookAgain(int looks, long takenBefore) {
-    looksAgain = false;
+  private void checkProgress(int checks, long takenBefore) {
+    isCheckScheduled = false;
     if (!channel.isActive() || !waitsForClient()) {
       return;
     }
     long taken = takenBytes();
-    boolean isStuck = taken == takenBefore && looks + 1 >= MAX_LOOKS;
+    boolean isStuck = taken == takenBefore && checks + 1 >= MAX_CHECKS;
     if (isStuck) {
       context.disconnectLargest();
     }
     if (context.waitingMemory().hasRoom()) {
       channel.config().setAutoRead(!session.closing());
     } else {
-      lookAgainSoon(taken == takenBefore && !isStuck ? looks + 1 : 0, taken);
+      scheduleCheck(taken == takenBefore && !isStuck ? checks + 1 : 0, taken);
     }
   }
 

@@ -132,7 +132,7 @@ final class ReplyQueue {
     }
   }
 
-  /** Writes a message that is no reply, after everything written so far. */
+  /** Writes a message that is not a reply, after everything written so far. */
   void push(Reply message) {
     if (isStreaming()) {
       pushBehindReplies(message);
@@ -170,9 +170,9 @@ final class ReplyQueue {
   }
 
   /**
-   * Writes a message that is no reply, after the replies to all open requests. A command that waits
-   * for other clients has the last position; its reply is not waited for unless others are before
-   * it.
+   * Writes a message that is not a reply, after the replies to all open requests. A command that
+   * waits for other clients has the last position; its reply is not waited for unless others are
+   * before it.
    */
   void pushBehindReplies(Reply message) {
     if (places.isEmpty() || (session.blocked() && places.size() == 1)) {

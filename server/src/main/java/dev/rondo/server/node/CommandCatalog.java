@@ -52,8 +52,8 @@ import dev.rondo.server.metrics.InfoReport;
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.metrics.RedisCompatibility;
 import dev.rondo.server.net.CommandSender;
-import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.ScriptCache;
+import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.storage.rocksdb.RocksStore;
 import java.security.SecureRandom;
@@ -119,7 +119,7 @@ final class CommandCatalog {
                 encodings(),
                 clock,
                 new SecureRandom(),
-                new HistoryOfKeys(store, parts.dataLimits().maxMemory()),
+                new StoreKeyHistory(store, parts.dataLimits().maxMemory()),
                 clients.housekeeping()::after,
                 new StoreLog(store),
                 base.largeValues())
@@ -155,17 +155,20 @@ final class CommandCatalog {
   }
 
   private ScriptingCommands scripting() {
-    Lanes lanes =
-        new Lanes(
+    ScriptThreads scriptThreads =
+        new ScriptThreads(
             base.memory().scriptThreads(),
             RedisCompatibility.VERSION,
             System::nanoTime,
             () -> config.get(MonitoringSettings.BUSY_REPLY_THRESHOLD));
-    base.resources().add(lanes, Lanes::close);
+    base.resources().add(scriptThreads, ScriptThreads::close);
     return new ScriptingCommands(
-        lanes,
+        scriptThreads,
         new ScriptTransactions(
-            lanes, base.replica(), base.memory().interpreterBytes(), clients.waiting()::hold),
+            scriptThreads,
+            base.replica(),
+            base.memory().interpreterBytes(),
+            clients.waiting()::hold),
         new ScriptCache(),
         base.data().libraries(),
         others.libraries(),

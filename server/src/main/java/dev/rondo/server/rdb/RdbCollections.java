@@ -66,7 +66,7 @@ final class RdbCollections {
    *
    * @throws BadPayloadException for invalid bytes, an empty collection, and an element that occurs
    *     twice where it must not
-   * @throws UnsupportedRdbTypeException for a type that is no collection, or unknown
+   * @throws UnsupportedRdbTypeException for a type that is not a collection, or unknown
    */
   static RestoredValue read(int type, RdbReader from) {
     LongFunction<RestoredValue> next = counted(type, from);

@@ -162,12 +162,13 @@ public final class RdbPayload {
   }
 
   /**
-   * Reads a payload of any version that a known server writes: its type shows whether it is known.
-   * Bytes between the value and the footer are ignored, as Redis does. A checksum of 0, which
-   * switches the check off in RDB files, does not in payloads. Kinds of damage that Redis lets pass
-   * under a right checksum are refused: a value that runs into the footer, and a compressed string
-   * that claims to be empty; and so are small collections in which something comes twice or whose
-   * parts do not fit together, which Redis accepts unless it sanitizes payloads.
+   * Reads a payload of any version that a known server writes: the value's type decides whether it
+   * is supported. Bytes between the value and the footer are ignored, as Redis does. A checksum of
+   * 0, which switches the check off in RDB files, does not in payloads. Kinds of damage that Redis
+   * lets pass under a right checksum are refused: a value that runs into the footer, and a
+   * compressed string that claims to be empty; and so are small collections in which something
+   * comes twice or whose parts do not fit together, which Redis takes unless payload sanitizing is
+   * on.
    *
    * @throws BadPayloadException "ERR DUMP payload version or checksum are wrong" when there is no
    *     footer, or its checksum is not that of the payload; "ERR Bad data format" when what stands

@@ -56,7 +56,7 @@ final class RdbStreamReader {
 
   /**
    * @param type which of the forms it is
-   * @param from stands behind the type
+   * @param from stands after the type
    */
   RdbStreamReader(int type, RdbReader from) {
     this.type = type;
@@ -218,8 +218,8 @@ final class RdbStreamReader {
     for (long i = count(); i > 0; i--) {
       StreamId id = readRawId();
       long deliveredMillis = from.readLittleEndian(Long.BYTES);
-      StreamDelivery nobodys = new StreamDelivery(deliveredMillis, from.readLength(), new byte[0]);
-      require(pending.put(id, nobodys) == null);
+      StreamDelivery unowned = new StreamDelivery(deliveredMillis, from.readLength(), new byte[0]);
+      require(pending.put(id, unowned) == null);
     }
     List<Map.Entry<byte[], StreamConsumer>> consumers = readConsumers(pending);
     return new StreamValue.Group(

@@ -5,7 +5,7 @@ import dev.rondo.server.text.Numbers;
 import java.util.Arrays;
 
 /**
- * Writes bytes, lengths and strings of the RDB format into a growing array. For one thread.
+ * Writes bytes, lengths and strings of the RDB format into a growing array. Not thread-safe.
  *
  * <p>A length takes the shortest form: 6 bits in one byte, 14 bits in two, 32 bits behind {@code
  * 0x80}, or 64 bits behind {@code 0x81}, all big-endian. {@link RdbReader} has the same table.

@@ -88,7 +88,7 @@ public final class ClusterKeyspace implements Keyspace {
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
   @Override
   public void flush(List<Integer> databases, Completion<Boolean> done) {
-    new FlushOfAll(state, dependencies, local, databases, done).start();
+    new ClusterFlush(state, dependencies, local, databases, done).start();
   }
 
   /**
@@ -182,7 +182,7 @@ public final class ClusterKeyspace implements Keyspace {
       done.success(local.size(database));
       return;
     }
-    new CountOfAll(state, forwarder, database, local.size(database), done).start();
+    new ClusterKeyCount(state, forwarder, database, local.size(database), done).start();
   }
 
   @Override

@@ -392,7 +392,7 @@ public final class ForwardService implements ForwardHandler {
 
   private void flush(ForwardRequest.Flush request, long deadlineMillis, Completion<byte[]> done) {
     if (pause.mode() == ClientPause.Mode.NONE) {
-      FlushOfAll.here(
+      ClusterFlush.here(
           replica, request.databases(), request.upTo(), Completions.map(done, flushed -> NOTHING));
     } else {
       afterPause(deadlineMillis, () -> flush(request, deadlineMillis, done), done);

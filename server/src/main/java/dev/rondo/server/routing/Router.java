@@ -71,7 +71,7 @@ public final class Router {
     if (spec.is(CommandFlag.EVERYWHERE)) {
       return Route.EVERYWHERE;
     }
-    if (!mayRunElsewhere(spec) || spec.is(CommandFlag.WHERE_ASKED)) {
+    if (!mayRunElsewhere(spec) || spec.is(CommandFlag.NEVER_FORWARDED)) {
       return Route.HERE;
     }
     int slot = slotOf(spec.keyPositions(arguments), arguments);

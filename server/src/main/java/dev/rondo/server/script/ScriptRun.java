@@ -31,7 +31,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
 
   private static final long MAX_WAIT_SECONDS = 30;
 
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final Replica versions;
   private final LongPredicate memory;
   private final Keyspace keyspace;
@@ -47,7 +47,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
   private Claims.@Nullable Claim claim;
 
   ScriptRun(
-      Lanes lanes,
+      ScriptThreads scriptThreads,
       Replica versions,
       long maxLuaBytes,
       LongPredicate memory,
@@ -57,7 +57,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
       Transaction<T> work,
       boolean isOneScript,
       Completion<T> done) {
-    this.lanes = lanes;
+    this.scriptThreads = scriptThreads;
     this.versions = versions;
     this.memory = memory;
     this.keyspace = keyspace;
@@ -67,12 +67,13 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
     this.isOneScript = isOneScript;
     this.done = done;
     this.execution =
-        new Execution(used -> lanes.mayUse(used, maxLuaBytes), () -> lanes.checkIfSlow(this));
+        new Execution(
+            used -> scriptThreads.mayUse(used, maxLuaBytes), () -> scriptThreads.checkIfSlow(this));
   }
 
   void start() {
     try {
-      lanes.execute(this);
+      scriptThreads.execute(this);
     } catch (CommandException e) {
       done.failure(e);
     }
@@ -97,8 +98,8 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
   @Override
   public void run() {
     attempts++;
-    execution.begin(lanes.nanoTime());
-    lanes.began(execution);
+    execution.begin(scriptThreads.nanoTime());
+    scriptThreads.began(execution);
     try {
       attempt();
     } catch (RuntimeException | Error e) {
@@ -108,7 +109,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
 
   /** The last step, whatever the outcome: other writes to the keys may continue. */
   private void end(Runnable answer) {
-    lanes.ended(execution);
+    scriptThreads.ended(execution);
     try {
       answer.run();
     } finally {
@@ -206,7 +207,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
       claim = versions.claims().open();
     }
     claim(used);
-    lanes.repeat(this);
+    scriptThreads.repeat(this);
   }
 
   private void claim(Collection<Key> more) {

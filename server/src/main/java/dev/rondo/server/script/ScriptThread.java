@@ -29,15 +29,15 @@ public final class ScriptThread {
   }
 
   /** Starts a daemon thread, so that one in an endless native call does not keep the process. */
-  void start(Lanes lanes) {
-    Thread started = new Thread(null, () -> run(lanes), name, STACK_BYTES);
+  void start(ScriptThreads scriptThreads) {
+    Thread started = new Thread(null, () -> run(scriptThreads), name, STACK_BYTES);
     started.setDaemon(true);
     thread = started;
     started.start();
   }
 
-  private void run(Lanes lanes) {
-    for (Task task = lanes.take(this); task != null; task = lanes.take(this)) {
+  private void run(ScriptThreads scriptThreads) {
+    for (Task task = scriptThreads.take(this); task != null; task = scriptThreads.take(this)) {
       execution = task.execution();
       try {
         task.run();
@@ -45,7 +45,7 @@ public final class ScriptThread {
         LOG.error("a script thread failed", e);
       } finally {
         execution = null;
-        lanes.ended(task);
+        scriptThreads.ended(task);
       }
     }
     LuaState last = lua;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * other writes to them wait until it has ended.
  */
 public final class ScriptTransactions implements TransactionRunner {
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final Replica versions;
   private final long maxLuaBytes;
   private final LongPredicate memory;
@@ -30,8 +30,9 @@ public final class ScriptTransactions implements TransactionRunner {
    * @param memory holds the changes of all scripts: takes so many bytes more, or gives them back if
    *     they are negative; returns false, and takes nothing, if there is no room
    */
-  public ScriptTransactions(Lanes lanes, Replica versions, long maxLuaBytes, LongPredicate memory) {
-    this.lanes = lanes;
+  public ScriptTransactions(
+      ScriptThreads scriptThreads, Replica versions, long maxLuaBytes, LongPredicate memory) {
+    this.scriptThreads = scriptThreads;
     this.versions = versions;
     this.maxLuaBytes = maxLuaBytes;
     this.memory = memory;
@@ -65,7 +66,7 @@ public final class ScriptTransactions implements TransactionRunner {
       boolean isOneScript,
       Completion<T> done) {
     new ScriptRun<>(
-            lanes,
+            scriptThreads,
             versions,
             maxLuaBytes,
             memory,

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What several nodes' checkpoints have of the keys becomes what all of them together knew. */
+/** A restore merges the keys of several nodes' checkpoints. */
 final class RestoreTest {
   private static final long A = 1;
   private static final long B = 2;

@@ -312,9 +312,9 @@ final class ConnectionTest {
     client.channel.freezeTime();
     client.send(TOO_MUCH, "NOW after");
     assertThat(client.channel.config().isAutoRead()).isFalse();
-    for (int i = 1; i <= FlowControl.MAX_LOOKS; i++) {
+    for (int i = 1; i <= FlowControl.MAX_CHECKS; i++) {
       assertThat(client.isOpen()).isTrue();
-      client.channel.advanceTimeBy(FlowControl.LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      client.channel.advanceTimeBy(FlowControl.CHECK_MILLIS, TimeUnit.MILLISECONDS);
       client.channel.runScheduledPendingTasks();
     }
     assertThat(client.isOpen()).isFalse();
@@ -328,7 +328,7 @@ final class ConnectionTest {
     NetFixture.Client client = net.connect();
     client.channel.freezeTime();
     client.send(TOO_MUCH, "NOW after");
-    client.channel.advanceTimeBy(FlowControl.LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    client.channel.advanceTimeBy(FlowControl.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     client.channel.runScheduledPendingTasks();
     assertThat(client.channel.config().isAutoRead()).isFalse();
     net.endIteration();

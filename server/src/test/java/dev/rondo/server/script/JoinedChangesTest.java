@@ -186,11 +186,11 @@ class JoinedChangesTest {
   @ParameterizedTest
   @EnumSource(Deletions.class)
   void leaveWhatSingleChangesLeave(Deletions deletions) throws Exception {
-    Lanes lanes = new Lanes(2, "7.2.5", System::nanoTime, () -> 60_000L);
+    ScriptThreads scriptThreads = new ScriptThreads(2, "7.2.5", System::nanoTime, () -> 60_000L);
     try (Node one = new Node(directory.resolve("one"), deletions);
         Node other = new Node(directory.resolve("other"), deletions)) {
       ScriptTransactions scripts =
-          new ScriptTransactions(lanes, one.replica, 1 << 20, bytes -> true);
+          new ScriptTransactions(scriptThreads, one.replica, 1 << 20, bytes -> true);
       for (int round = 0; round < 60; round++) {
         long roundSeed = seed + round;
         Transaction<Boolean> work = changes(roundSeed, 1 + new Random(roundSeed).nextInt(60));
@@ -202,7 +202,7 @@ class JoinedChangesTest {
         assertThat(one.events).as("seed %s", roundSeed).isEqualTo(other.events);
       }
     } finally {
-      lanes.close();
+      scriptThreads.close();
     }
   }
 }

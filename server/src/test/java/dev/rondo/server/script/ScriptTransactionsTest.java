@@ -49,7 +49,7 @@ class ScriptTransactionsTest {
   private final AtomicLong nanos = new AtomicLong();
   private RocksStore store;
   private Replica replica;
-  private Lanes lanes;
+  private ScriptThreads scriptThreads;
   private ScriptTransactions transactions;
 
   @BeforeEach
@@ -60,13 +60,13 @@ class ScriptTransactionsTest {
             clock,
             new Random(1));
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
-    lanes = new Lanes(2, "7.2.5", nanos::get, () -> 60_000L);
-    transactions = new ScriptTransactions(lanes, replica, 1 << 20, bytes -> true);
+    scriptThreads = new ScriptThreads(2, "7.2.5", nanos::get, () -> 60_000L);
+    transactions = new ScriptTransactions(scriptThreads, replica, 1 << 20, bytes -> true);
   }
 
   @AfterEach
   void close() {
-    lanes.close();
+    scriptThreads.close();
     store.close();
   }
 
@@ -259,8 +259,8 @@ class ScriptTransactionsTest {
               }
               CompletableFuture<Boolean> late = startPut(KEY, "late");
               nanos.addAndGet(TimeUnit.MINUTES.toNanos(2));
-              lanes.kill(false);
-              ScriptThread here = Objects.requireNonNull(lanes.current());
+              scriptThreads.kill(false);
+              ScriptThread here = Objects.requireNonNull(scriptThreads.current());
               Execution execution = Objects.requireNonNull(here.execution());
               return execution.interruption(0) + " " + late.isDone();
             });

@@ -35,7 +35,10 @@ public abstract sealed class MapElements implements Elements
    */
   static final long MAX_WEIGHT_BYTES = 256L << 20;
 
-  /** What of a collection can be held in memory, several times, without harm to other clients. */
+  /**
+   * The largest part of a collection that can be held in memory several times without harming other
+   * clients.
+   */
   static final long MAX_COPIED_BYTES =
       Math.min(MAX_WEIGHT_BYTES, Runtime.getRuntime().maxMemory() / 4);
 
@@ -141,10 +144,10 @@ public abstract sealed class MapElements implements Elements
 
   /** The order of {@link #ranked}. A rank counts from 0. */
   public interface Ranked {
-    /** The key of a rank; not to be changed. */
+    /** The key of a rank; must not be changed. */
     byte[] key(int rank);
 
-    /** The value of a rank; not to be changed. */
+    /** The value of a rank; must not be changed. */
     byte[] value(int rank);
 
     /** The rank of an element, which must be there. */

@@ -114,9 +114,9 @@ public final class TreeElements extends MapElements {
   }
 
   /**
-   * Elements in the form they are to be kept in.
+   * Converts elements to the form that their size requires.
    *
-   * @param minElements from how many on they are kept in a tree: {@link #MIN_ELEMENTS}
+   * @param minElements the size at which a tree is used: {@link #MIN_ELEMENTS}
    */
   static Elements fitting(DataType type, Elements elements, int minElements) {
     if (elements instanceof ArrayElements array) {

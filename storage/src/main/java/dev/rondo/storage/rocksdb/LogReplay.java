@@ -49,7 +49,7 @@ final class LogReplay implements LogCodec.Receiver {
 
   private long waitingBytes;
 
-  /** Rows without what a delta was made from, until a later record makes them anew. */
+  /** Rows whose base version for a delta is missing, until a later record replaces them. */
   private final Map<Key, EntryDelta> incomplete = new HashMap<>();
 
   /** The drafts that the log gives to rows. */
@@ -227,8 +227,8 @@ final class LogReplay implements LogCodec.Receiver {
   }
 
   /**
-   * The table has lost what a change was made from. The content of such a row is unknown, so it
-   * becomes unreadable: a delta is no row, and its bytes are kept for people.
+   * The table has lost the base version of a delta. The row's content is unknown, so it becomes
+   * unreadable; the delta's bytes are kept for inspection.
    */
   private void giveUpIncomplete() {
     incomplete.forEach(

@@ -69,7 +69,7 @@ final class Transaction implements StoreTransaction.Rows {
     Key physical = physical(key);
     StoredRow row = readable(key, find(physical));
     if (TreePages.needsPages(row) && changed.containsKey(physical)) {
-      throw new IllegalStateException("what a transaction changed is not there to be held yet");
+      throw new IllegalStateException("a row that the transaction has changed cannot be held");
     }
     return base.pages().hold(physical, row);
   }

@@ -303,7 +303,7 @@ final class TreePages {
     return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(id).array();
   }
 
-  /** What the keys of all pages of a tree begin with. */
+  /** The key prefix of all pages of a tree. */
   static byte[] prefix(Key physical, long collection) {
     byte[] rowPrefix = new byte[RowKey.PREFIX_BYTES + Long.BYTES];
     if (!isMovable(collection)) {

@@ -99,7 +99,7 @@ public final class PageTree {
     return root.summary().count();
   }
 
-  /** The value under a key; null when there is none. Not to be changed. */
+  /** The value under a key; null when there is none. Must not be changed. */
   public byte @Nullable [] get(byte[] key) {
     int place = indexOf(key);
     return place < 0 ? null : at(place).value();
@@ -179,7 +179,7 @@ public final class PageTree {
   /**
    * The tree after some edits.
    *
-   * @param edits ascending by key, each key once; without a value the element goes
+   * @param edits ascending by key, each key once; without a value the element is removed
    */
   public PageTree edit(List<Edit> edits) {
     if (edits.isEmpty()) {
@@ -214,7 +214,7 @@ public final class PageTree {
 
   /** Stores pages. */
   public interface PageStore {
-    /** Stores a new page, after those it refers to, and answers its id. */
+    /** Stores a new page, after those it refers to, and returns its id. */
     long store(Page page);
 
     /** A page is no longer part of the tree. */

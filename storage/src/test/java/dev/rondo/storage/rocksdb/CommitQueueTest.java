@@ -9,7 +9,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.rocksdb.CommandedSink.Written;
+import dev.rondo.storage.rocksdb.ControlledSink.Written;
 import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.version.Dot;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class CommitQueueTest implements CommitQueue.Outcomes {
   private final OpenBatch open =
       new OpenBatch(new RowCounts(), new SlotCounts(), new MerkleLeaves());
-  private final CommandedSink sink = new CommandedSink();
+  private final ControlledSink sink = new ControlledSink();
   private final CommitQueue queue = new CommitQueue(open, sink, Fsync.NO, this);
   private final AtomicInteger writtenRows = new AtomicInteger();
   private final List<List<OpenBatch.Taken>> lost = Collections.synchronizedList(new ArrayList<>());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FailureTest {
   @TempDir Path directory;
 
-  private final CommandedSink sink = new CommandedSink();
+  private final ControlledSink sink = new ControlledSink();
   private TestStore store;
 
   @BeforeEach

@@ -293,7 +293,7 @@ class HintLogTest {
   @Test
   void uncommittedHintsAreLostWithTheirRows() {
     store.close();
-    CommandedSink sink = new CommandedSink();
+    ControlledSink sink = new ControlledSink();
     use(TestStore.open(TestStore.settings(directory), sink));
     hints.add("kept");
     store.commit();
@@ -315,7 +315,7 @@ class HintLogTest {
   @Test
   void hintsDoNotPileUpWithoutBoundBeforeAStalledDisk() {
     store.close();
-    CommandedSink sink = new CommandedSink();
+    ControlledSink sink = new ControlledSink();
     use(TestStore.open(TestStore.settings(directory), sink));
     byte[] big = new byte[1 << 20];
     int added = 0;

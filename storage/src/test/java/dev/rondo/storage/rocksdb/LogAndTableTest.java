@@ -30,7 +30,7 @@ class LogAndTableTest {
 
   @TempDir Path data;
   @TempDir Path copy;
-  private final CommandedSink sink = new CommandedSink();
+  private final ControlledSink sink = new ControlledSink();
   private TestStore store;
 
   @BeforeEach

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class LogSyncerTest {
-  private final CommandedSink sink = new CommandedSink();
+  private final ControlledSink sink = new ControlledSink();
   private final ManualClock clock = new ManualClock(1000);
   private final LogSyncer syncer = new LogSyncer(sink, clock);
   private final List<StoreException> failures = new ArrayList<>();

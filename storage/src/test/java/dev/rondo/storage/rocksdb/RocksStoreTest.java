@@ -200,7 +200,7 @@ class RocksStoreTest {
 
   @Test
   void forcesTheLogAsItIsSet() {
-    CommandedSink sink = new CommandedSink();
+    ControlledSink sink = new ControlledSink();
     try (TestStore store = TestStore.open(TestStore.settings(directory), sink)) {
       store.set("a", "v");
       store.commit();

@@ -72,7 +72,7 @@ final class TestStore implements AutoCloseable {
   }
 
   /** A store whose batches go through a sink that a test commands. */
-  static TestStore open(StoreSettings settings, CommandedSink sink) {
+  static TestStore open(StoreSettings settings, ControlledSink sink) {
     ManualClock clock = new ManualClock(START_MILLIS);
     RocksStore store =
         RocksStore.open(settings, clock, new Random(7), RocksExtras.NONE, sink::around);
@@ -270,7 +270,7 @@ final class TestStore implements AutoCloseable {
     return new SlotLeaves(sums, tombstones);
   }
 
-  /** Drops slots, and answers how many rows they had. */
+  /** Drops slots, and returns how many rows they had. */
   long dropSlots(int firstSlot, int lastSlot) {
     CompletableFuture<Long> answer = new CompletableFuture<>();
     store.dropSlots(firstSlot, lastSlot, completing(answer));

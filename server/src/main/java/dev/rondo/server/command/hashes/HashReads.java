@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
-/** The commands that look at a hash and leave it as it is. */
+/** The read-only commands on hashes. */
 final class HashReads {
   private final InstantSource clock;
   private final RandomGenerator random;

@@ -23,8 +23,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The rows of the commands that make one key hold what another holds. COPY and MOVE may reach into
- * another database, which no key specification can say; therefore EXEC holds everything for them.
+ * RENAME, RENAMENX, COPY and MOVE. COPY and MOVE may access another database, which no key
+ * specification can express, so EXEC locks all keys for them.
  */
 final class CopyCommands {
   private final int databases;
@@ -42,19 +42,19 @@ final class CopyCommands {
             .flags(WRITE)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "update"))
             .since("1.0.0")
-            .summary("Gives what a key holds to another key, replacing what that held."),
+            .summary("Renames a key, replacing the destination."),
         CommandSpec.named("renamenx", 3, GENERIC, this::renameIfAbsent)
             .flags(WRITE, FAST)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "insert"))
             .since("1.0.0")
-            .summary("Gives what a key holds to another key that holds nothing."),
+            .summary("Renames a key unless the destination exists."),
         CommandSpec.named("copy", -3, GENERIC, this::copy)
             .flags(WRITE, DENYOOM)
             .keys(KeySpec.one("RO", "access"), KeySpec.at(2, "OW", "update"))
             .alsoInDatabase(this::databaseOfCopy)
             .complexity("O(N) with N nested elements, O(1) for a string")
             .since("6.2.0")
-            .summary("Copies what a key holds to another key."),
+            .summary("Copies a key's value to another key."),
         CommandSpec.named("move", 3, GENERIC, this::move)
             .flags(WRITE, FAST)
             .keys(KeySpec.one("RW", "access", "update"))

@@ -35,7 +35,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of DUMP and RESTORE, which carry one key's value from server to server. */
+/** Declares DUMP and RESTORE, which carry one key's value from server to server. */
 final class DumpCommands {
   /** Restoring more under the key's lock would delay other clients. */
   private static final int LARGE_PAYLOAD_BYTES = 128 << 10;
@@ -64,15 +64,13 @@ final class DumpCommands {
             .tips("nondeterministic_output")
             .complexity("O(N) with N bytes in the value")
             .since("2.6.0")
-            .summary("Gives the value of a key in the form RESTORE takes."),
-        restoring("restore", GENERIC)
-            .since("2.6.0")
-            .summary("Lets a key hold the value DUMP gave."),
+            .summary("Serializes a key's value for RESTORE."),
+        restoring("restore", GENERIC).since("2.6.0").summary("Creates a key from a DUMP payload."),
         restoring("restore-asking", SERVER)
             .categories("keyspace")
             .flags(ASKING)
             .since("3.0.0")
-            .summary("Is RESTORE as nodes of Redis Cluster send it in MIGRATE."));
+            .summary("The form of RESTORE that Redis Cluster nodes send during MIGRATE."));
   }
 
   private CommandSpec restoring(String name, CommandGroup group) {

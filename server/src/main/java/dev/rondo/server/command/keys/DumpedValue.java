@@ -20,9 +20,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
 import java.util.Map;
 
-/**
- * What entries hold, as DUMP writes and RESTORE reads it: from elements to plain values, and back.
- */
+/** Converts between entries and the plain values that DUMP writes and RESTORE reads. */
 final class DumpedValue {
   private DumpedValue() {}
 

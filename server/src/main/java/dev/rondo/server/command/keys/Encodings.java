@@ -9,8 +9,8 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The names OBJECT ENCODING gives to values: those Redis 7.2 would keep them under, by its
- * thresholds, if they had just been made as they are. Nothing is laid out like that here.
+ * The encodings that OBJECT ENCODING reports: those that Redis 7.2 would choose for a newly created
+ * value, by its thresholds. Rondo does not store values that way.
  *
  * @param hashEntries the setting hash-max-listpack-entries
  * @param hashValueBytes the setting hash-max-listpack-value

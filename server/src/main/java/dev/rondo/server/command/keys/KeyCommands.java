@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** The rows of all commands of this package. */
+/** Declares all commands of this package. */
 public final class KeyCommands {
   private final List<CommandSpec> rows;
 
@@ -57,7 +57,7 @@ public final class KeyCommands {
             .toList();
   }
 
-  /** The rows of this family. */
+  /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return rows;
   }

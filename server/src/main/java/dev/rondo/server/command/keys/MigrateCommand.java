@@ -1,6 +1,6 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.WHERE_ASKED;
+import static dev.rondo.server.command.CommandFlag.NEVER_FORWARDED;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
 
@@ -51,7 +51,7 @@ public final class MigrateCommand {
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("migrate", -6, GENERIC, this::migrate)
-            .flags(WRITE, WHERE_ASKED)
+            .flags(WRITE, NEVER_FORWARDED)
             .categories("dangerous")
             .keys(
                 KeySpec.at(3, "RW", "access", "delete"),

@@ -20,8 +20,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * The row of OBJECT. Redis's answers about its memory layout are given for the value as it is,
- * since clients choose by them; nothing is laid out like that here.
+ * OBJECT. Reports the memory layout that Redis would use for the value, because clients depend on
+ * it; Rondo does not store values that way.
  */
 final class ObjectCommands {
   /** Integers below this are shared in Redis, which then shows the largest reference count. */
@@ -64,14 +64,14 @@ final class ObjectCommands {
                 GENERIC,
                 inspecting("object|encoding", this::encoding)
                     .since("2.2.3")
-                    .summary("Names Redis's encoding of such a value."),
+                    .summary("Returns the encoding that Redis would use for a value."),
                 CommandSpec.named("object|help", 2, GENERIC, HELP)
                     .flags(LOADING, STALE)
                     .since("6.2.0")
                     .summary("Explains the subcommands."),
                 inspecting("object|idletime", this::idleTime)
                     .since("2.2.3")
-                    .summary("Returns for how many seconds a key was not used."),
+                    .summary("Returns a key's idle time in seconds."),
                 inspecting("object|freq", this::frequency)
                     .since("4.0.0")
                     .summary("Returns how often a key is used, where an LFU policy counts that."),
@@ -80,7 +80,7 @@ final class ObjectCommands {
                     .summary("Counts the references to a value."))
             .complexity("Depends on the subcommand")
             .since("2.2.3")
-            .summary("Looks behind what a key holds."));
+            .summary("Inspects the internals of a key."));
   }
 
   private static CommandSpec inspecting(String name, Handler handler) {

@@ -144,7 +144,7 @@ final class ItemCommands {
 
   /** Removes from the end when the count is negative, and all that are equal when it is 0. */
   private static Change<Integer> remove(ListItems list, long count, byte[] value) {
-    // The lowest count has no counterpart, and more than all are all.
+    // The lowest count cannot be negated; any count beyond the size means all.
     long most = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
     BitSet items = new BitSet(list.size());
     int removed = 0;
@@ -183,7 +183,7 @@ final class ItemCommands {
         (done, out) -> out.ok());
   }
 
-  /** Writes the few items that stay, and not that each other one is removed. */
+  /** Writes the few remaining items, instead of a removal for each other item. */
   private static Change<Boolean> shortened(Entry current, ListItems list, Ranges.Span span) {
     if (span.isEmpty()) {
       return Change.delete(true).as(List.of(Events.LTRIM, KeyEvent.DELETED));

@@ -7,10 +7,10 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.lua.LuaOutcome;
 import dev.rondo.server.lua.LuaState;
 import dev.rondo.server.lua.ScriptHost;
-import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
 import dev.rondo.server.script.ScriptCache;
 import dev.rondo.server.script.ScriptThread;
+import dev.rondo.server.script.ScriptThreads;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -21,12 +21,12 @@ final class EvalCommand {
   private static final int SHA_LENGTH = 40;
   private static final String NOT_A_NUMBER = "ERR value is not an integer or out of range";
 
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final ScriptCache cache;
   private final ProgramRunner runner;
 
-  EvalCommand(Lanes lanes, ScriptCache cache, ProgramRunner runner) {
-    this.lanes = lanes;
+  EvalCommand(ScriptThreads scriptThreads, ScriptCache cache, ProgramRunner runner) {
+    this.scriptThreads = scriptThreads;
     this.cache = cache;
     this.runner = runner;
   }
@@ -133,7 +133,7 @@ final class EvalCommand {
     Script script = Script.of(call.argument(2));
     Transaction<String> work =
         view -> {
-          ScriptThread scriptThread = lanes.current();
+          ScriptThread scriptThread = scriptThreads.current();
           if (scriptThread == null) {
             throw new IllegalStateException("a script outside of a script thread");
           }

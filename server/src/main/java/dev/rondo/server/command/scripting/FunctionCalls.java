@@ -9,9 +9,9 @@ import dev.rondo.server.lua.LuaOutcome;
 import dev.rondo.server.lua.LuaState;
 import dev.rondo.server.lua.ScriptHost;
 import dev.rondo.server.script.Execution;
-import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
 import dev.rondo.server.script.ScriptThread;
+import dev.rondo.server.script.ScriptThreads;
 import java.util.List;
 import java.util.Set;
 
@@ -20,13 +20,17 @@ final class FunctionCalls {
   private static final int FUNCTION = 1;
   private static final String NOT_A_NUMBER = "ERR Bad number of keys provided";
 
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final SeenLibraries libraries;
   private final LibraryLoader loader;
   private final ProgramRunner runner;
 
-  FunctionCalls(Lanes lanes, SeenLibraries libraries, LibraryLoader loader, ProgramRunner runner) {
-    this.lanes = lanes;
+  FunctionCalls(
+      ScriptThreads scriptThreads,
+      SeenLibraries libraries,
+      LibraryLoader loader,
+      ProgramRunner runner) {
+    this.scriptThreads = scriptThreads;
     this.libraries = libraries;
     this.loader = loader;
     this.runner = runner;
@@ -49,8 +53,8 @@ final class FunctionCalls {
   }
 
   /** The present attempt of the script thread that calls this. */
-  static Execution execution(Lanes lanes) {
-    ScriptThread scriptThread = lanes.current();
+  static Execution execution(ScriptThreads scriptThreads) {
+    ScriptThread scriptThread = scriptThreads.current();
     Execution execution = scriptThread == null ? null : scriptThread.execution();
     if (execution == null) {
       throw new IllegalStateException("a function outside of a script thread");
@@ -90,7 +94,7 @@ final class FunctionCalls {
 
     @Override
     public void prepare(LuaState lua, ScriptHost host) {
-      loader.prepare(lua, library, execution(lanes));
+      loader.prepare(lua, library, execution(scriptThreads));
     }
 
     @Override

@@ -12,9 +12,9 @@ import dev.rondo.server.functions.Library;
 import dev.rondo.server.functions.LibrarySource;
 import dev.rondo.server.rdb.BadPayloadException;
 import dev.rondo.server.rdb.FunctionPayload;
-import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
 import dev.rondo.server.script.ScriptThread;
+import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.server.text.GlobPattern;
@@ -27,7 +27,7 @@ final class FunctionCommands {
   private static final String ENGINE = "LUA";
   private static final String FLUSH_POLICY = "flush";
 
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final ScriptTransactions transactions;
   private final Libraries libraries;
   private final SeenLibraries seen;
@@ -35,13 +35,13 @@ final class FunctionCommands {
   private final LibraryLoader loader;
 
   FunctionCommands(
-      Lanes lanes,
+      ScriptThreads scriptThreads,
       ScriptTransactions transactions,
       Libraries libraries,
       SeenLibraries seen,
       Exchange exchange,
       LibraryLoader loader) {
-    this.lanes = lanes;
+    this.scriptThreads = scriptThreads;
     this.transactions = transactions;
     this.libraries = libraries;
     this.seen = seen;
@@ -79,11 +79,11 @@ final class FunctionCommands {
   }
 
   private Library load(LibrarySource source) {
-    ScriptThread scriptThread = lanes.current();
+    ScriptThread scriptThread = scriptThreads.current();
     if (scriptThread == null) {
       throw new IllegalStateException("a library outside of a script thread");
     }
-    return loader.load(scriptThread.lua(), source, FunctionCalls.execution(lanes));
+    return loader.load(scriptThread.lua(), source, FunctionCalls.execution(scriptThreads));
   }
 
   void delete(Invocation call) {
@@ -237,12 +237,12 @@ final class FunctionCommands {
   // What runs.
 
   void kill(Invocation call) {
-    lanes.kill(true);
+    scriptThreads.kill(true);
     call.replyOk();
   }
 
   void stats(Invocation call) {
-    Optional<Lanes.RunningFunction> running = lanes.runningFunction();
+    Optional<ScriptThreads.RunningFunction> running = scriptThreads.runningFunction();
     List<Library> all = seen.catalog().libraries();
     call.reply(
         out -> {
@@ -260,7 +260,7 @@ final class FunctionCommands {
         });
   }
 
-  private static void show(Lanes.RunningFunction running, ReplyWriter out) {
+  private static void show(ScriptThreads.RunningFunction running, ReplyWriter out) {
     out.map(3);
     out.bulk("name");
     out.bulk(running.what().name());

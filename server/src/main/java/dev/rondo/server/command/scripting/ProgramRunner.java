@@ -12,9 +12,9 @@ import dev.rondo.server.command.transactions.TransactionKeyspace;
 import dev.rondo.server.lua.LuaOutcome;
 import dev.rondo.server.lua.LuaState;
 import dev.rondo.server.script.Execution;
-import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.Script;
 import dev.rondo.server.script.ScriptThread;
+import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Subscriptions;
@@ -30,19 +30,19 @@ final class ProgramRunner {
   private static final int KEY_COUNT = 2;
   private static final int FIRST_KEY = 3;
 
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final ScriptTransactions transactions;
   private final Subscriptions subscriptions;
   private final boolean inCluster;
   private final BooleanSupplier isSpread;
 
   ProgramRunner(
-      Lanes lanes,
+      ScriptThreads scriptThreads,
       ScriptTransactions transactions,
       Subscriptions subscriptions,
       boolean inCluster,
       BooleanSupplier isSpread) {
-    this.lanes = lanes;
+    this.scriptThreads = scriptThreads;
     this.transactions = transactions;
     this.subscriptions = subscriptions;
     this.inCluster = inCluster;
@@ -108,7 +108,7 @@ final class ProgramRunner {
   /** Runs work on a script thread, where EXEC already is, and replies with the result. */
   <T> void onScriptThread(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
-    if (lanes.current() == null) {
+    if (scriptThreads.current() == null) {
       Transaction<T> ofClient = Transaction.by(call.session().origin(), null, work);
       transactions.run(call.keyspace(), keys, call.consistency(), ofClient, call.answering(reply));
     } else {
@@ -118,7 +118,7 @@ final class ProgramRunner {
 
   private Ended runOn(
       Transaction.View view, Invocation call, Program program, int keyCount, Rights rights) {
-    ScriptThread scriptThread = lanes.current();
+    ScriptThread scriptThread = scriptThreads.current();
     Execution execution = scriptThread == null ? null : scriptThread.execution();
     if (scriptThread == null || execution == null) {
       throw new IllegalStateException("a script outside of a script thread");

@@ -18,8 +18,8 @@ import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.functions.Libraries;
-import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.ScriptCache;
+import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.shared.Exchange;
@@ -49,7 +49,7 @@ public final class ScriptingCommands {
           "LOAD <script>",
           "    Load a script into the scripts cache without executing it.");
 
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final ScriptTransactions transactions;
   private final ScriptCache cache;
   private final EvalCommand eval;
@@ -64,7 +64,7 @@ public final class ScriptingCommands {
    * @param isSpread whether keys of different slots have different coordinators
    */
   public ScriptingCommands(
-      Lanes lanes,
+      ScriptThreads scriptThreads,
       ScriptTransactions transactions,
       ScriptCache cache,
       Libraries libraries,
@@ -72,16 +72,17 @@ public final class ScriptingCommands {
       Subscriptions subscriptions,
       boolean inCluster,
       BooleanSupplier isSpread) {
-    this.lanes = lanes;
+    this.scriptThreads = scriptThreads;
     this.transactions = transactions;
     this.cache = cache;
     ProgramRunner runner =
-        new ProgramRunner(lanes, transactions, subscriptions, inCluster, isSpread);
-    LibraryLoader loader = new LibraryLoader(lanes::nanoTime);
-    this.eval = new EvalCommand(lanes, cache, runner);
-    SeenLibraries seen = new SeenLibraries(lanes, libraries, exchange);
-    this.calls = new FunctionCalls(lanes, seen, loader, runner);
-    this.functions = new FunctionCommands(lanes, transactions, libraries, seen, exchange, loader);
+        new ProgramRunner(scriptThreads, transactions, subscriptions, inCluster, isSpread);
+    LibraryLoader loader = new LibraryLoader(scriptThreads::nanoTime);
+    this.eval = new EvalCommand(scriptThreads, cache, runner);
+    SeenLibraries seen = new SeenLibraries(scriptThreads, libraries, exchange);
+    this.calls = new FunctionCalls(scriptThreads, seen, loader, runner);
+    this.functions =
+        new FunctionCommands(scriptThreads, transactions, libraries, seen, exchange, loader);
   }
 
   /** The declarations of these commands. */
@@ -230,7 +231,7 @@ public final class ScriptingCommands {
   }
 
   private void kill(Invocation call) {
-    lanes.kill(false);
+    scriptThreads.kill(false);
     call.replyOk();
   }
 }

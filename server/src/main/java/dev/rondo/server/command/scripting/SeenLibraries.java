@@ -6,8 +6,8 @@ import dev.rondo.server.functions.Edit;
 import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.functions.LibrarySource;
 import dev.rondo.server.script.Execution;
-import dev.rondo.server.script.Lanes;
 import dev.rondo.server.script.ScriptThread;
+import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.shared.Exchange;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * changed until then.
  */
 final class SeenLibraries {
-  private final Lanes lanes;
+  private final ScriptThreads scriptThreads;
   private final Libraries libraries;
   private final Exchange exchange;
 
-  SeenLibraries(Lanes lanes, Libraries libraries, Exchange exchange) {
-    this.lanes = lanes;
+  SeenLibraries(ScriptThreads scriptThreads, Libraries libraries, Exchange exchange) {
+    this.scriptThreads = scriptThreads;
     this.libraries = libraries;
     this.exchange = exchange;
   }
@@ -47,7 +47,7 @@ final class SeenLibraries {
 
   /** What the transaction that runs on this thread has changed; null when it changed nothing. */
   private @Nullable Draft draft() {
-    ScriptThread scriptThread = lanes.current();
+    ScriptThread scriptThread = scriptThreads.current();
     Execution execution = scriptThread == null ? null : scriptThread.execution();
     return execution == null ? null : execution.attached(Draft.class);
   }
@@ -57,7 +57,7 @@ final class SeenLibraries {
    * change only when that has ended.
    */
   void change(Edit edit) {
-    Execution execution = FunctionCalls.execution(lanes);
+    Execution execution = FunctionCalls.execution(scriptThreads);
     execution.attached(Draft.class, () -> draft(execution)).make(edit);
   }
 

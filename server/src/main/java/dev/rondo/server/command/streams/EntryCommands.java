@@ -148,7 +148,7 @@ final class EntryCommands {
   /**
    * Changes the figures of a stream.
    *
-   * @param asked what is -1 or the lowest id in it stays as it is, but for the last id
+   * @param asked what is -1 or the lowest id in it stays as it is, except for the last id
    */
   private static Change<Boolean> setFigures(StreamView stream, StreamFigures asked) {
     if (!stream.exists()) {
@@ -173,7 +173,7 @@ final class EntryCommands {
             asked.maxDeletedId().equals(StreamId.MIN)
                 ? before.maxDeletedId()
                 : asked.maxDeletedId()));
-    edits.tell(Events.XSETID);
+    edits.publish(Events.XSETID);
     return edits.change(true);
   }
 }

@@ -96,7 +96,7 @@ final class GroupCommands {
           }
           stream.keysOfGroup(name).forEach(edits.elements()::remove);
           edits.elements().put(StreamKeys.group(name), state.encode());
-          edits.tell(Events.XGROUP_CREATE);
+          edits.publish(Events.XGROUP_CREATE);
           return edits.change(true);
         },
         (done, out) -> out.ok());
@@ -113,7 +113,7 @@ final class GroupCommands {
           StreamEdits edits = new StreamEdits(stream);
           StreamId id = idOf(call, stream, StreamIds::parseOrEdge);
           new GroupEdits(group, edits).putState(new StreamGroup(id, options.entriesRead()));
-          edits.tell(Events.XGROUP_SETID);
+          edits.publish(Events.XGROUP_SETID);
           return edits.change(true);
         },
         (done, out) -> out.ok());
@@ -140,7 +140,7 @@ final class GroupCommands {
           edits.elements().remove(StreamKeys.group(name));
           // A stream without figures, which merges may leave, must not vanish with its last group.
           edits.putFigures(stream.figures());
-          edits.tell(Events.XGROUP_DESTROY);
+          edits.publish(Events.XGROUP_DESTROY);
           return edits.change(true);
         },
         (done, out) -> out.integer(done ? 1 : 0));
@@ -176,7 +176,7 @@ final class GroupCommands {
           }
           StreamEdits edits = new StreamEdits(stream);
           int pending = new GroupEdits(group, edits).removeConsumer(consumer);
-          edits.tell(Events.XGROUP_DELCONSUMER);
+          edits.publish(Events.XGROUP_DELCONSUMER);
           return edits.change(pending);
         },
         (pending, out) -> out.integer(pending));

@@ -73,7 +73,7 @@ final class GroupEdits {
 
   void putConsumer(byte[] name, StreamConsumer state) {
     if (group.consumer(name) == null) {
-      stream.tell(Events.XGROUP_CREATECONSUMER);
+      stream.publish(Events.XGROUP_CREATECONSUMER);
     }
     edits.put(StreamKeys.consumer(group.name(), name), state.encode());
   }

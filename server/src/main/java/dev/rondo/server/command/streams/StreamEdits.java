@@ -51,7 +51,7 @@ final class StreamEdits {
     edits.put(StreamKeys.entry(id), StreamFields.encode(fieldsAndValues));
     putFigures(new StreamFigures(id, figures.entriesAdded() + 1, figures.maxDeletedId()));
     added = id;
-    tell(Events.XADD);
+    publish(Events.XADD);
     return id;
   }
 
@@ -78,7 +78,7 @@ final class StreamEdits {
       edits.remove(StreamKeys.entry(ids.get(i)));
     }
     if (excess > 0) {
-      tell(Events.XTRIM);
+      publish(Events.XTRIM);
     }
     return excess;
   }
@@ -96,7 +96,7 @@ final class StreamEdits {
       }
     }
     if (deleted > 0) {
-      tell(Events.XDEL);
+      publish(Events.XDEL);
     }
     if (highest.isAfter(figures.maxDeletedId())) {
       putFigures(new StreamFigures(figures.lastId(), figures.entriesAdded(), highest));
@@ -110,7 +110,7 @@ final class StreamEdits {
   }
 
   /** Publishes an event. */
-  void tell(KeyEvent event) {
+  void publish(KeyEvent event) {
     events.add(event);
   }
 

@@ -17,11 +17,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream shows of its elements. Everything is looked up where it stands, so that a call
- * costs O(log n) and what it answers.
+ * Reads an entry's elements as a stream. Nothing is copied, so a call costs O(log n) plus the size
+ * of its result.
  *
- * <p>Where two nodes wrote one element at the same time, its siblings are shown as one: what only
- * grows is the higher of both, of all others the later one is shown.
+ * <p>Siblings from concurrent writes are merged: for monotonic values the higher one wins,
+ * otherwise the later one.
  */
 final class StreamView {
   /** A stream that does not exist. */
@@ -159,7 +159,7 @@ final class StreamView {
         merged(elements.element(place), StreamGroup::decode, StreamGroup::merge));
   }
 
-  /** The keys of all elements that a group has left, or still has, but for itself. */
+  /** The keys of all elements of a group, including leftovers, except the group's own. */
   List<byte[]> keysOfGroup(byte[] name) {
     List<byte[]> keys = new ArrayList<>();
     if (elements != null) {
@@ -181,13 +181,13 @@ final class StreamView {
     return elements;
   }
 
-  /** Where a key stands or would stand. */
+  /** The position of a key, or its insertion point. */
   static int place(MapElements elements, byte[] key) {
     int found = elements.indexOf(key);
     return found >= 0 ? found : -found - 1;
   }
 
-  /** What an element's siblings mean together. */
+  /** The merged value of an element's siblings. */
   static <T> T merged(SingleElement element, Function<byte[], T> decode, BinaryOperator<T> merge) {
     T value = decode.apply(element.value(0));
     for (int i = 1; i < element.siblings(); i++) {
@@ -200,7 +200,7 @@ final class StreamView {
    * The elements whose keys have a common prefix.
    *
    * @param from the place of the first
-   * @param to the place behind the last
+   * @param to the place after the last
    */
   record Span(int from, int to) {
     static Span of(MapElements elements, byte[] prefix) {

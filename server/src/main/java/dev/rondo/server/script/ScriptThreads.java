@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The script threads: a few, and one more for each script that takes long, up to a limit. See
  * {@link ScriptQueue} for what waits for what. Thread-safe.
  */
-public final class Lanes implements AutoCloseable {
+public final class ScriptThreads implements AutoCloseable {
   /** The reply while a script takes too long (Redis command page EVAL). */
   private static final String BUSY =
       "BUSY Redis is busy running a script. You can only call %s KILL or SHUTDOWN NOSAVE.";
@@ -37,7 +37,7 @@ public final class Lanes implements AutoCloseable {
   private final String luaVersion;
   private final LongSupplier nanoClock;
   private final LongSupplier busyMillis;
-  private final List<ScriptThread> lanes = new CopyOnWriteArrayList<>();
+  private final List<ScriptThread> scriptThreads = new CopyOnWriteArrayList<>();
   private final Set<Execution> executions = ConcurrentHashMap.newKeySet();
 
   // Guarded by this.
@@ -51,7 +51,8 @@ public final class Lanes implements AutoCloseable {
    * @param luaVersion Redis's version as scripts see it
    * @param busyMillis how long a script may run before waiting ones get BUSY; 0 for any time
    */
-  public Lanes(int count, String luaVersion, LongSupplier nanoClock, LongSupplier busyMillis) {
+  public ScriptThreads(
+      int count, String luaVersion, LongSupplier nanoClock, LongSupplier busyMillis) {
     this.usualCount = count;
     this.luaVersion = luaVersion;
     this.nanoClock = nanoClock;
@@ -60,7 +61,7 @@ public final class Lanes implements AutoCloseable {
 
   /** The script thread that calls this; null on any other thread. */
   public @Nullable ScriptThread current() {
-    for (ScriptThread scriptThread : lanes) {
+    for (ScriptThread scriptThread : scriptThreads) {
       if (scriptThread.isRunningHere()) {
         return scriptThread;
       }
@@ -102,7 +103,7 @@ public final class Lanes implements AutoCloseable {
     if (running != null) {
       return running.execution();
     }
-    boolean isFull = lanes.size() == MAX_THREADS && idle == 0;
+    boolean isFull = scriptThreads.size() == MAX_THREADS && idle == 0;
     return isFull
         ? executions.stream().min(Comparator.comparingLong(this::runNanos)).orElse(null)
         : null;
@@ -117,10 +118,11 @@ public final class Lanes implements AutoCloseable {
       notify();
       return;
     }
-    long slow = lanes.stream().filter(scriptThread -> isSlow(scriptThread.execution())).count();
-    if (lanes.size() < MAX_THREADS && lanes.size() - slow < usualCount) {
+    long slow =
+        scriptThreads.stream().filter(scriptThread -> isSlow(scriptThread.execution())).count();
+    if (scriptThreads.size() < MAX_THREADS && scriptThreads.size() - slow < usualCount) {
       ScriptThread scriptThread = new ScriptThread("rondo-script-" + started++, luaVersion);
-      lanes.add(scriptThread);
+      scriptThreads.add(scriptThread);
       scriptThread.start(this);
     }
   }
@@ -136,9 +138,9 @@ public final class Lanes implements AutoCloseable {
         useThreads();
         return next;
       }
-      boolean isExtra = lanes.size() > usualCount;
+      boolean isExtra = scriptThreads.size() > usualCount;
       if (closed || (isExtra && wasIdle)) {
-        lanes.remove(scriptThread);
+        scriptThreads.remove(scriptThread);
         return null;
       }
       idle++;
@@ -187,9 +189,9 @@ public final class Lanes implements AutoCloseable {
       return here == null;
     }
     here.usedBytes(usedBytes);
-    long all = lanes.stream().mapToLong(ScriptThread::usedBytes).sum();
+    long all = scriptThreads.stream().mapToLong(ScriptThread::usedBytes).sum();
     long maxAll = maxBytes * usualCount;
-    return all <= maxAll || usedBytes <= maxAll / lanes.size();
+    return all <= maxAll || usedBytes <= maxAll / scriptThreads.size();
   }
 
   // Slow scripts.

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A sink that records its calls, and fails or blocks on demand. */
-final class CommandedSink implements BatchSink {
+final class ControlledSink implements BatchSink {
   /** What it was asked to write, and by which thread. */
   record Written(int operations, String thread) {}
 

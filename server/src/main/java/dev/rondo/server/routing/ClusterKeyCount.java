@@ -7,7 +7,7 @@ import dev.rondo.storage.Completion;
 import java.util.List;
 
 /** Asks every node for its number of keys, and estimates the total. */
-final class CountOfAll {
+final class ClusterKeyCount {
   /** All slots have equally many replicas: N in each data centre, or all its nodes. */
   private static final int ANY_SLOT = 0;
 
@@ -26,7 +26,7 @@ final class CountOfAll {
   /**
    * @param here how many keys this node has
    */
-  CountOfAll(
+  ClusterKeyCount(
       ClusterState state, Forwarder forwarder, int database, long here, Completion<Long> done) {
     List<NodeId> others = Members.others(state);
     this.forwarder = forwarder;

@@ -6,7 +6,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 
 /** A key's access history, from the store and the eviction counters. */
-record HistoryOfKeys(Store store, MaxMemory maxMemory) implements KeyHistory {
+record StoreKeyHistory(Store store, MaxMemory maxMemory) implements KeyHistory {
   @Override
   public long idleMillis(Key key) {
     return store.idleMillis(key);

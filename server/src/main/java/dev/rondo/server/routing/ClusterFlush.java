@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Older copies that arrive later, from a slow connection or a hint, are refused; later writes are
  * accepted.
  */
-final class FlushOfAll {
+final class ClusterFlush {
   private static final String NOT_ALL_LIVE =
       "node %s cannot be reached, and the command has to run on all";
   private static final String NOT_ALL_DONE =
@@ -31,7 +31,7 @@ final class FlushOfAll {
   private final Completion<Boolean> done;
   private final List<NodeId> others;
 
-  FlushOfAll(
+  ClusterFlush(
       ClusterState state,
       Attempts.Dependencies dependencies,
       Replica local,
