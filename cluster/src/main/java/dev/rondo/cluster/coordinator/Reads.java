@@ -78,12 +78,14 @@ final class Reads {
    */
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   void readLive(Request request, Completion<@Nullable Entry> done) {
-    long beganMillis = local.nowMillis();
+    long startMillis = requests.monotonicMillis();
     read(
         request,
         Completions.<@Nullable Entry>then(
             done,
             stored -> {
+              // counted back, because the clock may have been corrected while the read waited
+              long beganMillis = local.nowMillis() - (requests.monotonicMillis() - startMillis);
               if (stored == null || stored.isLive(beganMillis)) {
                 done.success(stored);
               } else if (stored.isExpired(beganMillis)

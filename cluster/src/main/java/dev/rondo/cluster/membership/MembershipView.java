@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members of the cluster and their status, as this node sees them at one moment. Immutable; a
- * look-up is one hash access. A heartbeat alone makes no new view, so its heartbeats may be old.
+ * look-up is one hash access. A heartbeat alone makes no new view, so the members' heartbeats in it
+ * may be old.
  */
 public final class MembershipView {
   /** Whether a member can be reached. */
@@ -18,7 +19,9 @@ public final class MembershipView {
     LIVE,
     /** This node suspects the member, but too few others agree. */
     SUSPECT,
-    /** At least two members, or all others in a cluster of two, suspect it; or it has left. */
+    /**
+     * At least two members, or the only other one in a cluster of two, suspect it; or it has left.
+     */
     DOWN
   }
 

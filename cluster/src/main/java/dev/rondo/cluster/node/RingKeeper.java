@@ -17,18 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Founds the ring and adds new nodes to it. The live node with the lowest id in the ring does that.
- * If nodes disagree and two do it at once, the ring with the higher epoch wins, or with equal
- * epochs the one of the higher proposer, and nodes that are missing in it are added by the next
- * plan.
+ * Creates the first ring, adds waiting nodes to it, and removes forgotten ones. The live node with
+ * the lowest id does that. If nodes disagree and two do it at once, the ring with the higher epoch
+ * wins, or with equal epochs the one that the node with the higher id made, and nodes that are
+ * missing in it are added by the next plan.
  *
  * <p>All nodes that wait at that moment are added by one plan; see {@link Plans}.
  */
 final class RingKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(RingKeeper.class);
 
-  /** A few seconds. */
-  private static final int TICKS_UNTIL_NAMED = 20;
+  /** A missing seed is logged after so many ticks: a few seconds. */
+  private static final int TICKS_UNTIL_LOGGED = 20;
 
   private final RingHolder rings;
   private final Plans plans;
@@ -44,14 +44,14 @@ final class RingKeeper {
   private int missingTicks;
 
   /**
-   * @param replicas N
+   * @param replicas the number of copies of each key
    * @param keepsTogether whether one node is to coordinate all slots of a ring that this node
    *     founds
    * @param mayFound whether this node is one of its own seeds, or has none
-   * @param seeds found the ring together
+   * @param seeds the nodes that create the first ring together
    * @param transport knows which of them answer
-   * @param foundingDelayNanos how long to wait for all of them, and once more for each node with a
-   *     lower id
+   * @param foundingDelayNanos how long to wait for all of them, multiplied by this node's position
+   *     among the ids, so that the lowest one acts first
    */
   RingKeeper(
       NodeId self,
@@ -79,7 +79,7 @@ final class RingKeeper {
     Ring ring = rings.ring();
     boolean hasWaited = nanosSinceStart >= foundingDelayNanos;
     NodeAddress missing = hasWaited ? missingSeed(view) : null;
-    name(missing, view);
+    logMissingSeed(missing, view);
     if (ring == null && missing == null) {
       found(view, nanosSinceStart);
     } else if (ring != null && isKeeper(view, ring) && !removeDepartedNode(view, ring)) {
@@ -121,8 +121,8 @@ final class RingKeeper {
   }
 
   /**
-   * A seed that answers but is not a member; null when there is none. A ring without it would be a
-   * second cluster beside its own.
+   * A seed that answers but is not a member; null when there is none. A ring without it could split
+   * the nodes into two clusters.
    */
   private @Nullable NodeAddress missingSeed(MembershipView view) {
     for (NodeAddress seed : seeds) {
@@ -136,10 +136,10 @@ final class RingKeeper {
   }
 
   /** Logs a missing seed once, if it is still missing after some time. */
-  private void name(@Nullable NodeAddress missing, MembershipView view) {
+  private void logMissingSeed(@Nullable NodeAddress missing, MembershipView view) {
     missingTicks = missing == null ? 0 : missingTicks + 1;
     Contact contact =
-        missing == null || missingTicks != TICKS_UNTIL_NAMED ? null : transport.contact(missing);
+        missing == null || missingTicks != TICKS_UNTIL_LOGGED ? null : transport.contact(missing);
     if (contact != null) {
       LOG.error(
           "the seed {} answers, but is not a member of this node's cluster: {}",

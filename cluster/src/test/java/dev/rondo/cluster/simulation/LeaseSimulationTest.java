@@ -369,8 +369,10 @@ final class LeaseSimulationTest {
           s.a.suspend();
           s.pass(320);
           assertThat(s.get(s.b)).isEqualTo(SimCommand.NOTHING);
+          Operation read = s.begin(s.a, Kind.GET, "");
           s.a.resume();
-          assertThat(s.get(s.a)).isEqualTo(SimCommand.NOTHING);
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(read.reply()).isEqualTo(SimCommand.NOTHING);
         });
   }
 

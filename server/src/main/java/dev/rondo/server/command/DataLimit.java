@@ -2,7 +2,10 @@ package dev.rondo.server.command;
 
 import dev.rondo.storage.key.Key;
 
-/** The limit of the stored data for commands: {@code maxmemory}. Thread-safe. */
+/**
+ * How commands check {@code maxmemory}, the limit of the stored data on disk and in memory.
+ * Thread-safe.
+ */
 public interface DataLimit {
   /** The reply to a refused command. */
   String REFUSAL = "OOM command not allowed when used memory > 'maxmemory'.";
@@ -39,7 +42,7 @@ public interface DataLimit {
 
   /**
    * Whether commands that add data to a database are refused now: it is above its limit, and
-   * nothing can be evicted. When something can, this begins to evict.
+   * nothing can be evicted. If keys can be evicted, the call starts that and returns false.
    */
   boolean refuses(int database);
 

@@ -13,7 +13,7 @@ public interface ScriptHost {
   LuaData call(byte[][] command);
 
   /**
-   * Whether the client might run a command itself.
+   * Whether the ACL rules of the script's user allow a command.
    *
    * @throws LuaFailure when there is no such command
    */
@@ -36,7 +36,7 @@ public interface ScriptHost {
   /**
    * Why the script has to stop now, null when it may continue; asked repeatedly.
    *
-   * @param usedBytes what the state of Lua takes
+   * @param usedBytes the memory that the interpreter uses
    */
   @Nullable String interruption(long usedBytes);
 }

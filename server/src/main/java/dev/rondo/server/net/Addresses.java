@@ -62,7 +62,7 @@ final class Addresses {
         && plain(inet.getAddress()).isLoopbackAddress();
   }
 
-  /** An IPv4 client of a socket for both protocols comes as {@code ::ffff:a.b.c.d}: the a.b.c.d. */
+  /** Returns a.b.c.d for ::ffff:a.b.c.d, the address of an IPv4 client on a dual-stack socket. */
   private static InetAddress plain(InetAddress address) {
     byte[] bytes = address.getAddress();
     if (!(address instanceof Inet6Address) || !isMapped(bytes)) {

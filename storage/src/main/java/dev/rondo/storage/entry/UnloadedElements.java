@@ -3,14 +3,16 @@ package dev.rondo.storage.entry;
 import dev.rondo.storage.version.VectorClock;
 
 /**
- * The contents of an entry that were not read from the disk. The version is in memory, which is
- * enough for TTL, EXISTS and TYPE, and for a write that replaces the contents.
+ * The contents of an entry that were not read from the disk. The {@link Entry} around them has the
+ * version, which is enough for TTL, EXISTS and TYPE, and for a write that replaces the contents.
  *
- * @param latestHybridTime the latest hybrid time of the contents' dots
+ * @param latestHybridTime the time of the latest write to the contents
  * @param fieldsEndMillis when the last field of a hash expires, in milliseconds since 1970; {@link
- *     Entry#NO_EXPIRY} when one never does, and for other types
- * @param collection the tree that has them, see {@link TreeElements#collection}; 0 for none
- * @param weightBytes their size in memory; an estimate for rows of format 1
+ *     Entry#NO_EXPIRY} if a field never expires, and for other types
+ * @param collection the id of the tree that has them, see {@link TreeElements#collection}; 0 for
+ *     none
+ * @param weightBytes the memory that they would take if loaded; an estimate for rows of on-disk
+ *     format 1
  */
 public record UnloadedElements(
     long latestHybridTime, long fieldsEndMillis, long collection, long weightBytes)
