@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
     description = "Runs a node, in the foreground unless daemonize is set.",
     customSynopsis = "rondo server [CONFIG-FILE] [--SETTING VALUE...]...")
 final class ServerCommand implements Callable<Integer> {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
 
   /** The system property by which the launcher says that it started the node in the background. */
   static final String IN_BACKGROUND = "rondo.background";
@@ -57,19 +56,21 @@ final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Config config = new ConfigSources(environment, arguments).resolve();
+    // not a constant: the launcher loads this class, and would wait for the logging to start
+    Logger log = LoggerFactory.getLogger(ServerCommand.class);
     LogLevels.follow(config);
     LogFile.use(config);
     for (String note : config.notes()) {
-      LOG.warn("event=setting-ignored {}", note);
+      log.warn("event=setting-ignored {}", note);
     }
     boolean inBackground = Boolean.getBoolean(IN_BACKGROUND);
     Systemd systemd = Systemd.of(config, environment);
     if (!inBackground && needsBackground(config, systemd)) {
-      LOG.warn("event=setting-ignored daemonize has an effect with scripts/rondo only");
+      log.warn("event=setting-ignored daemonize has an effect with scripts/rondo only");
     }
     Supervisor supervisor = config.get(ProcessSettings.SUPERVISED);
     if (!systemd.isWaiting() && supervisor != Supervisor.NO && supervisor != Supervisor.AUTO) {
-      LOG.warn("event=setting-ignored supervised has no effect: there is no NOTIFY_SOCKET");
+      log.warn("event=setting-ignored supervised has no effect: there is no NOTIFY_SOCKET");
     }
     NodeStarter.Node node = starter.start(config);
     PidFile pidFile = PidFile.write(config);

@@ -6,7 +6,6 @@ import dev.rondo.server.config.ProcessSettings.Supervisor;
 import dev.rondo.server.net.UnixDatagram;
 import java.io.IOException;
 import java.util.Map;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * @param socket the path on which systemd listens; empty if it does not wait for this node
  */
 record Systemd(String socket) {
-  private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);
+
   private static final String NOTIFY_SOCKET = "NOTIFY_SOCKET";
 
   static Systemd of(Config config, Map<String, String> environment) {
@@ -43,7 +42,9 @@ record Systemd(String socket) {
       try {
         UnixDatagram.send(socket, state);
       } catch (IOException e) {
-        LOG.warn("systemd cannot be notified of {}: {}", state.strip(), e.toString());
+        // not a constant, as in ServerCommand
+        LoggerFactory.getLogger(Systemd.class)
+            .warn("systemd cannot be notified of {}: {}", state.strip(), e.toString());
       }
     }
   }

@@ -43,7 +43,7 @@ final class ClientPorts {
             // half of it, because buffers are not full
             new NetworkMemory(base.memory().directBytes() / 2),
             clients.waiting(),
-            limits::requestLimits,
+            limits.requestLimits(),
             limits::pushLimit,
             users.defaultAccount(),
             (session, name) -> dispatcher.access().certified(session, name, users.find(name)),

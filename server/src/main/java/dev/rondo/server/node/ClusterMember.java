@@ -280,7 +280,7 @@ final class ClusterMember implements OtherNodes {
             users,
             clock,
             config.get(StorageSettings.DATABASES),
-            new NetworkConfig(config)::requestLimits,
+            new NetworkConfig(config).requestLimits(),
             routing);
     bus.start(node, base.store());
     node.start();

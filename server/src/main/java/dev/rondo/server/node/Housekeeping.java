@@ -4,6 +4,7 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,15 +41,14 @@ final class Housekeeping implements AutoCloseable {
 
   /** Starts, with further tasks to repeat. */
   void start(Runnable... tasks) {
-    repeat(pause::tick);
-    repeat(this::disconnectIdle);
-    List.of(tasks).forEach(this::repeat);
-  }
-
-  private void repeat(Runnable task) {
+    List<Runnable> all = new ArrayList<>(List.of(pause::tick, this::disconnectIdle));
+    all.addAll(List.of(tasks));
     var unused =
         thread.scheduleAtFixedRate(
-            () -> runSafely(task), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+            () -> all.forEach(Housekeeping::runSafely),
+            PERIOD_MILLIS,
+            PERIOD_MILLIS,
+            TimeUnit.MILLISECONDS);
   }
 
   /** Runs a task once, later; it must be short. */

@@ -6,6 +6,8 @@ import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.OutputBufferLimits.ClientClass;
 import dev.rondo.server.net.PushLimit;
 import dev.rondo.server.session.Session;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** The limits of clients and threads, from the current settings. Thread-safe. */
 final class NetworkConfig {
@@ -26,11 +28,22 @@ final class NetworkConfig {
         : Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
   }
 
-  /** How large a request may be. */
-  RequestLimits requestLimits() {
-    return RequestLimits.DEFAULT
-        .withMaxBulkBytes(config.get(NetworkSettings.PROTO_MAX_BULK_LEN))
-        .withMaxRequestBytes(config.get(NetworkSettings.CLIENT_QUERY_BUFFER_LIMIT));
+  /**
+   * How large a request may be. Asked for each argument, so it is computed when a setting changes.
+   */
+  Supplier<RequestLimits> requestLimits() {
+    AtomicReference<RequestLimits> limits =
+        new AtomicReference<>(
+            RequestLimits.DEFAULT
+                .withMaxBulkBytes(config.get(NetworkSettings.PROTO_MAX_BULK_LEN))
+                .withMaxRequestBytes(config.get(NetworkSettings.CLIENT_QUERY_BUFFER_LIMIT)));
+    config.onChange(
+        NetworkSettings.PROTO_MAX_BULK_LEN,
+        bytes -> limits.updateAndGet(old -> old.withMaxBulkBytes(bytes)));
+    config.onChange(
+        NetworkSettings.CLIENT_QUERY_BUFFER_LIMIT,
+        bytes -> limits.updateAndGet(old -> old.withMaxRequestBytes(bytes)));
+    return limits::get;
   }
 
   /** The output buffer limit for pushed messages. */

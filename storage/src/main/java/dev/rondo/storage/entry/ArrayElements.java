@@ -235,6 +235,15 @@ public final class ArrayElements extends MapElements {
    * @param changed in ascending order
    */
   private Elements with(Collection<Map.Entry<byte[], SingleElement>> changed) {
+    if (changed.size() == 1) { // the usual change of a session, which can share the keys
+      Map.Entry<byte[], SingleElement> only = changed.iterator().next();
+      int place = indexOf(only.getKey());
+      if (place >= 0 && !only.getValue().isEmpty()) {
+        SingleElement[] replaced = Arrays.copyOf(values, values.length);
+        replaced[place] = only.getValue();
+        return new ArrayElements(keys, replaced);
+      }
+    }
     byte[][] newKeys = new byte[keys.length + changed.size()][];
     SingleElement[] newValues = new SingleElement[newKeys.length];
     int from = 0;

@@ -35,6 +35,7 @@ public final class SingleElement implements Elements {
   private final long counter;
   private final long hybridTime;
   private final byte[] value;
+  private final int valueLength;
   private final int siblings;
   private final @Nullable SingleElement earlier;
 
@@ -43,6 +44,7 @@ public final class SingleElement implements Elements {
     this.counter = dot.counter();
     this.hybridTime = dot.hybridTime();
     this.value = value;
+    this.valueLength = value.length;
     this.siblings = siblings;
     this.earlier = earlier;
   }
@@ -118,7 +120,7 @@ public final class SingleElement implements Elements {
   public long weightBytes() {
     long bytes = BYTES;
     for (int i = 0; i < siblings; i++) {
-      bytes += SIBLING_BYTES + value(i).length;
+      bytes += SIBLING_BYTES + sibling(i).valueLength;
     }
     return bytes;
   }

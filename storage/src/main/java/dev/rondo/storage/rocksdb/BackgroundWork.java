@@ -7,9 +7,7 @@ import dev.rondo.storage.store.StoreStatistics;
 
 /** The regular background work of a store, and its figures. */
 final class BackgroundWork {
-  private static final long SWEEP_MILLIS = 100;
-  private static final long COUNT_MILLIS = 100;
-  private static final long SHARE_MILLIS = 100;
+  private static final long TICK_MILLIS = 100;
   private static final long SYNC_MILLIS = 1000;
 
   private static final long DISK_CHECK_MILLIS = 1000;
@@ -31,14 +29,22 @@ final class BackgroundWork {
 
   void start() {
     StoreThreads threads = parts.threads();
-    threads.every(SWEEP_MILLIS, "purging expired entries", sweeper::tick);
-    threads.every(COUNT_MILLIS, "counting rows", slotCounter::tick);
-    threads.every(SHARE_MILLIS, "sharing the memory for rows", parts::shareMemory);
+    threads.every(TICK_MILLIS, "sweeping and counting rows", this::tick);
     threads.every(SYNC_MILLIS, "forcing the log to disk", this::syncLog);
     threads.every(DISK_CHECK_MILLIS, "checking the free disk space", parts.guard()::check);
     threads.every(RETRY_MILLIS, "writing the log again", parts.commits()::tryAgain);
     threads.every(PURGE_MILLIS, "purging flushed databases", purger::purge);
     threads.every(RECHECK_MILLIS, "reading unreadable rows again", this::readAgain);
+  }
+
+  /** One timer for all frequent work: waking a thread costs an idle node more than the work. */
+  private void tick() {
+    parts.shareMemory();
+    try {
+      sweeper.tick();
+    } finally {
+      slotCounter.tick();
+    }
   }
 
   /** With ALWAYS, only changes from before that setting was made still have to be forced. */

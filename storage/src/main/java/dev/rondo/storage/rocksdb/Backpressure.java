@@ -34,13 +34,18 @@ final class Backpressure {
     this.threads = threads;
   }
 
+  /** Whether changes have to wait. */
+  boolean isFull() {
+    return isFull.getAsBoolean();
+  }
+
   /** Parks a change if it has to wait; false when it may continue. */
   boolean park(Task change) {
-    if (!isFull.getAsBoolean()) {
+    if (!isFull()) {
       return false;
     }
     synchronized (parked) {
-      if (!isFull.getAsBoolean()) {
+      if (!isFull()) {
         return false;
       }
       if (tableFailure == null && parked.size() < MAX_PARKED) {
@@ -69,7 +74,7 @@ final class Backpressure {
     StoreException reason =
         StoreException.diskFull("changed rows cannot be written: " + cause.getMessage());
     tableFailure = reason;
-    if (isFull.getAsBoolean()) {
+    if (isFull()) {
       fail(reason);
     }
   }
@@ -84,7 +89,7 @@ final class Backpressure {
    * parked again and ask for another commit.
    */
   void release() {
-    while (!isFull.getAsBoolean()) {
+    while (!isFull()) {
       Task next = poll();
       if (next == null) {
         return;

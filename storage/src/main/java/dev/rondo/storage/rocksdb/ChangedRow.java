@@ -20,6 +20,11 @@ final class ChangedRow {
   private static final int OVERHEAD_BYTES = 160;
 
   private final Key key;
+  private final int keyHash;
+
+  // the links of ChangedRowMap
+  volatile @Nullable ChangedRow nextInBucket;
+  volatile @Nullable ChangedRow nextInSlot;
 
   /** The time under which the expiry index has the table's row. */
   private long tableIndexMillis;
@@ -50,6 +55,7 @@ final class ChangedRow {
    */
   ChangedRow(Key key, StoredRow before, StoredRow row, int nowSecond) {
     this.key = key;
+    this.keyHash = key.hash();
     this.row = row;
     this.lastUseSecond = nowSecond;
     this.wasRead = before.entry().isLoaded() && !before.entry().isTombstone();
@@ -77,6 +83,10 @@ final class ChangedRow {
 
   Key key() {
     return key;
+  }
+
+  boolean isOf(Key other) {
+    return keyHash == other.hash() && key.equals(other);
   }
 
   StoredRow row() {

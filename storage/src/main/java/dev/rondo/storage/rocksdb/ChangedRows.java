@@ -3,11 +3,9 @@ package dev.rondo.storage.rocksdb;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.tree.PageSource;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +13,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +37,7 @@ final class ChangedRows {
 
   /** Rows that changed in one period. */
   static final class Generation {
-    private final AtomicReferenceArray<@Nullable ConcurrentHashMap<Key, ChangedRow>> slots =
-        new AtomicReferenceArray<>(Slots.COUNT);
+    private final ChangedRowMap map = new ChangedRowMap();
 
     private final ExpiryQueue expiries = new ExpiryQueue();
     private final AtomicLong weightBytes = new AtomicLong();
@@ -67,22 +63,13 @@ final class ChangedRows {
     }
 
     @Nullable ChangedRow get(Key physical) {
-      ConcurrentHashMap<Key, ChangedRow> slot = slots.get(physical.slot());
-      return slot == null ? null : slot.get(physical);
-    }
-
-    private ConcurrentHashMap<Key, ChangedRow> slot(int slot) {
-      ConcurrentHashMap<Key, ChangedRow> rowsOfSlot = slots.get(slot);
-      if (rowsOfSlot == null) {
-        slots.compareAndSet(slot, null, new ConcurrentHashMap<>(4));
-        rowsOfSlot = slots.get(slot);
-      }
-      return Objects.requireNonNull(rowsOfSlot);
+      return map.get(physical);
     }
 
     private void remove(Key physical) {
-      ChangedRow row = slot(physical.slot()).remove(physical);
+      ChangedRow row = get(physical);
       if (row != null) {
+        map.remove(row);
         rows.decrementAndGet();
         weightBytes.addAndGet(-row.weightBytes());
       }
@@ -90,13 +77,12 @@ final class ChangedRows {
 
     /** The rows of a slot, in no order. */
     Collection<ChangedRow> inSlot(int slot) {
-      ConcurrentHashMap<Key, ChangedRow> rowsOfSlot = slots.get(slot);
-      return rowsOfSlot == null ? List.of() : rowsOfSlot.values();
+      return map.inSlot(slot);
     }
 
     /** The rows of a slot in the order of the table. */
     List<ChangedRow> ordered(int slot) {
-      List<ChangedRow> ordered = new ArrayList<>(inSlot(slot));
+      List<ChangedRow> ordered = map.inSlot(slot);
       ordered.sort(Comparator.comparing(ChangedRow::key, RowKey.ORDER_IN_SLOT));
       return ordered;
     }
@@ -192,12 +178,11 @@ final class ChangedRows {
    */
   void show(RowChange change) {
     Generation generation = current;
-    ConcurrentHashMap<Key, ChangedRow> slot = generation.slot(change.key().slot());
-    ChangedRow row = slot.get(change.key());
+    ChangedRow row = generation.get(change.key());
     int now = nowSecond();
     if (row == null) {
       row = new ChangedRow(change.key(), change.before(), change.after(), now);
-      slot.put(change.key(), row);
+      generation.map.add(row);
       change.isFirst(true);
       generation.rows.incrementAndGet();
       generation.weightBytes.addAndGet(row.weightBytes());

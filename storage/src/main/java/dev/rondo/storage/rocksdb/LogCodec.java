@@ -75,10 +75,8 @@ final class LogCodec {
         int size = EntryCodec.sizeOfStored(row);
         EntryCodec.encodeStored(row, record(PUT, key, size, into));
       }
-      case DELTA -> {
-        int size = EntryDeltaCodec.sizeOf(change.delta());
-        EntryDeltaCodec.encode(change.delta(), record(DELTA, key, size, into));
-      }
+      case DELTA ->
+          EntryDeltaCodec.encode(change.delta(), record(DELTA, key, change.deltaBytes(), into));
       case ATTACH -> {
         StoredRow row = StoredRow.of(change.after().entry());
         EntryCodec.encodeStored(row, record(ATTACH, key, EntryCodec.sizeOfStored(row), into));

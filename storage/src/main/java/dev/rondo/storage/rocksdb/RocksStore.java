@@ -99,8 +99,9 @@ public final class RocksStore implements Store {
     if (failsClosed(done)) {
       return;
     }
-    complete(
-        done, () -> rows.readInMemory(key, needsElements), readOnThread(key, needsElements, done));
+    if (!completes(done, () -> rows.readInMemory(key, needsElements))) {
+      threads.execute(readOnThread(key, needsElements, done));
+    }
   }
 
   @Override
@@ -259,31 +260,29 @@ public final class RocksStore implements Store {
     if (failsClosed(done)) {
       return;
     }
-    StoreThreads.Task task = changeOnThread(done, anywhere);
     if (rows.isHeldExclusively()) {
-      threads.execute(task);
-    } else if (backpressure.park(task)) {
+      threads.execute(changeOnThread(done, anywhere));
+    } else if (backpressure.isFull() && backpressure.park(changeOnThread(done, anywhere))) {
       parts.commits().commitSoon();
-    } else {
-      complete(done, inMemory, task);
+    } else if (!completes(done, inMemory)) {
+      threads.execute(changeOnThread(done, anywhere));
     }
   }
 
-  /** Completes on this thread if the attempt has a result, otherwise uses a thread of the store. */
-  private <T extends @Nullable Object> void complete(
-      Completion<T> done, Attempt<T> inMemory, StoreThreads.Task otherwise) {
+  /** Completes on this thread if the attempt has a result or fails; false if the disk is needed. */
+  private static <T extends @Nullable Object> boolean completes(
+      Completion<T> done, Attempt<T> inMemory) {
     Result<T> result;
     try {
       result = inMemory.run();
     } catch (RuntimeException | Error e) {
       done.failure(e);
-      return;
+      return true;
     }
-    if (result == null) {
-      threads.execute(otherwise);
-    } else {
+    if (result != null) {
       done.success(result.value());
     }
+    return result != null;
   }
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments

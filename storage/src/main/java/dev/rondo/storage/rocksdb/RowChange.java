@@ -44,6 +44,7 @@ final class RowChange implements BatchOperation {
   private final @Nullable Entry entry;
   private final @Nullable EntryDelta delta;
   private @Nullable TreeMove move;
+  private final int deltaBytes;
 
   /** Whether the generation of changed rows that has this had no change of the row before. */
   private boolean first;
@@ -64,6 +65,7 @@ final class RowChange implements BatchOperation {
     this.kind = kind;
     this.entry = entry;
     this.delta = delta;
+    this.deltaBytes = delta == null ? 0 : EntryDeltaCodec.sizeOf(delta);
   }
 
   /**
@@ -173,6 +175,11 @@ final class RowChange implements BatchOperation {
     return Objects.requireNonNull(delta);
   }
 
+  /** The length of the encoded {@link #delta}. */
+  int deltaBytes() {
+    return deltaBytes;
+  }
+
   boolean isFirst() {
     return first;
   }
@@ -231,8 +238,8 @@ final class RowChange implements BatchOperation {
     long bytes = 64L + key.bytes().length;
     return switch (kind) {
       case PUT -> bytes + after.entry().elements().weightBytes();
-      case DELTA -> bytes + EntryDeltaCodec.sizeOf(delta());
       case MOVE -> bytes + move().source().bytes().length;
+      case DELTA -> bytes + deltaBytes;
       case ATTACH, REMOVE, REINDEX -> bytes;
     };
   }

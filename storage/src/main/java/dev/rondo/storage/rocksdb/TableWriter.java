@@ -151,7 +151,8 @@ final class TableWriter implements AutoCloseable {
   private boolean awaitDue() {
     wakeLock.lock();
     try {
-      long pauseNanos = failing ? RETRY_NANOS : 0;
+      // rows from the log wait, too: the rest of the start needs the processors
+      long pauseNanos = failing || wasRead ? RETRY_NANOS : 0;
       while (!closing && pauseNanos > 0) {
         pauseNanos = wake.awaitNanos(pauseNanos);
       }
