@@ -185,8 +185,8 @@ public final class RondoProcess extends ServerProcess {
   List<String> commandLine() {
     List<String> line = new ArrayList<>(prefix);
     line.add(java());
-    line.add("-Dio.netty.leakDetection.level=advanced");
     line.addAll(jvmOptions);
+    line.add("-Dio.netty.leakDetection.level=advanced");
     line.addAll(List.of("-cp", lib.resolve("*").toString(), MAIN, "server"));
     line.addAll(List.of("--port", "0", "--dir", dataDirectory().toString()));
     line.addAll(options);

@@ -42,7 +42,7 @@ final class JvmOptionsCommand implements Callable<Integer> {
     List<String> settings = arguments.stream().filter(argument -> !argument.equals(HELP)).toList();
     Config config = new ConfigSources(environment, settings).resolve();
     MemoryPlan plan = MemoryPlan.of(config, ProcessProbe.machineBytes());
-    List<String> options = new ArrayList<>(JvmOptions.of(plan, Runtime.version().feature()));
+    List<String> options = new ArrayList<>(JvmOptions.of(plan, JvmFeatures.detect(environment)));
     if (ServerCommand.needsBackground(config, Systemd.of(config, environment))) {
       options.add("-D" + ServerCommand.IN_BACKGROUND + "=true");
     }

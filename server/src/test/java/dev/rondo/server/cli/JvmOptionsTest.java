@@ -3,14 +3,34 @@ package dev.rondo.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.config.MemoryPlan;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class JvmOptionsTest {
   private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
 
+  private static JvmFeatures plain(int release) {
+    return new JvmFeatures(release, false, false, false);
+  }
+
+  @Test
+  void collectsLargeHeapsConcurrently() {
+    JvmFeatures java = new JvmFeatures(17, true, true, false);
+    assertThat(JvmOptions.of(PLAN, java))
+        .contains("-XX:+UseShenandoahGC", "-XX:+UseTransparentHugePages")
+        .doesNotContain("-XX:+UseG1GC");
+    assertThat(JvmOptions.of(MemoryPlan.of(1L << 30), java)).contains("-XX:+UseG1GC");
+  }
+
+  @Test
+  void leavesTheCollectorToAnOperatorWhoNamesOne() {
+    JvmFeatures java = JvmFeatures.detect(Map.of("RONDO_JAVA_OPTS", "-Xss1m -XX:+UseG1GC"));
+    assertThat(JvmOptions.of(PLAN, java)).noneMatch(option -> option.endsWith("GC"));
+  }
+
   @Test
   void boundsEveryKindOfMemory() {
-    assertThat(JvmOptions.of(PLAN, 17))
+    assertThat(JvmOptions.of(PLAN, plain(17)))
         .containsExactly(
             "-Xmx2057m",
             "-XX:MaxDirectMemorySize=256m",
@@ -19,6 +39,7 @@ class JvmOptionsTest {
             "-XX:ReservedCodeCacheSize=64m",
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=50",
+            "-Dio.netty.leakDetection.level=disabled",
             "-XX:+PerfDisableSharedMem",
             "-XX:+ExitOnOutOfMemoryError",
             "-Dsun.net.httpserver.maxReqTime=10",
@@ -27,9 +48,9 @@ class JvmOptionsTest {
 
   @Test
   void allowsNativeAccessWhereTheJvmAsksForIt() {
-    assertThat(JvmOptions.of(PLAN, 21)).doesNotContain("--enable-native-access=ALL-UNNAMED");
-    assertThat(JvmOptions.of(PLAN, 22)).contains("--enable-native-access=ALL-UNNAMED");
-    assertThat(JvmOptions.of(PLAN, 25))
+    assertThat(JvmOptions.of(PLAN, plain(21))).doesNotContain("--enable-native-access=ALL-UNNAMED");
+    assertThat(JvmOptions.of(PLAN, plain(22))).contains("--enable-native-access=ALL-UNNAMED");
+    assertThat(JvmOptions.of(PLAN, plain(25)))
         .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
   }
 }

@@ -85,13 +85,17 @@ final class RocksOptions implements AutoCloseable {
   }
 
   private static ColumnFamilyOptions commonOptions(long memtableBytes) {
+    // with much memory a generation of changed rows fills several files, of which a read needs one
+    int files = memtableBytes == MEMTABLE_BYTES ? 2 * LEVEL_0_FILES : LEVEL_0_FILES;
     return new ColumnFamilyOptions()
         .setCompactionStyle(CompactionStyle.LEVEL)
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         // overwritten sessions are removed in the first level: a level twice as wide rewrites less
-        .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
-        .setMaxBytesForLevelBase(LEVEL_0_FILES * memtableBytes)
+        .setLevel0FileNumCompactionTrigger(files)
+        .setLevel0SlowdownWritesTrigger(files + 12)
+        .setLevel0StopWritesTrigger(files + 28)
+        .setMaxBytesForLevelBase(files * memtableBytes)
         .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(4)
         .setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES, memtableBytes / 8))
