@@ -159,14 +159,16 @@ public final class Merges {
    */
   public void merge(Key key, EntryDelta delta, Completion<Boolean> done) {
     replica.observe(delta.latestHybridTime());
+    RowWrite<Boolean> write = RowWrite.ofMerge(deltaMerge(key, delta), clock.millis(), false);
     start(
         key,
-        RowWrite.ofMerge(deltaMerge(key, delta), clock.millis(), false),
+        write,
         Completions.map(
             done,
             merged -> {
-              if (merged) {
-                recent.add(key, delta, Long.MAX_VALUE);
+              Entry written = write.written();
+              if (written != null) {
+                recent.add(key, delta, written.elements().weightBytes());
               }
               return merged;
             }));

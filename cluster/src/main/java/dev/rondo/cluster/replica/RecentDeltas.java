@@ -39,7 +39,7 @@ public final class RecentDeltas {
   /**
    * An entry of this node has changed.
    *
-   * @param entryBytes the size of the entry; {@link Long#MAX_VALUE} if it is not known
+   * @param entryBytes the size of the entry
    */
   public void add(Key key, EntryDelta delta, long entryBytes) {
     if (entryBytes < MIN_ENTRY_BYTES) {

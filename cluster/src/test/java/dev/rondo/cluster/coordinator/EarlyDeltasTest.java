@@ -79,6 +79,7 @@ class EarlyDeltasTest {
       write(service, 2, delta(versions, 0));
       assertThat(replies).hasSize(5);
       assertThat(replies).allMatch(reply -> status(reply) == Message.Status.OK);
+      assertThat(peers.replica.recent().has(KEY)).as("a small entry is sent whole").isFalse();
     }
   }
 

@@ -38,7 +38,9 @@ public final class HybridClock {
 
   /** All later times will be later than this one, which came from another node or from the disk. */
   public void observe(long hybridTime) {
-    last.accumulateAndGet(hybridTime, Math::max);
+    if (hybridTime > last.get()) {
+      last.accumulateAndGet(hybridTime, Math::max);
+    }
   }
 
   /** The wall clock part of a reading, in milliseconds since 1970. */
