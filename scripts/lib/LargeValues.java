@@ -1,6 +1,12 @@
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.rondo.server.command.LazyList;
+import dev.rondo.server.rdb.RdbPayload;
+import dev.rondo.server.rdb.RestoredValue;
+import dev.rondo.server.rdb.RestoredValue.HashValue;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.stream.StreamFigures;
+import dev.rondo.storage.stream.StreamId;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -12,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Measures one column of scripts/bench-collections. Arguments: port, elements, batches, requests.
+ * Measures one column of scripts/bench-collections. Arguments: kind of server, port, elements, batches, requests.
  * Prints lines of "what|target|result".
  */
 public final class LargeValues {
@@ -29,7 +36,11 @@ public final class LargeValues {
   private static final int RENAMED_FIELDS = 300_000;
   private static final int WARM_UP_BATCHES = 10;
 
+  /** Larger collections are made by RESTORE, which is quicker, except in a cluster. */
+  private static final int MAX_ADDED = 1_000_000;
+
   private final Random random = new Random(1);
+  private final boolean isCluster;
   private final int port;
   private final int large;
   private final int batches;
@@ -40,7 +51,8 @@ public final class LargeValues {
     void run() throws IOException;
   }
 
-  private LargeValues(int[] arguments) throws IOException {
+  private LargeValues(boolean isCluster, int[] arguments) throws IOException {
+ this.isCluster = isCluster;
     port = arguments[0];
     large = arguments[1];
     batches = arguments[2];
@@ -50,7 +62,7 @@ public final class LargeValues {
 
   public static void main(String[] arguments) throws Exception {
     Locale.setDefault(Locale.ROOT);
-    new LargeValues(Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray()).run();
+    new LargeValues(arguments[0].equals("cluster"), Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray()).run();
   }
 
   private void run() throws Exception {
@@ -91,10 +103,34 @@ public final class LargeValues {
     long[] order = IntStream.range(0, size)
         .mapToLong(i -> MapElements.hashOf(element(i).getBytes(ISO_8859_1)) << 31 | i).sorted().toArray();
     long began = System.nanoTime();
+    IntFunction<String> elements = i -> element((int) order[i] & Integer.MAX_VALUE);
+    if (size > MAX_ADDED && !isCluster) {
+      byte[] payload = new RdbPayload().dump(value(command, size, elements));
+      client.restore(key, payload);
+    } else {
+      add(command, key, size, elements);
+    }
+    System.err.printf("filled %s in %.1f s%n", key, (System.nanoTime() - began) / 1e9);
+  }
+
+  private static byte[] bytes(String text) { return text.getBytes(ISO_8859_1); }
+
+  private static RestoredValue value(String command, int size, IntFunction<String> elements) {
+    List<byte[]> names = new LazyList<>(size, i -> bytes(elements.apply(i)));
+    List<byte[]> field = List.of(bytes("field"), bytes("value"));
+    return switch (command) {
+      case "HSET" -> new HashValue(new LazyList<>(size, i -> new HashValue.Field(names.get(i), field.get(1), Long.MAX_VALUE)));
+      case "ZADD" -> new RestoredValue.SortedSetValue(new LazyList<>(size, i -> Map.entry(names.get(i), (double) i)));
+      case "XADD" -> new RestoredValue.StreamValue(new LazyList<>(size, i -> Map.entry(new StreamId(i + 1, 0), field)), new StreamFigures(new StreamId(size, 0), size, StreamId.MIN), List.of());
+      default -> new RestoredValue.ListValue(names);
+    };
+  }
+
+  private void add(String command, String key, int size, IntFunction<String> elements) throws IOException {
     for (int from = 0; from < size; from += AT_ONCE) {
       List<String> parts = new ArrayList<>();
       for (int i = from; i < Math.min(size, from + AT_ONCE); i++) {
-        String element = element((int) order[i] & Integer.MAX_VALUE);
+        String element = elements.apply(i);
         parts.add(switch (command) {
           case "HSET" -> element + " value";
           case "ZADD" -> i + " " + element;
@@ -110,7 +146,6 @@ public final class LargeValues {
         client.call(command + " " + key + " " + String.join(" ", parts));
       }
     }
-    System.err.printf("filled %s in %.1f s%n", key, (System.nanoTime() - began) / 1e9);
   }
 
   private void growth(String command, IntFunction<String> arguments) throws IOException {
@@ -232,10 +267,21 @@ public final class LargeValues {
           out.write(("$" + word.length() + "\r\n" + word + "\r\n").getBytes(ISO_8859_1));
         }
       }
+      return await(commands.length);
+    }
+
+    void restore(String key, byte[] payload) throws IOException {
+      out.write(bytes("*4\r\n$7\r\nRESTORE\r\n$%d\r\n%s\r\n$1\r\n0\r\n$%d\r\n".formatted(key.length(), key, payload.length)));
+      out.write(payload);
+      out.write(bytes("\r\n"));
+      await(1);
+    }
+
+    private long await(int replies) throws IOException {
       long began = System.nanoTime();
       out.flush();
       StringBuilder line = new StringBuilder();
-      for (long missing = commands.length; missing > 0; missing--) {
+      for (long missing = replies; missing > 0; missing--) {
         readLine(line);
         char type = line.charAt(0);
         if (type == '-') {

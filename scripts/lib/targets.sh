@@ -43,7 +43,7 @@ measure_column() {
     *) die "a column is redis, node or cluster, not $kind" ;;
   esac
   java -XX:+UseSerialGC -cp "${RONDO_LIB:-$lib}/*" "$here/scripts/lib/LargeValues.java" \
-    "$port" "$elements" "$batches" "$requests"
+    "$kind" "$port" "$elements" "$batches" "$requests" | tee >(cat >&2)
   if [ "$kind" = cluster ]; then
     echo "bytes between all nodes for a push of 1 byte|1,024|$(push_bytes "{RPUSH}$elements")"
     echo "suspected nodes|0|$(cat "$work"/cluster/*/log | grep -c 'is suspected')"

@@ -166,7 +166,11 @@ final class RowOperations {
   private <T extends @Nullable Object> @Nullable Result<T> mutate(
       Key key, Mutation<T> mutation, @Nullable Loaded loaded, Disk disk) {
     int stripe = StripedLocks.stripeOf(key);
-    locks.lock(stripe);
+    if (loaded != null) {
+      locks.lock(stripe);
+    } else if (!locks.lockSoon(stripe)) {
+      return null;
+    }
     try {
       Key physical = databases.physical(key);
       StoredRow before =
@@ -242,7 +246,12 @@ final class RowOperations {
   private <T extends @Nullable Object> @Nullable Result<T> transact(
       Set<Key> named, StoreTransaction<T> work, Map<Key, Loaded> loaded, boolean diskUnderLock) {
     int[] stripes = StripedLocks.stripesOf(named);
-    locks.lock(stripes);
+    if (!loaded.isEmpty()) {
+      locks.lock(stripes);
+    } else if (!locks.lockSoon(stripes)) {
+      return null;
+    }
+
     try {
       Map<Key, StoredRow> base = new HashMap<>();
       for (Key key : named) {

@@ -3,6 +3,7 @@ package dev.rondo.storage.rocksdb;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -60,6 +61,31 @@ final class StripedLocks {
 
   boolean tryLock(int stripe) {
     return locks[stripe].tryLock();
+  }
+
+  /**
+   * Locks a stripe for an event loop, which must not wait for long work on a large value.
+   *
+   * @return false if another thread holds it for more than a moment
+   */
+  boolean lockSoon(int stripe) {
+    try {
+      return tryLock(stripe) || locks[stripe].tryLock(1, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** The same for ascending stripes: locks all or none. */
+  boolean lockSoon(int[] stripes) {
+    for (int i = 0; i < stripes.length; i++) {
+      if (!lockSoon(stripes[i])) {
+        unlock(Arrays.copyOf(stripes, i));
+        return false;
+      }
+    }
+    return true;
   }
 
   void unlock(int stripe) {

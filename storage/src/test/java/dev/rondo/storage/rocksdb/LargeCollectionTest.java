@@ -123,6 +123,27 @@ class LargeCollectionTest {
   }
 
   @Test
+  void callerDoesNotWaitForLongWorkOnTheSameStripe() {
+    CompletableFuture<Boolean> changed = new CompletableFuture<>();
+    CompletableFuture<Boolean> transacted = new CompletableFuture<>();
+    Runnable caller =
+        () -> {
+          store.store.mutate(
+              KEY, store.setting(bytes("v"), Entry.NO_EXPIRY), TestStore.completing(changed));
+          store.store.transact(List.of(KEY), rows -> true, TestStore.completing(transacted));
+        };
+    store.transact(
+        List.of(KEY),
+        rows -> {
+          TestStore.await(CompletableFuture.runAsync(caller));
+          assertThat(changed).isNotDone();
+          return true;
+        });
+    TestStore.await(CompletableFuture.allOf(changed, transacted));
+    assertThat(store.get(KEY)).isEqualTo("v");
+  }
+
+  @Test
   void survivesARestart() throws IOException {
     put(KEY, 0, MEMBERS);
     put(KEY, 77, 78);
