@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Measures one column of scripts/bench-collections. Arguments: kind of server, port, elements, batches, requests.
- * Prints lines of "what|target|result".
+ * Measures one column of scripts/bench-collections. Arguments: kind of server, port, elements,
+ * batches, requests. Prints lines of "what|target|result".
  */
 public final class LargeValues {
   private static final int SMALL = 1000;
@@ -37,7 +37,7 @@ public final class LargeValues {
   private static final int WARM_UP_BATCHES = 10;
 
   /** Larger collections are made by RESTORE, which is quicker, except in a cluster. */
-  private static final int MAX_ADDED = 1_000_000;
+  private static final int MAX_ADDED = 100_000;
 
   private final Random random = new Random(1);
   private final boolean isCluster;
@@ -52,7 +52,7 @@ public final class LargeValues {
   }
 
   private LargeValues(boolean isCluster, int[] arguments) throws IOException {
- this.isCluster = isCluster;
+    this.isCluster = isCluster;
     port = arguments[0];
     large = arguments[1];
     batches = arguments[2];
@@ -62,7 +62,10 @@ public final class LargeValues {
 
   public static void main(String[] arguments) throws Exception {
     Locale.setDefault(Locale.ROOT);
-    new LargeValues(arguments[0].equals("cluster"), Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray()).run();
+    new LargeValues(
+            arguments[0].equals("cluster"),
+            Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray())
+        .run();
   }
 
   private void run() throws Exception {
@@ -80,13 +83,16 @@ public final class LargeValues {
     Work pings = () -> client.call("PING");
     bystander(pings); // warms up
     beside("PINGs", pings);
-    beside("HSETs", () -> client.call("HSET %s %s x".formatted(hash, element(random.nextInt(large)))));
+    beside(
+        "HSETs", () -> client.call("HSET %s %s x".formatted(hash, element(random.nextInt(large)))));
     beside("HGETALL", () -> client.call("HGETALL " + hash));
     beside("DUMP", () -> client.call("DUMP " + hash));
-    beside("COPY and DEL", () -> {
-      client.call("COPY " + hash + " copy");
-      client.call("DEL copy");
-    });
+    beside(
+        "COPY and DEL",
+        () -> {
+          client.call("COPY " + hash + " copy");
+          client.call("DEL copy");
+        });
   }
 
   /** Both sizes are in one slot, so that their requests take the same way through a cluster. */
@@ -100,8 +106,11 @@ public final class LargeValues {
 
   /** Adds elements in the order in which Rondo stores them, which only shortens the wait. */
   private void fill(String command, String key, int size) throws IOException {
-    long[] order = IntStream.range(0, size)
-        .mapToLong(i -> MapElements.hashOf(element(i).getBytes(ISO_8859_1)) << 31 | i).sorted().toArray();
+    long[] order =
+        IntStream.range(0, size)
+            .mapToLong(i -> MapElements.hashOf(element(i).getBytes(ISO_8859_1)) << 31 | i)
+            .sorted()
+            .toArray();
     long began = System.nanoTime();
     IntFunction<String> elements = i -> element((int) order[i] & Integer.MAX_VALUE);
     if (size > MAX_ADDED && !isCluster) {
@@ -113,30 +122,43 @@ public final class LargeValues {
     System.err.printf("filled %s in %.1f s%n", key, (System.nanoTime() - began) / 1e9);
   }
 
-  private static byte[] bytes(String text) { return text.getBytes(ISO_8859_1); }
+  private static byte[] bytes(String text) {
+    return text.getBytes(ISO_8859_1);
+  }
 
   private static RestoredValue value(String command, int size, IntFunction<String> elements) {
     List<byte[]> names = new LazyList<>(size, i -> bytes(elements.apply(i)));
     List<byte[]> field = List.of(bytes("field"), bytes("value"));
     return switch (command) {
-      case "HSET" -> new HashValue(new LazyList<>(size, i -> new HashValue.Field(names.get(i), field.get(1), Long.MAX_VALUE)));
-      case "ZADD" -> new RestoredValue.SortedSetValue(new LazyList<>(size, i -> Map.entry(names.get(i), (double) i)));
-      case "XADD" -> new RestoredValue.StreamValue(new LazyList<>(size, i -> Map.entry(new StreamId(i + 1, 0), field)), new StreamFigures(new StreamId(size, 0), size, StreamId.MIN), List.of());
+      case "HSET" ->
+          new HashValue(
+              new LazyList<>(
+                  size, i -> new HashValue.Field(names.get(i), field.get(1), Long.MAX_VALUE)));
+      case "ZADD" ->
+          new RestoredValue.SortedSetValue(
+              new LazyList<>(size, i -> Map.entry(names.get(i), (double) i)));
+      case "XADD" ->
+          new RestoredValue.StreamValue(
+              new LazyList<>(size, i -> Map.entry(new StreamId(i + 1, 0), field)),
+              new StreamFigures(new StreamId(size, 0), size, StreamId.MIN),
+              List.of());
       default -> new RestoredValue.ListValue(names);
     };
   }
 
-  private void add(String command, String key, int size, IntFunction<String> elements) throws IOException {
+  private void add(String command, String key, int size, IntFunction<String> elements)
+      throws IOException {
     for (int from = 0; from < size; from += AT_ONCE) {
       List<String> parts = new ArrayList<>();
       for (int i = from; i < Math.min(size, from + AT_ONCE); i++) {
         String element = elements.apply(i);
-        parts.add(switch (command) {
-          case "HSET" -> element + " value";
-          case "ZADD" -> i + " " + element;
-          case "XADD" -> "XADD " + key + " * field value";
-          default -> element;
-        });
+        parts.add(
+            switch (command) {
+              case "HSET" -> element + " value";
+              case "ZADD" -> i + " " + element;
+              case "XADD" -> "XADD " + key + " * field value";
+              default -> element;
+            });
       }
       if (command.equals("XADD")) {
         parts.add(0, "MULTI");
@@ -155,7 +177,9 @@ public final class LargeValues {
   }
 
   /** The sizes take turns, so that other work of the machine delays both. */
-  private void compare(String command, String sizes, int small, int big, IntFunction<String> arguments) throws IOException {
+  private void compare(
+      String command, String sizes, int small, int big, IntFunction<String> arguments)
+      throws IOException {
     double[] ofSmall = new double[batches];
     double[] ofBig = new double[batches];
     double[] ratios = new double[batches];
@@ -165,10 +189,13 @@ public final class LargeValues {
       ofBig[i] = micros(command, big, arguments);
       ratios[i] = ofBig[i] / ofSmall[i];
     }
-    System.out.printf("%s, %s|3 times|%.0f / %.0f us: %s%n", command, sizes, median(ofSmall), median(ofBig), withSpread(ratios));
+    System.out.printf(
+        "%s, %s|3 times|%.0f / %.0f us: %s%n",
+        command, sizes, median(ofSmall), median(ofBig), withSpread(ratios));
   }
 
-  private double micros(String command, int size, IntFunction<String> arguments) throws IOException {
+  private double micros(String command, int size, IntFunction<String> arguments)
+      throws IOException {
     String key = key(command, size);
     double[] times = new double[requests];
     for (int i = 0; i < requests; i++) {
@@ -203,15 +230,19 @@ public final class LargeValues {
   /** Repeats work for at least two seconds while another client reads and writes small keys. */
   private String bystander(Work work) throws Exception {
     AtomicBoolean ended = new AtomicBoolean();
-    FutureTask<long[]> other = new FutureTask<>(() -> {
-      LongStream.Builder nanos = LongStream.builder();
-      try (Client second = new Client(port)) {
-        for (int i = 0; !ended.get(); i = (i + 1) % 5000) {
-          nanos.add(second.call("SET small:" + i + " value")).add(second.call("GET small:" + i));
-        }
-      }
-      return nanos.build().sorted().toArray();
-    });
+    FutureTask<long[]> other =
+        new FutureTask<>(
+            () -> {
+              LongStream.Builder nanos = LongStream.builder();
+              try (Client second = new Client(port)) {
+                for (int i = 0; !ended.get(); i = (i + 1) % 5000) {
+                  nanos
+                      .add(second.call("SET small:" + i + " value"))
+                      .add(second.call("GET small:" + i));
+                }
+              }
+              return nanos.build().sorted().toArray();
+            });
     new Thread(other).start();
     try {
       for (long began = System.nanoTime(); System.nanoTime() - began < 2e9; ) {
@@ -223,7 +254,8 @@ public final class LargeValues {
       ended.set(true);
     }
     long[] nanos = other.get();
-    return "%.1f ms, longest %.0f".formatted(nanos[(int) (nanos.length * 0.999)] / 1e6, nanos[nanos.length - 1] / 1e6);
+    return "%.1f ms, longest %.0f"
+        .formatted(nanos[(int) (nanos.length * 0.999)] / 1e6, nanos[nanos.length - 1] / 1e6);
   }
 
   private static double median(double[] values) {
@@ -271,7 +303,10 @@ public final class LargeValues {
     }
 
     void restore(String key, byte[] payload) throws IOException {
-      out.write(bytes("*4\r\n$7\r\nRESTORE\r\n$%d\r\n%s\r\n$1\r\n0\r\n$%d\r\n".formatted(key.length(), key, payload.length)));
+      out.write(
+          bytes(
+              "*4\r\n$7\r\nRESTORE\r\n$%d\r\n%s\r\n$1\r\n0\r\n$%d\r\n"
+                  .formatted(key.length(), key, payload.length)));
       out.write(payload);
       out.write(bytes("\r\n"));
       await(1);
