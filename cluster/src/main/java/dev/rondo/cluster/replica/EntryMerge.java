@@ -3,7 +3,6 @@ package dev.rondo.cluster.replica;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.Store;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

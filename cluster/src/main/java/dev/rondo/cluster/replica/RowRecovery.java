@@ -7,7 +7,6 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;
 import java.util.ArrayList;
