@@ -48,7 +48,7 @@ public final class Coordinator implements Keyspace {
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
-  private final Patience patience;
+  private final WaitPolicy waitPolicy;
   private final Reads reads;
   private final Writes writes;
   private final PendingWrites deliveries = new PendingWrites();
@@ -95,10 +95,18 @@ public final class Coordinator implements Keyspace {
     this.availability = new ReplicaAvailability(state, requests, sloppy);
     this.leases = leases;
     this.unconfirmed = unconfirmed;
-    this.patience = new Patience(state, requests, settings.requestTimeoutMillis());
+    this.waitPolicy = new WaitPolicy(state, requests, settings.requestTimeoutMillis());
     this.reads =
         new Reads(
-            state, local, requests, client, availability, leases, unconfirmed, settings, patience);
+            state,
+            local,
+            requests,
+            client,
+            availability,
+            leases,
+            unconfirmed,
+            settings,
+            waitPolicy);
     this.writes =
         new Writes(
             state,
@@ -106,7 +114,7 @@ public final class Coordinator implements Keyspace {
             availability,
             leases,
             new CoordinatorTakeover(state, local, leases, client, reads::read),
-            patience);
+            waitPolicy);
   }
 
   @Override
@@ -116,7 +124,7 @@ public final class Coordinator implements Keyspace {
 
   /** The deadline of a request that begins now. */
   private long deadline() {
-    return patience.deadline();
+    return waitPolicy.deadline();
   }
 
   // Reads.

@@ -33,7 +33,7 @@ final class Reads {
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
   private final ExtraReads extraReads;
-  private final Patience patience;
+  private final WaitPolicy waitPolicy;
 
   Reads(
       ClusterState state,
@@ -44,7 +44,7 @@ final class Reads {
       SlotLeases leases,
       UnconfirmedKeys unconfirmed,
       CoordinatorSettings settings,
-      Patience patience) {
+      WaitPolicy waitPolicy) {
     this.state = state;
     this.local = local;
     this.requests = requests;
@@ -53,7 +53,7 @@ final class Reads {
     this.leases = leases;
     this.unconfirmed = unconfirmed;
     this.extraReads = ExtraReads.of(settings);
-    this.patience = patience;
+    this.waitPolicy = waitPolicy;
   }
 
   /**
@@ -274,8 +274,8 @@ final class Reads {
       ClusterException refusal =
           availability.readers(request.level(), requirement, replicas, candidates);
       if (refusal != null) {
-        if (patience.isWorthWaiting(refusal, replicas, request.deadlineNanos())) {
-          requests.later(Patience.REACH_MILLIS, this::attempt);
+        if (waitPolicy.isWorthWaiting(refusal, replicas, request.deadlineNanos())) {
+          requests.later(WaitPolicy.RECHECK_MILLIS, this::attempt);
         } else {
           done.failure(refusal);
         }

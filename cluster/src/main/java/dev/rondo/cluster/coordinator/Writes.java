@@ -28,7 +28,7 @@ final class Writes {
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
   private final CoordinatorTakeover takeover;
-  private final Patience patience;
+  private final WaitPolicy waitPolicy;
   private final PendingWrites pending = new PendingWrites();
 
   Writes(
@@ -37,13 +37,13 @@ final class Writes {
       ReplicaAvailability availability,
       SlotLeases leases,
       CoordinatorTakeover takeover,
-      Patience patience) {
+      WaitPolicy waitPolicy) {
     this.state = state;
     this.requests = requests;
     this.availability = availability;
     this.leases = leases;
     this.takeover = takeover;
-    this.patience = patience;
+    this.waitPolicy = waitPolicy;
   }
 
   /**
@@ -189,8 +189,8 @@ final class Writes {
     List<NodeId> replicasOfLevel = state.replicasOfLevel(request.level(), replicas);
     ClusterException obstacle = availability.writers(slot, request.level());
     if (obstacle != null) {
-      return patience.isWorthWaiting(obstacle, replicasOfLevel, request.deadlineNanos())
-          ? new Decision.Wait(Patience.REACH_MILLIS, obstacle)
+      return waitPolicy.isWorthWaiting(obstacle, replicasOfLevel, request.deadlineNanos())
+          ? new Decision.Wait(WaitPolicy.RECHECK_MILLIS, obstacle)
           : new Decision.Refuse(obstacle);
     }
     if (!replicas.contains(state.self())) {
@@ -255,9 +255,9 @@ final class Writes {
     ClusterException cutOff = unavailable("most replicas cannot be reached");
     List<NodeId> replicas = state.replicas(slot);
     if (2 * state.live(replicas).size() <= replicas.size()
-        && patience.isWorthWaiting(cutOff, replicas, request.deadlineNanos())) {
+        && waitPolicy.isWorthWaiting(cutOff, replicas, request.deadlineNanos())) {
       // perhaps this node is cut off, and the others serve without it
-      return new Decision.Wait(Patience.REACH_MILLIS, cutOff);
+      return new Decision.Wait(WaitPolicy.RECHECK_MILLIS, cutOff);
     }
     // This node may be returning the lease, or the members have changed since the checks above.
     // A transaction waits even for an overdue lease: two coordinators could each run half of two.

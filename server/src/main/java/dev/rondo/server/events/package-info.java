@@ -4,8 +4,8 @@
  * <p>{@link dev.rondo.server.events.KeyspaceNotifications} receives the events of this node's
  * writes and expiries, and publishes those that {@code notify-keyspace-events} selects: to this
  * node's subscribers, and through {@link dev.rondo.server.events.RemoteSubscribers} to those of
- * other nodes. All replicas notice an expiry; {@link dev.rondo.server.events.ExpiryTurns} decides
- * which of them publishes it.
+ * other nodes. All replicas notice an expiry; {@link
+ * dev.rondo.server.events.ClusterExpiryPublisher} decides which of them publishes it.
  *
  * <p>In this module it may use {@code config} and {@code session}.
  */

@@ -27,7 +27,7 @@ import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.events.ExpiryTurns;
+import dev.rondo.server.events.ClusterExpiryPublisher;
 import dev.rondo.server.events.KeyspaceNotifications;
 import dev.rondo.server.metrics.ClusterMeters;
 import dev.rondo.server.metrics.RepairMeters;
@@ -68,7 +68,7 @@ final class ClusterMember implements OtherNodes {
   private final CatalogExchange libraries;
   private final SharedUsers sharedUsers;
   private final CatalogExchange users;
-  private final ExpiryTurns expiryTurns;
+  private final ClusterExpiryPublisher expiryTurns;
   private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
@@ -111,7 +111,7 @@ final class ClusterMember implements OtherNodes {
     this.users =
         CatalogExchange.ofUsers(state, forwarder, scheduler, base.background(), sharedUsers);
 
-    this.expiryTurns = new ExpiryTurns(state, clock);
+    this.expiryTurns = new ClusterExpiryPublisher(state, clock);
     this.notifications =
         new KeyspaceNotifications(
             clients.subscriptions(), new EventBroadcast(state, forwarder), expiryTurns);
@@ -194,7 +194,7 @@ final class ClusterMember implements OtherNodes {
   public ClusterControl control() {
     return new ClusterControl(
         this::report,
-        new ChangesOfNode(node),
+        new NodeRingChanges(node),
         new RepairControl(node.repair()::status, node.repair()::begin));
   }
 

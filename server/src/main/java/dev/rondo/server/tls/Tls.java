@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encrypts connections, and takes new certificates while the node runs: open connections keep what
- * they began with. Safe on any thread.
+ * Encrypts connections, and reloads certificates while the node runs: open connections keep their
+ * old ones. Thread-safe.
  */
 public final class Tls implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
@@ -77,8 +77,7 @@ public final class Tls implements AutoCloseable {
 
   /**
    * Signs and verifies, which takes a millisecond a handshake: on the event loops, thousands of
-   * clients that reconnect at once would delay those that are connected. Looks after the files,
-   * too.
+   * clients that reconnect at once would hold up those that are connected. Also watches the files.
    */
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "rondo-tls"));
@@ -123,7 +122,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
-  /** Begins to look after the files. */
+  /** Starts watching the files. */
   public void start() {
     var unused =
         thread.scheduleWithFixedDelay(this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
@@ -146,7 +145,7 @@ public final class Tls implements AutoCloseable {
     nextWarning = Instant.MIN;
   }
 
-  /** Looks whether the files have changed, and warns of certificates that expire soon. */
+  /** Checks whether the files have changed, and warns of certificates that expire soon. */
   synchronized void check() {
     try {
       warnOfExpiry(); // first: files that cannot be read make it more urgent
@@ -172,14 +171,14 @@ public final class Tls implements AutoCloseable {
         expiry(next.own().certificate()));
   }
 
-  /** Logs it when it is seen twice: files are replaced one after the other. */
+  /** Logs a problem only when it is seen twice, because files are replaced one after the other. */
   private void reject(String reason) {
     if (!reason.equals(rejection)) {
       rejection = reason;
       rejectionLogged = false;
     } else if (!rejectionLogged) {
       rejectionLogged = true;
-      LOG.error("TLS goes on with the certificates it has: {}", reason);
+      LOG.error("TLS keeps its current certificates: {}", reason);
     }
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts without a server. What real scripts answer is compared with Redis in ScriptTest. */
 class LuaStateTest {
-  /** Answers commands with themselves, and stops when it is told to. */
+  /** Answers commands with themselves, and stops on demand. */
   private static final class EchoHost implements ScriptHost {
     private final List<String> log = new ArrayList<>();
     private @Nullable String interruption;

@@ -93,7 +93,7 @@ public final class SingleElement implements Elements {
     return new Dot(sibling.actor, sibling.counter, sibling.hybridTime);
   }
 
-  /** The bytes of the i-th sibling; not to be changed. */
+  /** The bytes of the i-th sibling; must not be changed. */
   public byte[] value(int i) {
     return sibling(i).value;
   }

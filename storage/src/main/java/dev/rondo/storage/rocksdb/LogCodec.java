@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * Turns what happens to the store into records of the log and back: see {@code storage/FORMAT.md},
- * "Commit log". Pure.
+ * Encodes and decodes the store's operations as log records: see {@code storage/FORMAT.md}, "Commit
+ * log". Pure.
  */
 final class LogCodec {
   private static final byte PUT = 1;
@@ -228,7 +228,7 @@ final class LogCodec {
     return bytes;
   }
 
-  /** What has its length before it. */
+  /** Reads a length-prefixed field. */
   private static ByteBuffer part(ByteBuffer from) {
     int length = from.getInt();
     if (length < 0 || length > from.remaining()) {

@@ -22,12 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes what the log has again, when the store opens after a crash: changed rows, counts, hints.
+ * Replays the commit log when the store opens after a crash: restores changed rows, counts and
+ * hints.
  *
- * <p>The table may have some rows as they were after any of these changes, for a generation may
- * have been written in part. A whole entry or a removal takes the place of whatever is there. A
- * delta is applied if the row is what it was made from, and passed over otherwise: the row has seen
- * it already, or a later record makes it anew. So reading a log twice gives the same as once.
+ * <p>A generation may have been written in part, so the table may already have any of these
+ * changes. A whole entry or a removal replaces the row. A delta is applied only if the row is its
+ * base version. Otherwise the row already includes it, or a later record replaces the row. So
+ * replay is idempotent.
  *
  * <p>A delta needs the row that it changes. Looking up one row after another would take most of a
  * start, so changes wait until there are many, and their rows are read together. The row that a

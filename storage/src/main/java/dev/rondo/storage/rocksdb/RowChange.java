@@ -13,12 +13,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one row: what it was, what it is, and what the log has to know of it. Equal only to
- * itself.
+ * A change of one row: its old state, its new state, and its log record. Compared by identity.
  *
- * <p>The expiry index has at most one row for an entry, at its end or earlier: an end that only
- * moves later, as that of a session in use does, leaves it alone, and the sweeper moves it when it
- * gets there.
+ * <p>The expiry index has at most one row for an entry, at or before its expiry. Extending an
+ * expiry, as for an active session, does not change the index; the sweeper moves the index row when
+ * it reaches it.
  */
 final class RowChange implements BatchOperation {
   /** What the log gets. */
@@ -31,7 +30,7 @@ final class RowChange implements BatchOperation {
     ATTACH,
     /** A {@link TreeMove} to this row. */
     MOVE,
-    /** That the row went. */
+    /** The row's removal. */
     REMOVE,
     /** Nothing: only the row's place in the expiry index is another one. */
     REINDEX
@@ -49,7 +48,7 @@ final class RowChange implements BatchOperation {
   /** Whether the generation of changed rows that has this had no change of the row before. */
   private boolean first;
 
-  /** Whether a later change in the same batch says all that is to be known of the row. */
+  /** Whether a later change in the same batch makes this one's log record unnecessary. */
   private volatile boolean superseded;
 
   private RowChange(
@@ -143,7 +142,7 @@ final class RowChange implements BatchOperation {
     return new RowChange(physical, before, after, Kind.REINDEX, null, null);
   }
 
-  /** The row goes. */
+  /** Removes the row. */
   static RowChange purge(Key physical, StoredRow before) {
     return new RowChange(physical, before, StoredRow.ABSENT, Kind.REMOVE, null, null);
   }
@@ -223,7 +222,7 @@ final class RowChange implements BatchOperation {
     return !row.entry().isTombstone() && row.entry().hasExpiry() ? 1 : 0;
   }
 
-  /** A later change of the row in the same batch says what it is, whatever this one made of it. */
+  /** Marks this change as replaced by a later change of the row in the same batch. */
   void supersede() {
     superseded = true;
   }

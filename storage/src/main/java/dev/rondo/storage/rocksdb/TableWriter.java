@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * generation, each in the order of the keys. The files of the log that have the changes of a
  * generation are deleted when RocksDB has forced its rows to disk.
  *
- * <p>When the disk does not take a generation it is tried again until it does. Its rows stay in
- * memory and its changes in the log meanwhile, and changes wait when the memory for them is full.
+ * <p>A generation that cannot be written is retried until it succeeds. Its rows stay in memory and
+ * its changes in the log meanwhile, and changes wait when the memory for them is full.
  */
 final class TableWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
@@ -32,7 +32,9 @@ final class TableWriter implements AutoCloseable {
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** So often a generation is tried when the store closes; the log has it all the same. */
+  /**
+   * The number of attempts to write a generation when the store closes; the log has it in any case.
+   */
   private static final int MAX_TRIES_AT_CLOSE = 3;
 
   private final RocksFiles files;
@@ -67,7 +69,7 @@ final class TableWriter implements AutoCloseable {
   private List<RowCounts.Of> countsAtEnd = List.of();
   private volatile boolean failing;
 
-  /** Whether rows came from the log when the store opened: it is not to be read again and again. */
+  /** Whether rows came from the log when the store opened: it is not to be read repeatedly. */
   private volatile boolean wasRead;
 
   TableWriter(RocksParts parts, TableLimits limits, Backpressure backpressure) {
@@ -325,7 +327,9 @@ final class TableWriter implements AutoCloseable {
         : row;
   }
 
-  /** Writes what is left if the disk lets it, and ends the thread. Nobody may append any more. */
+  /**
+   * Writes the remaining rows if possible, and ends the thread. No change may be appended any more.
+   */
   @Override
   public void close() {
     wakeLock.lock();

@@ -68,7 +68,7 @@ final class DumpedValue {
             }));
   }
 
-  /** Lets a key hold a value, with this expiry. */
+  /** Stores a value under a key, with this expiry. */
   static <T> Change<T> put(T result, RestoredValue value, long expireAtMillis) {
     if (value instanceof StringValue string) {
       return Change.putString(result, string.bytes(), expireAtMillis);

@@ -98,8 +98,8 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
   }
 
   /**
-   * What the entry shows, of a list all that concurrent pushes left at one position, too; of a
-   * stream what its siblings mean together.
+   * The entry's visible value. For a list that includes concurrent pushes to one position; for a
+   * stream its siblings are merged.
    */
   private static Change<Boolean> copyOf(Entry entry) {
     if (entry.type() == DataType.LIST) {

@@ -5,9 +5,9 @@ import dev.rondo.cluster.NodeId;
 import java.util.List;
 
 /** Whether a request that cannot be served now should wait, because it may succeed soon. */
-final class Patience {
+final class WaitPolicy {
   /** The pause between checks whether enough replicas can be reached. */
-  static final long REACH_MILLIS = 20;
+  static final long RECHECK_MILLIS = 20;
 
   /**
    * How long a request waits for replicas that were live until a moment ago. Most of them return: a
@@ -19,7 +19,7 @@ final class Patience {
   private final Requests requests;
   private final long timeoutMillis;
 
-  Patience(ClusterState state, Requests requests, long timeoutMillis) {
+  WaitPolicy(ClusterState state, Requests requests, long timeoutMillis) {
     this.state = state;
     this.requests = requests;
     this.timeoutMillis = timeoutMillis;

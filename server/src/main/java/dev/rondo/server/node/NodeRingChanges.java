@@ -9,7 +9,7 @@ import dev.rondo.server.command.cluster.RingChanges;
 import org.jspecify.annotations.Nullable;
 
 /** Passes an operator's changes of the ring to the cluster's {@link Node}. */
-record ChangesOfNode(Node node) implements RingChanges {
+record NodeRingChanges(Node node) implements RingChanges {
   @Override
   public ForgetResult forget(NodeId gone) {
     return node.forget(gone);

@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
  * <p>An expired entry may return from a replica that noticed the expiry later, and expire again. So
  * published expiries are remembered for some time, and older ones are not published.
  */
-public final class ExpiryTurns implements ExpiryPublisher {
+public final class ClusterExpiryPublisher implements ExpiryPublisher {
   /** The time before a takeover whose expiries are published again. */
   static final long OVERLAP_MILLIS = 1000;
 
@@ -52,7 +52,7 @@ public final class ExpiryTurns implements ExpiryPublisher {
 
   private record Published(Key key, long endMillis) {}
 
-  public ExpiryTurns(ClusterState state, InstantSource clock) {
+  public ClusterExpiryPublisher(ClusterState state, InstantSource clock) {
     this.state = state;
     this.clock = clock;
     Arrays.fill(oursSinceMillis, NOT_OURS);

@@ -20,14 +20,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-final class ExpiryTurnsTest {
+final class ClusterExpiryPublisherTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId FORMER = new NodeId(2);
   private static final Key KEY = key("k");
 
   private final Set<NodeId> gone = new HashSet<>();
   private long now = 1_000_000;
-  private final ExpiryTurns turns = new ExpiryTurns(new View(), () -> Instant.ofEpochMilli(now));
+  private final ClusterExpiryPublisher turns =
+      new ClusterExpiryPublisher(new View(), () -> Instant.ofEpochMilli(now));
   private final List<Key> toldLater = new ArrayList<>();
 
   /** Every slot's writes are ordered by the former node, and by this one when that is gone. */
@@ -109,7 +110,7 @@ final class ExpiryTurnsTest {
     assertThat(turns.publishesHere(KEY, ended(now))).isTrue();
     assertThat(turns.publishesHere(KEY, ended(now))).isFalse();
     assertThat(turns.publishesHere(KEY, ended(now + 1))).isTrue();
-    now += ExpiryTurns.MEMORY_MILLIS;
+    now += ClusterExpiryPublisher.MEMORY_MILLIS;
     assertThat(turns.publishesHere(KEY, ended(now))).isTrue();
     now += 2;
     assertThat(turns.publishesHere(KEY, ended(now - 1))).isTrue();
@@ -119,13 +120,17 @@ final class ExpiryTurnsTest {
   @Test
   void successorPublishesRecentExpiries() {
     tick();
-    turns.publishesHere(key("long ago"), ended(now - ExpiryTurns.OVERLAP_MILLIS - 1));
-    turns.publishesHere(key("just now"), ended(now - ExpiryTurns.OVERLAP_MILLIS));
+    turns.publishesHere(key("long ago"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS - 1));
+    turns.publishesHere(key("just now"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS));
     takeOver();
     assertThat(toldLater).containsExactly(key("just now"));
-    assertThat(turns.publishesHere(key("just now"), ended(now - ExpiryTurns.OVERLAP_MILLIS)))
+    assertThat(
+            turns.publishesHere(
+                key("just now"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS)))
         .isFalse();
-    assertThat(turns.publishesHere(key("older"), ended(now - ExpiryTurns.OVERLAP_MILLIS - 1)))
+    assertThat(
+            turns.publishesHere(
+                key("older"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS - 1)))
         .isFalse();
     assertThat(turns.publishesHere(key("newer"), ended(now))).isTrue();
   }
@@ -144,17 +149,17 @@ final class ExpiryTurnsTest {
     takeOver();
     long end = now;
     assertThat(turns.publishesHere(KEY, ended(end))).isTrue();
-    now += ExpiryTurns.MEMORY_MILLIS + 1;
+    now += ClusterExpiryPublisher.MEMORY_MILLIS + 1;
     assertThat(turns.publishesHere(KEY, ended(end))).isFalse();
   }
 
   @Test
   void memoryOfExpiriesIsBounded() {
     tick();
-    for (int i = 0; i <= ExpiryTurns.MAX_REMEMBERED; i++) {
+    for (int i = 0; i <= ClusterExpiryPublisher.MAX_REMEMBERED; i++) {
       turns.publishesHere(key("k" + i), ended(now));
     }
     takeOver();
-    assertThat(toldLater).hasSize(ExpiryTurns.MAX_REMEMBERED).doesNotContain(key("k0"));
+    assertThat(toldLater).hasSize(ClusterExpiryPublisher.MAX_REMEMBERED).doesNotContain(key("k0"));
   }
 }
