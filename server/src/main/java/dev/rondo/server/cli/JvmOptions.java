@@ -71,6 +71,8 @@ final class JvmOptions {
     // its control thread would wake an idle node a hundred times a second
     options.add("-XX:+UnlockExperimentalVMOptions");
     options.add("-XX:ShenandoahControlIntervalMax=100");
+    options.add("-XX:ShenandoahControlIntervalMin=10");
+    options.add("-XX:ShenandoahControlIntervalAdjustPeriod=200");
     if (java.hasHugePages()) {
       // Look-ups touch the heap at random. It gets huge pages only if it is mapped in one piece;
       // unlike

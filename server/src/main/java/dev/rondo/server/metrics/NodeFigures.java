@@ -161,15 +161,12 @@ public record NodeFigures(
 
   /** Memory in use: the heap, direct buffers, and RocksDB's caches and buffers. */
   public long usedMemoryBytes() {
-    return usedMemoryBytes(process, store);
-  }
 
-  /** {@link #usedMemoryBytes()} from its parts. */
-  public static long usedMemoryBytes(ProcessFigures process, StoreStatistics store) {
     return process.heapUsedBytes() + process.directBytes() + rocksBytes(store);
   }
 
-  static long rocksBytes(StoreStatistics store) {
+  /** The memory of RocksDB's caches and buffers. */
+  public static long rocksBytes(StoreStatistics store) {
     return store.memtableBytes() + store.blockCacheBytes() + store.tableReaderBytes();
   }
 }

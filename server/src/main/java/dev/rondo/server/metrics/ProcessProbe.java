@@ -75,6 +75,11 @@ public final class ProcessProbe {
         cpu[1]);
   }
 
+  /** The memory in use on the heap and in direct buffers; reads no file. */
+  public long usedBytes() {
+    return memory.getHeapMemoryUsage().getUsed() + directBytes();
+  }
+
   private long directBytes() {
     long tracked =
         pools.stream()

@@ -51,7 +51,7 @@ final class NodeReport {
     server.sampleRates();
     // to ask the system and the store for their memory ten times a second would keep them busy
     if (samples++ % HZ == 0) {
-      server.sampleMemory(NodeFigures.usedMemoryBytes(process.figures(), store.statistics()));
+      server.sampleMemory(process.usedBytes() + NodeFigures.rocksBytes(store.statistics()));
     }
   }
 
