@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
@@ -253,7 +254,15 @@ public final class LargeValues {
     } finally {
       ended.set(true);
     }
-    long[] nanos = other.get();
+    long[] nanos;
+    try {
+      nanos = other.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof ErrorReply error) {
+        return "other client " + error.cell();
+      }
+      throw e;
+    }
     return "%.1f ms, longest %.0f"
         .formatted(nanos[(int) (nanos.length * 0.999)] / 1e6, nanos[nanos.length - 1] / 1e6);
   }

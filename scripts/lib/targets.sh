@@ -16,12 +16,13 @@ bus_bytes() {
     grep -o 'bytes_received:[0-9]*' | awk -F: '{ sum += $2 } END { printf "%.0f\n", sum }'
 }
 
-# Bytes between the nodes for a push of one byte to a list, through the node that causes most.
+# Bytes between the nodes for a push of one byte to a list of 10,000, through the node that causes most.
 push_bytes() {
-  local node before pushes=1000
+  local node before pushes=500
+  seq 10000 | xargs -n 500 redis-cli -p "$port" RPUSH traffic >/dev/null
   for node in 0 1 2; do
     before=$(bus_bytes)
-    redis-benchmark -p $((port + node)) -c 1 -n "$pushes" RPUSH "$1" x >/dev/null
+    redis-benchmark -p $((port + node)) -c 1 -n "$pushes" RPUSH traffic x >/dev/null
     echo $((($(bus_bytes) - before) / pushes))
   done | sort -n | tail -n 1
 }
@@ -39,13 +40,13 @@ measure_column() {
     node) start_rondo --port "$port" "$@" ;;
     cluster)
       command -v ss >/dev/null || die "ss is missing (Debian: apt-get install iproute2)"
-      "$here/scripts/cluster" start 3 --port "$port" --dir "$work/cluster" -- "$@" >&2 ;;
+      "$here/scripts/cluster" start 3 --port "$port" --dir "$work/cluster" -- "$@" >&2
+      echo "bytes between all nodes for a push of 1 byte|1,024|$(push_bytes)" ;;
     *) die "a column is redis, node or cluster, not $kind" ;;
   esac
   java -XX:+UseSerialGC -cp "${RONDO_LIB:-$lib}/*" "$here/scripts/lib/LargeValues.java" \
-    "$kind" "$port" "$elements" "$batches" "$requests" | tee >(cat >&2)
+    "$kind" "$port" "$elements" "$batches" "$requests"
   if [ "$kind" = cluster ]; then
-    echo "bytes between all nodes for a push of 1 byte|1,024|$(push_bytes "{RPUSH}$elements")"
     echo "suspected nodes|0|$(cat "$work"/cluster/*/log | grep -c 'is suspected')"
     "$here/scripts/cluster" stop --dir "$work/cluster" >&2
   else
@@ -63,7 +64,11 @@ print_targets() {
   source "$here/scripts/lib/build.sh"
   build_if_needed
   port=${port:-$(free_port)}
-  for server in $servers; do measure_column "${server%:*}" "${server#*:}" "$@" >"$work/$server"; done
+  for server in $servers; do
+    : >"$work/$server"
+    tail -f --pid=$$ "$work/$server" >&2 & # shows the progress
+    measure_column "${server%:*}" "${server#*:}" "$@" >>"$work/$server"
+  done
   # shellcheck disable=SC2086  # a file for each server
   (cd "$work" && awk -F'|' '
     FNR == 1 { head = head " " FILENAME " |"; rule = rule " --- |"; columns++ }
