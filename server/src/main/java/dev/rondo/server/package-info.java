@@ -9,8 +9,9 @@
  * <p>Around that: {@code session} and {@code consistency} hold what a client has set; {@code
  * config} the settings; {@code metrics} and {@code load} what can be observed; {@code blocking},
  * {@code tracking}, {@code events}, {@code script}, {@code functions}, {@code eviction}, {@code
- * acl}, {@code tls}, {@code migration} and {@code backup} one feature each; {@code cli} the command
- * line; {@code text}, {@code rdb} and {@code lua} algorithms, formats and the script interpreter.
+ * acl}, {@code tls}, {@code migration} and {@code backup} one feature each; {@code shared} the
+ * catalogs that nodes exchange; {@code cli} the command line; {@code text}, {@code rdb} and {@code
+ * lua} algorithms, formats and the script interpreter.
  *
  * <p>This package uses {@code cli} and {@code node}, and no other package uses it.
  */

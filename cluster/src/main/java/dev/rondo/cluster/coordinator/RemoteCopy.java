@@ -146,7 +146,7 @@ public final class RemoteCopy implements RangeSource {
           }
 
           @Override
-          public boolean isPatient() {
+          public boolean retriesUntilDeadline() {
             return state.isLive(node);
           }
         });

@@ -483,7 +483,7 @@ final class ReplicaClient implements RowWriter {
 
       /** A slot has few replicas, so each is needed while it counts as live. */
       @Override
-      public boolean isPatient() {
+      public boolean retriesUntilDeadline() {
         return state.isLive(node);
       }
     };

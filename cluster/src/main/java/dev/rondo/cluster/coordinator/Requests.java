@@ -61,7 +61,7 @@ public final class Requests {
      * Whether a request that could not be sent is repeated until its deadline, because no other
      * node can answer it, instead of failing at once.
      */
-    default boolean isPatient() {
+    default boolean retriesUntilDeadline() {
       return false;
     }
   }
@@ -196,7 +196,7 @@ public final class Requests {
     if (request == null) {
       return;
     }
-    if (request.outcome.isPatient()) {
+    if (request.outcome.retriesUntilDeadline()) {
       request.unsent = true; // handled by the next tick
     } else {
       fail(id, Failure.UNSENT);

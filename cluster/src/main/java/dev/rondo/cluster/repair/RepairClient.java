@@ -223,7 +223,7 @@ final class RepairClient {
 
     /** No other node can answer. */
     @Override
-    public boolean isPatient() {
+    public boolean retriesUntilDeadline() {
       return true;
     }
 

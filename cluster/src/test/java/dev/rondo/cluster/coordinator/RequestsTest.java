@@ -71,7 +71,7 @@ class RequestsTest {
           }
 
           @Override
-          public boolean isPatient() {
+          public boolean retriesUntilDeadline() {
             return patient;
           }
         });

@@ -75,9 +75,8 @@ final class JvmOptions {
     options.add("-XX:ShenandoahControlIntervalAdjustPeriod=200");
     if (java.hasHugePages()) {
       // Look-ups touch the heap at random. It gets huge pages only if it is mapped in one piece;
-      // unlike
-      // -Xms, this share yields to a smaller -Xmx of the operator. Pages take memory when they are
-      // first used.
+      // unlike -Xms, this share yields to a smaller -Xmx of the operator. Pages take memory when
+      // they are first used.
       options.add("-XX:+UseTransparentHugePages");
       options.add("-XX:InitialRAMPercentage=100");
     }
