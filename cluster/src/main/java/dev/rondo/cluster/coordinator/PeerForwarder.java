@@ -55,11 +55,14 @@ public final class PeerForwarder implements Forwarder {
             int left =
                 forward.timeoutMillis()
                     / 2; // Prevents forwarding loops. The sender may have repeated a late command,
-                         // and a third node cannot measure that delay on a new connection. If the
-                         // sender still waits, it sends the command again.
+            // and a third node cannot measure that delay on a new connection. If the
+            // sender still waits, it sends the command again.
             boolean isLate =
                 requests.monotonicMillis() - forward.sentMillis() >= OtherAttempt.LATE_MILLIS;
-            if (cause instanceof MovedException moved && left >= MIN_RELAY_MILLIS && !isLate) {
+            if (cause instanceof MovedException moved
+                && left >= MIN_RELAY_MILLIS
+                && !isLate
+                && state.isLive(moved.coordinator())) {
               forward(
                   moved.coordinator(),
                   forward.command(),
@@ -142,6 +145,7 @@ public final class PeerForwarder implements Forwarder {
       done.failure(overloaded("too many requests wait for node " + to));
       return;
     }
+    boolean wasLive = state.isLive(to);
     requests.send(
         to,
         state.addressOf(to),
@@ -182,6 +186,9 @@ public final class PeerForwarder implements Forwarder {
             }
           }
         });
+    if (wasLive && !state.isLive(to)) {
+      requests.disconnected(to); // the suspicion ended its requests just before this one began
+    }
   }
 
   private static ClusterException refusedBy(NodeId node, Message.ForwardReply reply) {

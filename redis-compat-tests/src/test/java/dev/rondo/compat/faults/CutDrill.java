@@ -103,7 +103,8 @@ final class CutDrill implements AutoCloseable {
     namespaces.cutOff(CUT);
     // A write that is on its way when the cut comes may time out and be applied after it.
     awaitUp(0, NODES - 1);
-    awaitUp(CUT, 1);
+    // It may be catching up itself: connections of the first cut close seconds after its end.
+    Awaitility.await().atMost(LIMIT).until(() -> RondoCluster.upNodes(address(CUT)) <= 1);
     equal("OK", call(0, "AT", "W=1", "SET", "both", "majority").string());
     equal("OK", call(CUT, "AT", "W=1", "SET", "both", "minority").string());
     for (int side : new int[] {0, CUT}) {
