@@ -19,6 +19,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -248,10 +249,14 @@ final class ReplicaClient implements RowWriter {
                 key,
                 deadlineNanos,
                 Completions.of(merged -> end.written(), cause -> end.failed())),
-        Outcome.of(done));
+        Outcome.of(until(deadlineNanos, done)));
   }
 
-  private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
+  /**
+   * A completion that fails at a deadline: a request may share work with others, which have more
+   * time.
+   */
+  Completion<Boolean> until(long deadlineNanos, Completion<Boolean> done) {
     AtomicBoolean ended = new AtomicBoolean();
     Completion<Boolean> once =
         new Completion<>() {
@@ -269,7 +274,13 @@ final class ReplicaClient implements RowWriter {
             }
           }
         };
-    requests.later(MAX_FETCH_MILLIS, () -> once.failure(unavailable()));
+    long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - requests.deadlineIn(0));
+    requests.later(leftMillis, () -> once.failure(unavailable()));
+    return once;
+  }
+
+  private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
+    Completion<Boolean> once = until(requests.deadlineIn(MAX_FETCH_MILLIS), done);
     local.stored(
         key,
         false,
