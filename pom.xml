@@ -46,7 +46,6 @@
     <rondo.test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m</rondo.test.jvm>
 
     <!-- libraries -->
-    <caffeine.version>3.3.1</caffeine.version>
     <jspecify.version>1.0.0</jspecify.version>
     <logback.version>1.5.38</logback.version>
     <luajava.version>4.0.2</luajava.version>
@@ -138,11 +137,6 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.ben-manes.caffeine</groupId>
-        <artifactId>caffeine</artifactId>
-        <version>${caffeine.version}</version>
       </dependency>
       <dependency>
         <!-- reads dump files, and follows a Redis as its replica, for rondo import -->

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Measures one column of scripts/bench-collections. Arguments: kind of server, port, elements,
+ * Measures one column of scripts/bench-collections. Arguments: port, elements,
  * batches, requests. Prints lines of "what|target|result".
  */
 public final class LargeValues {
@@ -37,11 +37,10 @@ public final class LargeValues {
   private static final int RENAMED_FIELDS = 300_000;
   private static final int WARM_UP_BATCHES = 10;
 
-  /** Larger collections are made by RESTORE, which is quicker, except in a cluster. */
+  /** Larger collections are made by RESTORE, which is quicker. */
   private static final int MAX_ADDED = 100_000;
 
   private final Random random = new Random(1);
-  private final boolean isCluster;
   private final int port;
   private final int large;
   private final int batches;
@@ -52,8 +51,7 @@ public final class LargeValues {
     void run() throws IOException;
   }
 
-  private LargeValues(boolean isCluster, int[] arguments) throws IOException {
-    this.isCluster = isCluster;
+  private LargeValues(int[] arguments) throws IOException {
     port = arguments[0];
     large = arguments[1];
     batches = arguments[2];
@@ -63,10 +61,7 @@ public final class LargeValues {
 
   public static void main(String[] arguments) throws Exception {
     Locale.setDefault(Locale.ROOT);
-    new LargeValues(
-            arguments[0].equals("cluster"),
-            Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray())
-        .run();
+    new LargeValues(Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray()).run();
   }
 
   private void run() throws Exception {
@@ -114,7 +109,7 @@ public final class LargeValues {
             .toArray();
     long began = System.nanoTime();
     IntFunction<String> elements = i -> element((int) order[i] & Integer.MAX_VALUE);
-    if (size > MAX_ADDED && !isCluster) {
+    if (size > MAX_ADDED) {
       byte[] payload = new RdbPayload().dump(value(command, size, elements));
       client.restore(key, payload);
     } else {

@@ -45,7 +45,7 @@ measure_column() {
     *) die "a column is redis, node or cluster, not $kind" ;;
   esac
   java -XX:+UseSerialGC -cp "${RONDO_LIB:-$lib}/*" "$here/scripts/lib/LargeValues.java" \
-    "$kind" "$port" "$elements" "$batches" "$requests"
+    "$port" "$elements" "$batches" "$requests"
   if [ "$kind" = cluster ]; then
     echo "suspected nodes|0|$(cat "$work"/cluster/*/log | grep -c 'is suspected')"
     "$here/scripts/cluster" stop --dir "$work/cluster" >&2

@@ -72,4 +72,18 @@ public final class Completions {
       Completion<A> done, Runnable otherwise) {
     return orElseOn(Throwable.class, done, failure -> otherwise.run());
   }
+
+  /** A completion that runs a task first, whatever the outcome. */
+  public static <A extends @Nullable Object> Completion<A> after(
+      Runnable task, Completion<A> done) {
+    return of(
+        value -> {
+          task.run();
+          done.success(value);
+        },
+        cause -> {
+          task.run();
+          done.failure(cause);
+        });
+  }
 }

@@ -7,6 +7,7 @@ import dev.rondo.compat.support.RondoProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ListDirection;
 import redis.clients.jedis.util.SafeEncoder;
 
 /**
@@ -97,6 +99,36 @@ class LargeCollectionsTest {
       try (Jedis jedis = connect(node)) {
         assertThat(jedis.lrange("large:list", 0, -1)).isEqualTo(items);
       }
+    }
+  }
+
+  @Test
+  void longListIsRestoredCopiedAndRenamed() {
+    Random random = new Random(4);
+    List<String> items =
+        IntStream.range(0, 1000)
+            .mapToObj(
+                i -> {
+                  byte[] bytes = new byte[5000];
+                  random.nextBytes(bytes);
+                  return HexFormat.of().formatHex(bytes);
+                })
+            .toList();
+    try (Jedis jedis = connect(1)) {
+      for (int i = 0; i < items.size(); i += 20) {
+        jedis.rpush("built", items.subList(i, i + 20).toArray(String[]::new));
+      }
+      jedis.restore("restored", 900_000, jedis.dump("built"));
+      assertThat(jedis.renamenx("restored", "built")).isZero();
+      assertThat(jedis.copy("restored", "built", true)).isTrue();
+      jedis.rename("built", "{built}same slot");
+      jedis.rename("{built}same slot", "other slot");
+
+      assertThat(jedis.lmove("restored", "taken", ListDirection.RIGHT, ListDirection.LEFT))
+          .isEqualTo(items.get(999));
+      assertThat(jedis.lrange("other slot", 0, -1)).isEqualTo(items);
+      assertThat(jedis.ttl("other slot")).isPositive();
+      assertThat(jedis.del("built", "{built}same slot", "other slot", "restored")).isEqualTo(2);
     }
   }
 

@@ -11,18 +11,21 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -51,6 +54,7 @@ public final class Coordinator implements Keyspace {
   private final WaitPolicy waitPolicy;
   private final Reads reads;
   private final Writes writes;
+  private final CopyDelivery copyDelivery;
   private final PendingWrites deliveries = new PendingWrites();
 
   /** One that works without leases; see the other constructor. */
@@ -95,6 +99,7 @@ public final class Coordinator implements Keyspace {
     this.availability = new ReplicaAvailability(state, requests, sloppy);
     this.leases = leases;
     this.unconfirmed = unconfirmed;
+    this.copyDelivery = new CopyDelivery(state, client, unconfirmed);
     this.waitPolicy = new WaitPolicy(state, requests, settings.requestTimeoutMillis());
     this.reads =
         new Reads(
@@ -123,7 +128,7 @@ public final class Coordinator implements Keyspace {
   }
 
   /** The deadline of a request that begins now. */
-  private long deadline() {
+  long deadline() {
     return waitPolicy.deadline();
   }
 
@@ -263,7 +268,8 @@ public final class Coordinator implements Keyspace {
             work,
             moved,
             deadlineNanos,
-            writes.counted(done))
+            writes.counted(
+                local.claims().repeating(done, () -> transact(keys, consistency, work, done))))
         .start();
   }
 
@@ -432,7 +438,8 @@ public final class Coordinator implements Keyspace {
     };
   }
 
-  private EncodedEntry encoded(Key key, Entry written, @Nullable EntryDelta delta) {
+  /** What the other replicas receive of a write to this node's copy. */
+  EncodedEntry encoded(Key key, Entry written, @Nullable EntryDelta delta) {
     if (delta == null) {
       return EncodedEntry.whole(written, local);
     }
@@ -469,30 +476,103 @@ public final class Coordinator implements Keyspace {
         .start(alreadyAt);
   }
 
-  /** Sends several entries, which this node does not store, to their replicas. */
-  <T extends @Nullable Object> void writeAll(
-      Map<Key, Entry> written, Level level, long deadlineNanos, T result, Completion<T> done) {
-    AllOf<T> all = new AllOf<>(written.size(), result, done);
-    written.forEach(
-        (key, entry) ->
+  /**
+   * Sends the rows of a transaction without a lease to their replicas. Keys that lose contents are
+   * written last: if something fails in between, what was moved exists twice and is not lost.
+   *
+   * @param before the entries that the rows replace
+   * @param areStoredHere whether this node has stored the rows already
+   */
+  void writeAll(
+      Map<Key, EncodedEntry> rows,
+      Map<Key, @Nullable Entry> before,
+      boolean areStoredHere,
+      Level level,
+      long deadlineNanos,
+      Completion<Boolean> done) {
+    NodeId alreadyAt = areStoredHere ? state.self() : null;
+    Map<Key, EncodedEntry> first = new LinkedHashMap<>();
+    Map<Key, EncodedEntry> last = new LinkedHashMap<>();
+    rows.forEach(
+        (key, row) -> (losesContents(before.get(key), row.entry()) ? last : first).put(key, row));
+    writeAll(
+        first,
+        alreadyAt,
+        level,
+        deadlineNanos,
+        Completions.then(done, written -> writeAll(last, alreadyAt, level, deadlineNanos, done)));
+  }
+
+  private void writeAll(
+      Map<Key, EncodedEntry> rows,
+      @Nullable NodeId alreadyAt,
+      Level level,
+      long deadlineNanos,
+      Completion<Boolean> done) {
+    AllOf<Boolean> all = new AllOf<>(rows.size(), true, writes.counted(done));
+    rows.forEach(
+        (key, row) ->
             replicate(
                 client,
                 key,
-                EncodedEntry.whole(entry, local),
+                row,
                 new Writes.Request(List.of(key), null, level, deadlineNanos),
                 null,
                 UnconfirmedKeys.UNTRACKED,
-                null,
+                alreadyAt,
                 all));
   }
 
+  private static boolean losesContents(@Nullable Entry before, Entry after) {
+    return before != null
+        && after.isLoaded()
+        && (after.isTombstone()
+            || after.elements().weightBytes() < before.elements().weightBytes());
+  }
+
+  /** Whether this node is a replica of a key. */
+  boolean isReplicaOf(Key key) {
+    return state.replicas(key.slot()).contains(state.self());
+  }
+
+  /** The replicas that a write of a key needs. */
+  Requirement requirement(Key key, Level level) {
+    return availability.requirement(level, state.placement(key.slot()));
+  }
+
+  @Override
+  public boolean worksInSteps(Consistency consistency) {
+    return local.usesCopyOffers() && consistency.write() != Level.Named.SERIAL;
+  }
+
+  @Override
+  public NewCollection newCollection(Key key, DataType type) {
+    return local.newCollection(key, type);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactInSteps(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    new CopyTransaction<>(
+            this, state, client, distinct(keys), atLeastMajorities(consistency), work, done)
+        .start();
+  }
+
+  /** Answers the replicas that fetch the copy of a large collection. */
+  public CopyDelivery copyDelivery() {
+    return copyDelivery;
+  }
+
   /** Whether enough nodes can be reached to begin a write; if not, the write fails. */
-  boolean canReach(int slot, Level level, Completion<?> done) {
-    ClusterException refusal = availability.writers(slot, level);
-    if (refusal != null) {
-      done.failure(refusal);
+  boolean canReach(Collection<Key> keys, Level level, Completion<?> done) {
+    for (Key key : keys) {
+      ClusterException refusal = availability.writers(key.slot(), level);
+      if (refusal != null) {
+        done.failure(refusal);
+        return false;
+      }
     }
-    return refusal == null;
+    return true;
   }
 
   /** Whether all writes that this node coordinates and that began before an epoch have ended. */

@@ -2,25 +2,23 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.replica.RecordedEvents;
+import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.ScanPage;
-import dev.rondo.storage.store.StoreTransaction;
-import java.util.Arrays;
+import dev.rondo.storage.version.VectorClock;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  * majorities are needed because this node's counter in a vector clock stands for all its earlier
  * writes, so it must have seen them. At LOCAL levels they are majorities of this data centre.
  *
- * <p>A large collection is copied into memory only if the work turns out to need its elements. Then
- * the work starts again, and has more time.
+ * <p>The work first runs on what was read, without the elements of large collections. If it needs
+ * those, or edits a key, and this node is a replica of all keys, it runs again on this node's
+ * copies. So it touches only the parts concerned, and sees the writes that this node has
+ * coordinated since the read. Any other node copies the large collections into memory.
  */
 final class MultiSlotTransaction<T extends @Nullable Object> {
   /** The extra time for each byte of a large value in memory: a second for 8 MB. */
@@ -48,8 +48,8 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   private final Completion<T> done;
   private final long deadlineNanos;
 
-  /** In the order of the keys; unloaded for a large collection that was not needed yet. */
-  private final List<@Nullable Entry> stored;
+  /** What was read; unloaded for a large collection that was not needed yet. */
+  private final Map<Key, @Nullable Entry> stored = Collections.synchronizedMap(new HashMap<>());
 
   private boolean hasLoaded;
 
@@ -70,7 +70,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     this.coordinator = coordinator;
     this.local = local;
     this.keys = keys;
-    this.stored = Arrays.asList(new Entry[keys.size()]);
+
     this.consistency = consistency;
     this.work = work;
     this.readOnly = readOnly;
@@ -80,36 +80,39 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   void start() {
     // the commands of EXEC may have other effects, so they run only once
-    read(IntStream.range(0, keys.size()).toArray(), work.isIsolated());
+    read(keys, work.isIsolated());
   }
 
-  private void read(int[] indexes, boolean loadsLarge) {
+  private void read(List<Key> wanted, boolean loadsLarge) {
     long deadline = deadline();
+    Level level = consistency.read();
     AllOf<Boolean> all =
-        new AllOf<>(indexes.length, true, Completions.then(done, read -> runSoon()));
-    for (int at : indexes) {
+        new AllOf<>(wanted.size(), true, Completions.then(done, read -> runSoon()));
+    for (Key key : wanted) {
       Completion<@Nullable Entry> keep =
-          Completions.then(all, entry -> keep(at, entry, loadsLarge, all));
-      Runnable readVersion =
-          () ->
-              coordinator.readStored(
-                  new Reads.Request(keys.get(at), false, consistency.read(), deadline), keep);
-      // replicas refuse to send a collection that does not fit the memory
-      coordinator.readStored(
-          new Reads.Request(keys.get(at), true, consistency.read(), deadline),
-          loadsLarge ? keep : Completions.orElse(keep, readVersion));
+          Completions.then(all, entry -> keep(key, entry, loadsLarge, all));
+      if (loadsLarge) {
+        coordinator.readStored(new Reads.Request(key, true, level, deadline), keep);
+      } else {
+        // older replicas make no offers, and refuse to send a collection that is too large
+        Runnable readVersion =
+            () -> coordinator.readStored(new Reads.Request(key, false, level, deadline), keep);
+        coordinator.readStored(
+            Reads.Request.withoutLarge(key, level, deadline),
+            Completions.orElse(keep, readVersion));
+      }
     }
   }
 
-  private void keep(int at, @Nullable Entry entry, boolean loadsLarge, Completion<Boolean> kept) {
+  private void keep(Key key, @Nullable Entry entry, boolean loadsLarge, Completion<Boolean> kept) {
     try {
       if (entry == null) {
-        stored.set(at, null);
+        stored.put(key, null);
       } else if (!loadsLarge && local.isLarge(entry)) {
-        stored.set(at, entry.unloaded());
+        stored.put(key, entry.unloaded());
       } else {
         Replica.requireFitsMemory(entry);
-        stored.set(at, entry.isTemporary() ? entry.inMemory() : entry);
+        stored.put(key, entry.isTemporary() ? entry.inMemory() : entry);
       }
     } catch (StoreException e) {
       kept.failure(e);
@@ -120,12 +123,12 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   /** Loads one collection, which is enough for RENAME and COPY; the next time all others. */
   private void load(Key needed) {
-    IntStream indexes =
+    List<Key> wanted =
         hasLoaded
-            ? IntStream.range(0, keys.size()).filter(at -> isUnloaded(stored.get(at)))
-            : IntStream.of(keys.indexOf(needed));
+            ? keys.stream().filter(key -> isUnloaded(stored.get(key))).toList()
+            : List.of(needed);
     hasLoaded = true;
-    read(indexes.toArray(), true);
+    read(wanted, true);
   }
 
   private static boolean isUnloaded(@Nullable Entry entry) {
@@ -134,7 +137,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   private long weightBytes() {
     long bytes = 0;
-    for (Entry entry : stored) {
+    for (Entry entry : stored.values()) {
       bytes += entry == null ? 0 : entry.elements().weightBytes();
     }
     return bytes;
@@ -145,163 +148,128 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   }
 
   private void runSoon() {
-    local.runBySize(weightBytes(), this::run, done::failure);
+    local.runBySize(weightBytes(), this::runDetached, done::failure);
   }
 
-  private void run() {
-    RecordedEvents recorder = local.recorder();
-    View view = new View(recorder);
+  private void runDetached() {
+    boolean mayRunHere =
+        readOnly == null && !work.isIsolated() && keys.stream().allMatch(coordinator::isReplicaOf);
+    View view;
     T result;
     try {
-      for (int i = 0; i < stored.size(); i++) {
-        Entry entry = stored.get(i);
-        view.entries.put(keys.get(i), entry == null ? null : entry.inMemory());
-      }
+      stored.replaceAll((key, entry) -> entry == null ? null : entry.inMemory());
+      view = new View(mayRunHere);
       result = work.run(view);
-    } catch (NotLoaded missing) {
-      load(missing.key);
+    } catch (NeedsElements needed) {
+      if (mayRunHere) {
+        updateOwnCopies();
+      } else {
+        load(needed.key);
+      }
       return;
     } catch (RuntimeException e) {
       done.failure(e);
       return;
     }
-    if (readOnly != null && !view.written.isEmpty()) {
+    if (readOnly != null && !view.written().isEmpty()) {
       done.failure(readOnly);
-      return;
+    } else if (coordinator.canReach(view.written().keySet(), consistency.write(), done)) {
+      Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
+      view.written().forEach((key, entry) -> rows.put(key, EncodedEntry.whole(entry, local)));
+      write(rows, false, Completions.map(view.notifying(done), written -> result));
     }
-    for (Key key : view.written.keySet()) {
-      if (!coordinator.canReach(key.slot(), consistency.write(), done)) {
-        return;
-      }
-    }
-    write(view.written, result, local.notifying(recorder, done));
   }
 
-  /**
-   * Writes keys that lose contents last: if something fails in between, what was moved or renamed
-   * exists twice and not lost.
-   */
-  private void write(Map<Key, Entry> written, T result, Completion<T> then) {
-    Map<Key, Entry> first = new LinkedHashMap<>(written);
-    Map<Key, Entry> last = new LinkedHashMap<>();
-    for (int i = 0; i < keys.size(); i++) {
-      Entry was = stored.get(i);
-      Entry now = written.get(keys.get(i));
-      if (was != null
-          && now != null
-          && now.elements().weightBytes() < was.elements().weightBytes()) {
-        first.remove(keys.get(i));
-        last.put(keys.get(i), now);
+  /** A read repairs only the replicas that it has asked. */
+  private void updateOwnCopies() {
+    AllOf<Boolean> all =
+        new AllOf<>(keys.size(), true, Completions.then(done, updated -> runHere()));
+    for (Key key : keys) {
+      Entry read = stored.get(key);
+      if (read == null) {
+        all.success(true);
+      } else if (read.isLoaded()) {
+        local.merges().merge(key, read, all);
+      } else {
+        requireSeen(key, read.clock(), all);
       }
     }
-    Level level = consistency.write();
-    coordinator.writeAll(
-        first,
-        level,
-        deadline(),
-        true,
-        Completions.then(
-            then, done -> coordinator.writeAll(last, level, deadline(), result, then)));
   }
 
-  /** The work needs the elements of a large collection. */
-  private static final class NotLoaded extends RuntimeException {
+  private void requireSeen(Key key, VectorClock version, Completion<Boolean> seen) {
+    local.stored(
+        key,
+        false,
+        Completions.<@Nullable Entry>then(
+            seen,
+            own -> {
+              if (own != null && own.clock().covers(version)) {
+                seen.success(true);
+              } else {
+                seen.failure(
+                    new ClusterException(
+                        ClusterException.Kind.UNAVAILABLE,
+                        "this node misses changes of a large collection"));
+              }
+            }));
+  }
+
+  private void runHere() {
+    if (coordinator.canReach(keys, consistency.write(), done)) {
+      local.applyAll(keys, work, Authority.WITHOUT_LEASE, Completions.then(done, this::replicate));
+    }
+  }
+
+  private void replicate(AppliedTransaction<T> applied) {
+    Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
+    applied
+        .written()
+        .forEach(
+            (key, entry) ->
+                rows.put(key, coordinator.encoded(key, entry, applied.deltas().get(key))));
+    write(rows, true, Completions.map(done, written -> applied.result()));
+  }
+
+  private void write(
+      Map<Key, EncodedEntry> rows, boolean areStoredHere, Completion<Boolean> written) {
+    coordinator.writeAll(rows, stored, areStoredHere, consistency.write(), deadline(), written);
+  }
+
+  /** Ends a run of the work that cannot use the elements of a key in memory. */
+  private static final class NeedsElements extends RuntimeException {
     private static final long serialVersionUID = 1L;
+
     private final transient Key key;
 
-    NotLoaded(Key key) {
-      super("a collection is not loaded", null, false, false);
+    NeedsElements(Key key) {
+      super("the work needs the elements of a key", null, false, false);
       this.key = key;
     }
   }
 
-  private final class View implements Transaction.View {
-    private final Map<Key, @Nullable Entry> entries = new HashMap<>();
-    private final Map<Key, Entry> written = new LinkedHashMap<>();
-    private final long nowMillis = local.nowMillis();
-    private final @Nullable RecordedEvents recorder;
+  private final class View extends DetachedView {
+    private final boolean mayRunHere;
 
-    View(@Nullable RecordedEvents recorder) {
-      this.recorder = recorder;
-    }
-
-    @Override
-    public long nowMillis() {
-      return nowMillis;
+    View(boolean mayRunHere) {
+      super(local, stored);
+      this.mayRunHere = mayRunHere;
     }
 
     @Override
     public @Nullable Entry read(Key key) {
-      return local.visible(stored(key, true));
-    }
-
-    @Override
-    public StoreTransaction.Held hold(Key key) {
-      return StoreTransaction.Held.of(read(key));
-    }
-
-    private @Nullable Entry stored(Key key, boolean needsElements) {
-      if (!entries.containsKey(key)) {
-        throw new IllegalArgumentException("not a key of this transaction: " + key);
+      if (isUnloaded(stored(key))) {
+        throw new NeedsElements(key);
       }
-      if (needsElements && isUnloaded(entries.get(key))) {
-        throw new NotLoaded(key);
-      }
-      return entries.get(key);
+      return super.read(key);
     }
 
     @Override
     public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-      var applied =
-          local.version(
-              key,
-              stored(key, update.needsElements() || update.otherAttempt() != null),
-              update,
-              nowMillis,
-              recorder);
-      Entry after = applied.written();
-      if (after != null) {
-        entries.put(key, after);
-        written.put(key, after);
+      if ((update.needsElements() || update.otherAttempt() != null)
+          && (mayRunHere || isUnloaded(stored(key)))) {
+        throw new NeedsElements(key);
       }
-      return applied.result();
-    }
-
-    @Override
-    public void happened(Key key, KeyEvent event) {
-      if (recorder != null) {
-        recorder.happened(key, event);
-      }
-    }
-
-    @Override
-    public void flush(int database, long upTo) {
-      throw needsEverything();
-    }
-
-    @Override
-    public void swap(int one, int other) {
-      throw needsEverything();
-    }
-
-    @Override
-    public long size(int database) {
-      return coordinator.size(database);
-    }
-
-    @Override
-    public long sizeWithExpiry(int database) {
-      return coordinator.sizeWithExpiry(database);
-    }
-
-    @Override
-    public ScanPage scan(int database, long cursor, int maxKeys) {
-      throw needsEverything();
-    }
-
-    private static ClusterException needsEverything() {
-      return new ClusterException(
-          ClusterException.Kind.UNAVAILABLE, "no command can lock all keys of a cluster");
+      return super.update(key, update);
     }
   }
 }

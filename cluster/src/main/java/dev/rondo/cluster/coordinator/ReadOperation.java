@@ -11,6 +11,7 @@ import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,9 @@ final class ReadOperation {
 
   private final boolean wantsElements;
   private final ReadKind contents;
+
+  /** Whether the result for a large collection is its version, because this node has no copy. */
+  private final boolean takesOffer;
 
   /** Whether a copy is exchanged in ranges. */
   private volatile boolean isLarge;
@@ -111,7 +115,8 @@ final class ReadOperation {
     this.deadlineNanos = request.deadlineNanos();
     this.key = request.key();
     this.wantsElements = request.needsElements();
-    this.contents = client.contentsOf(key);
+    this.contents = client.contentsOf(request);
+    this.takesOffer = !request.needsLarge() && !state.replicas(key.slot()).contains(state.self());
     this.firstKind = wantsElements ? contents : ReadKind.VERSION;
     this.quorum = new Quorum(requirement);
 
@@ -225,6 +230,10 @@ final class ReadOperation {
    * Enough replicas have answered: returns the result if they agree, or fetches what is missing.
    */
   private void resolve() {
+    if (isLarge && takesOffer) {
+      latestAnswer().ifPresentOrElse(this::succeed, this::repeat);
+      return;
+    }
     if (isLarge && !allEqual()) {
       readLarge();
       return;
@@ -298,6 +307,15 @@ final class ReadOperation {
             fail(unavailable(1));
           }
         });
+  }
+
+  /** The version that has seen all others; empty if they are concurrent. */
+  private synchronized Optional<Entry> latestAnswer() {
+    return answers.values().stream()
+        .filter(
+            one -> answers.values().stream().allMatch(other -> one.clock().covers(other.clock())))
+        .findFirst()
+        .map(Answer::stored);
   }
 
   private void repeat() {

@@ -60,8 +60,20 @@ final class Reads {
    * One read.
    *
    * @param needsElements whether the contents are needed, or only the version
+   * @param needsLarge whether that holds for a large collection, too
    */
-  record Request(Key key, boolean needsElements, Level level, long deadlineNanos) {
+  record Request(
+      Key key, boolean needsElements, boolean needsLarge, Level level, long deadlineNanos) {
+
+    Request(Key key, boolean needsElements, Level level, long deadlineNanos) {
+      this(key, needsElements, true, level, deadlineNanos);
+    }
+
+    /** A read of the contents that may return only the version of a large collection. */
+    static Request withoutLarge(Key key, Level level, long deadlineNanos) {
+      return new Request(key, true, false, level, deadlineNanos);
+    }
+
     int slot() {
       return key.slot();
     }

@@ -65,6 +65,12 @@ public final class RemoteCopy implements RangeSource {
     }
   }
 
+  /** Reads a copy that the node offers under a number, instead of its row. */
+  CopyOffer.RangeReading offered(long number) {
+    snapshot = number;
+    return this::read;
+  }
+
   @Override
   public void open(Completion<Entry> done) {
     ask(NO_RANGES, 1, EntryCodec::decodeRowOrOffer, done);

@@ -15,6 +15,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
@@ -46,9 +47,10 @@ final class ReplicaClient implements RowWriter {
     return local;
   }
 
-  /** How to ask for contents: only a replica of the key can use an offer. */
-  ReadKind contentsOf(Key key) {
-    return local.usesRanges() && state.replicas(key.slot()).contains(state.self())
+  /** How to ask for contents: only a replica of the key can fetch what an offer leaves out. */
+  ReadKind contentsOf(Reads.Request request) {
+    return local.usesRanges()
+            && (!request.needsLarge() || state.replicas(request.slot()).contains(state.self()))
         ? ReadKind.FULL_OR_OFFER
         : ReadKind.FULL;
   }
@@ -175,14 +177,20 @@ final class ReplicaClient implements RowWriter {
       long lease,
       long deadlineNanos,
       Outcome outcome) {
-    if (node.equals(state.self())) {
+    if (!node.equals(state.self())) {
+      send(node, key, entry.bytes(), hintFor, lease, deadlineNanos, true, outcome);
+    } else if (entry.isDelta()) {
+      local.merges().merge(key, EntryDeltaCodec.decode(entry.bytes()), writtenHere(outcome));
+    } else {
       local.runBySize(
           entry.bytes().length,
-          () -> local.merges().merge(key, entry.entry(), writtenHere(outcome)),
+          () ->
+              local
+                  .merges()
+                  .merge(
+                      key, entry.entry(), Completions.map(writtenHere(outcome), changed -> true)),
           cause -> outcome.failed());
-      return;
     }
-    send(node, key, entry.bytes(), hintFor, lease, deadlineNanos, true, outcome);
   }
 
   /**
@@ -501,16 +509,14 @@ final class ReplicaClient implements RowWriter {
   }
 
   private static Completion<Boolean> writtenHere(Outcome outcome) {
-    return new Completion<>() {
-      @Override
-      public void success(Boolean changed) {
-        outcome.written();
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        outcome.failed();
-      }
-    };
+    return Completions.of(
+        isWritten -> {
+          if (isWritten) {
+            outcome.written();
+          } else {
+            outcome.failed();
+          }
+        },
+        cause -> outcome.failed());
   }
 }

@@ -187,9 +187,14 @@ public final class ReplicaService {
 
   private void write(Sender sender, Message.Write write, ReplyTo replyTo) {
     NodeId from = sender.node();
+    CopyOffer copy;
     IncomingRow row;
     try {
-      row = IncomingRow.decode(write.key(), write.row());
+      copy = CopyOffer.decode(write.row());
+      row =
+          copy == null
+              ? IncomingRow.decode(write.key(), write.row())
+              : new IncomingRow(write.key(), copy.version(), null);
     } catch (StoreException corrupt) {
       LOG.warn("node {} sent an entry that cannot be decoded", from, corrupt);
       sender.reply(Status.FAILED, replyTo);
@@ -202,15 +207,15 @@ public final class ReplicaService {
     }
     if (write.hintFor() != null && !write.hintFor().equals(state.self())) {
       boolean kept =
-          row.delta() == null
-              && !EntryCodec.isOffer(write.row())
+          row.entry() != null
+              && row.entry().isLoaded()
               && hints.add(write.hintFor(), write.key(), write.row());
       sender.reply(kept ? Status.OK : Status.OVERLOADED, replyTo);
       return;
     }
     List<Key> keys = List.of(write.key());
     if (begin(sender, keys, replyTo)) {
-      merge(from, row, ended(sender, keys, replyTo));
+      merge(from, row, copy, ended(sender, keys, replyTo));
     }
   }
 
@@ -248,16 +253,20 @@ public final class ReplicaService {
     return merged;
   }
 
-  private void merge(NodeId from, IncomingRow row, Completion<Boolean> done) {
+  private void merge(
+      NodeId from, IncomingRow row, @Nullable CopyOffer copy, Completion<Boolean> done) {
     EntryDelta delta = row.delta();
     Entry entry = row.entry();
     if (entry != null) {
-      new RemoteCopy(state, requests, from, row.key(), RemoteCopy.Pace.UNLIMITED)
-          .mergeInto(
-              local,
-              entry,
-              Merges.NOT_COMPARED,
-              Completions.map(done, changed -> noted(List.of(row.key()), true)));
+      RemoteCopy sender =
+          new RemoteCopy(state, requests, from, row.key(), RemoteCopy.Pace.UNLIMITED);
+      Completion<Boolean> merged =
+          Completions.map(done, changed -> noted(List.of(row.key()), true));
+      if (copy == null) {
+        sender.mergeInto(local, entry, Merges.NOT_COMPARED, merged);
+      } else {
+        copy.fetch(local, row.key(), sender.offered(copy.number()), merged);
+      }
     } else if (delta != null) {
       early.merge(row.key(), delta, done);
     }

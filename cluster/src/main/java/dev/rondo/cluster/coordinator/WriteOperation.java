@@ -287,7 +287,7 @@ final class WriteOperation {
     NodeId fallback = sloppy && isReplica && !keepsHintItself() ? nextFallback(replica) : null;
     if (fallback != null) {
       send(fallback, replica);
-    } else if (!replica.equals(state.self())) {
+    } else if (!replica.equals(state.self()) && hasWholeEntry()) {
       // a dropped hint is counted where it is dropped, and anti-entropy repairs the replica
       boolean kept =
           hints.add(
@@ -309,6 +309,14 @@ final class WriteOperation {
   private boolean keepsHintItself() {
     return request.entry().isDelta()
         && state.live(placement.replicas()).size() >= requirement.total();
+  }
+
+  /**
+   * A hint needs it. A node that is no replica does not have the large collection that it has
+   * copied.
+   */
+  private boolean hasWholeEntry() {
+    return placement.contains(state.self()) || !request.entry().isDelta();
   }
 
   private synchronized @Nullable NodeId nextFallback(NodeId replica) {

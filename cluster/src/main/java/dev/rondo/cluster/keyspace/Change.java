@@ -76,8 +76,8 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
 
   /**
    * The key takes the elements of an entry without copying them, whatever it was: those of a draft,
-   * or those that {@link Transaction.View#canMove can move}. Only on a single node, because the
-   * elements keep their dots.
+   * or those that {@link Transaction.View#canMove can move}. In a cluster the elements need new
+   * dots, so they are copied, and only {@link Keyspace#transactInSteps} does that.
    */
   public record Adopt(Entry source, long expireAtMillis) implements Effect {}
 

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.keyspace;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
@@ -70,6 +71,26 @@ public interface Keyspace {
   /** Reads and changes the named keys in one transaction. */
   <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done);
+
+  /** Whether {@link #newCollection} and {@link #transactInSteps} may be used. */
+  default boolean worksInSteps(Consistency consistency) {
+    return false;
+  }
+
+  /** Begins to build a large collection that a key will adopt; may wait for the disk. */
+  default NewCollection newCollection(Key key, DataType type) {
+    throw new UnsupportedOperationException("this keyspace does not work in steps");
+  }
+
+  /**
+   * Runs a transaction in which one key may {@linkplain Change#adopt adopt} a large collection. In
+   * a cluster the replicas of that key copy it in steps, which takes long, and the work may see
+   * only the versions of large entries. One such transaction may run at a time.
+   */
+  default <T extends @Nullable Object> void transactInSteps(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    transact(keys, consistency, work, done);
+  }
 
   /** Runs a transaction on all keys; nothing else changes meanwhile. */
   <T extends @Nullable Object> void transactExclusively(Transaction<T> work, Completion<T> done);

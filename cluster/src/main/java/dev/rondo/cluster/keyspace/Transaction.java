@@ -103,6 +103,11 @@ public interface Transaction<T extends @Nullable Object> {
     /** The loaded entry of a key; null when there is none. The key must be one that was named. */
     @Nullable Entry read(Key key);
 
+    /** As {@link #read}, but a large entry may be unloaded. */
+    default @Nullable Entry peek(Key key) {
+      return read(key);
+    }
+
     /**
      * As {@link #read}, for a key that this transaction does not change. The entry can be used
      * after the transaction, until it is closed.

@@ -45,7 +45,7 @@ public record Member(
    * strings in parts. 5: also the request <i>repeated</i>. 6: also offers and {@code ReadRanges}. A
    * message is sent only to members of its level.
    */
-  public static final int MESSAGE_LEVEL = 6;
+  public static final int MESSAGE_LEVEL = 7;
 
   /**
    * The level of nodes that can read strings in parts and row version 3; see {@code

@@ -7,6 +7,7 @@ import dev.rondo.cluster.clock.ClockComparison;
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Coordinator;
+import dev.rondo.cluster.coordinator.CopyOffer;
 import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.coordinator.Hints;
@@ -344,6 +345,7 @@ public final class Node implements Inbox {
     notifyCaughtUp(view);
     local.usesNewRows(allHaveLevel(Member.KNOWS_NEW_ROWS, view));
     local.usesRanges(allHaveLevel(Message.ReadRanges.LEVEL, view));
+    local.usesCopyOffers(allHaveLevel(CopyOffer.LEVEL, view));
     ranges.tick();
   }
 
@@ -516,7 +518,9 @@ public final class Node implements Inbox {
     } else if (message instanceof Message.TopologyUpdate shown) {
       replyTo.send(driver.adopt(shown));
     } else if (message instanceof Message.ReadRanges read) {
-      ranges.answer(from, read, replyTo);
+      if (!coordinator.copyDelivery().answer(read, replyTo)) {
+        ranges.answer(from, read, replyTo);
+      }
     } else if (message instanceof Message.FetchRows pull) {
       sender.pull(pull, replyTo);
     } else if (message instanceof Message.LeaseRequest request) {

@@ -11,7 +11,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.Objects;
@@ -47,8 +46,8 @@ final class RangeMerge {
   private final Key key;
   private final long liveUpTo;
   private final Completion<Boolean> done;
-  private final OwnCopy own = new OwnCopy();
-  private RangeSource source = own;
+  private final OwnCopy own;
+  private RangeSource source;
   private @Nullable Draft draft;
   private Claims.@Nullable Claim claim;
 
@@ -66,6 +65,8 @@ final class RangeMerge {
     this.key = key;
     this.liveUpTo = liveUpTo;
     this.done = done;
+    this.own = new OwnCopy(replica, key);
+    this.source = own;
   }
 
   /** Merges a copy that has seen some writes, unless this node's has seen them, too. */
@@ -113,12 +114,12 @@ final class RangeMerge {
     long theirBytes = theirs.elements().weightBytes();
     boolean needsMine =
         !theirs.clock().covers(mine.clock())
-            || (mine.type() == theirs.type() && theirBytes > myBytes / SHRUNK);
+            || (!other.isNew() && mine.type() == theirs.type() && theirBytes > myBytes / SHRUNK);
     if (hasAll(mine, theirs.clock())) {
       finish(false);
     } else if (!RangeDifference.isNeeded(mine, theirs)) {
       install(theirs.merge(mine), again);
-    } else if (theirBytes - myBytes > limits.memoryBytes()) {
+    } else if (theirBytes - (needsMine ? myBytes : 0) > limits.memoryBytes()) {
       build(other, needsMine);
     } else {
       walk(
@@ -348,32 +349,6 @@ final class RangeMerge {
           Completions.of(
               closed -> {},
               cause -> LOG.warn("a draft stays on the disk until the next start", cause)));
-    }
-  }
-
-  /** This node's copy; an entry that has seen nothing if there is no row. */
-  private final class OwnCopy implements RangeSource {
-    private StoreTransaction.@Nullable Held held;
-
-    @Override
-    public void open(Completion<Entry> opened) {
-      close();
-      replica.hold(
-          key,
-          Completions.map(
-              opened,
-              snapshot -> {
-                held = snapshot;
-                return Objects.requireNonNullElse(snapshot.entry(), ABSENT);
-              }));
-    }
-
-    @Override
-    public void close() {
-      if (held != null) {
-        held.close();
-        held = null;
-      }
     }
   }
 }

@@ -19,6 +19,11 @@ public interface RangeSource {
     done.failure(new IllegalStateException("the entry is loaded"));
   }
 
+  /** Whether all its elements are new, so that an older copy is of no use for reading it. */
+  default boolean isNew() {
+    return false;
+  }
+
   /** Releases the snapshot, if there is one. The source may be opened again. */
   default void close() {}
 

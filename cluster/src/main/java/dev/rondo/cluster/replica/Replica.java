@@ -8,6 +8,7 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
@@ -62,6 +63,9 @@ public final class Replica implements Keyspace {
   /** Whether all nodes can exchange large collections in ranges. */
   private volatile boolean usesRanges;
 
+  /** Whether all nodes can fetch the copy of a large collection. */
+  private volatile boolean usesCopyOffers;
+
   private volatile RangeLimits rangeLimits = RangeLimits.DEFAULT;
 
   private final Claims claims = new Claims();
@@ -112,6 +116,15 @@ public final class Replica implements Keyspace {
 
   public boolean usesRanges() {
     return usesRanges;
+  }
+
+  /** Sets whether all nodes can fetch the copy of a large collection. */
+  public void usesCopyOffers(boolean allCan) {
+    usesCopyOffers = allCan;
+  }
+
+  public boolean usesCopyOffers() {
+    return usesCopyOffers;
   }
 
   /** Replaces the default limits. */
@@ -180,7 +193,12 @@ public final class Replica implements Keyspace {
     return versioning.deletions() == Deletions.PURGE;
   }
 
-  /** Begins to build a large collection for a key of a single node; may wait for the disk. */
+  @Override
+  public boolean worksInSteps(Consistency consistency) {
+    return isSingle();
+  }
+
+  @Override
   public NewCollection newCollection(Key key, DataType type) {
     return new NewCollection(
         store.draft(key), type, new Dot(versioning.actor(), 1, nextHybridTime()));
@@ -535,26 +553,6 @@ public final class Replica implements Keyspace {
   /** A recorder for the events of a transaction; null when no listener wants events. */
   public @Nullable RecordedEvents recorder() {
     return events.isListening() ? new RecordedEvents() : null;
-  }
-
-  /** A completion that first publishes the recorded events. */
-  public <A extends @Nullable Object> Completion<A> notifying(
-      @Nullable RecordedEvents recorder, Completion<A> done) {
-    if (recorder == null) {
-      return done;
-    }
-    return new Completion<>() {
-      @Override
-      public void success(A value) {
-        recorder.publish(events);
-        done.success(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        done.failure(cause);
-      }
-    };
   }
 
   /** This node's time, in milliseconds since 1970. */

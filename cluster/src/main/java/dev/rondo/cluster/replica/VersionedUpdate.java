@@ -13,6 +13,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StringParts;
 import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
@@ -35,6 +36,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private final @Nullable OtherAttempt otherAttempt;
 
   private List<KeyEvent> events = List.of();
+  private @Nullable Entry adopted;
 
   /** An update whose events are not published. */
   VersionedUpdate(Versioning versioning, Update<T> update, long nowMillis) {
@@ -113,6 +115,11 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @Override
+  public @Nullable Entry adopted() {
+    return adopted;
+  }
+
+  @Override
   List<KeyEvent> events() {
     return events;
   }
@@ -136,7 +143,15 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
           stored, current, put.expireAtMillis(), put.type(), dot -> contents(put, dot));
     }
     if (effect instanceof Change.Adopt adopt) {
-      return adopted(stored, current, adopt);
+      adopted = adopt.source();
+      return versioning.deletions() == Deletions.PURGE
+          ? moved(stored, current, adopt)
+          : newContents(
+              stored,
+              current,
+              adopt.expireAtMillis(),
+              adopted.type(),
+              dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
     }
     if (effect instanceof Change.Expire expire && nowMillis <= expire.expireAtMillis()) {
       return withExpiry(current, expire);
@@ -201,7 +216,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   /** The elements keep their times, so the time of the expiry distinguishes the new version. */
-  private Entry adopted(@Nullable Entry stored, @Nullable Entry current, Change.Adopt adopt) {
+  private Entry moved(@Nullable Entry stored, @Nullable Entry current, Change.Adopt adopt) {
     Entry source = adopt.source();
     VectorClock seen = stored == null ? source.clock() : stored.clock().merge(source.clock());
     versioning.clock().observe(source.latestHybridTime());

@@ -49,6 +49,10 @@ public enum CommandFlag {
    * another server.
    */
   NEVER_FORWARDED(false),
+  /**
+   * May copy a large collection in steps, so a node that forwards it waits longer: RENAME, RESTORE.
+   */
+  MAY_TAKE_LONG(false),
   /** A preceding CLIENT CACHING still applies to the command after this one: CLIENT, MULTI. */
   KEEPS_CACHING_FLAG(false),
   /** In a cluster it is refused, as Redis Cluster refuses it: SWAPDB. */

@@ -380,6 +380,12 @@ public final class Invocation {
     keyspace.transact(keys, consistency, by(work), done);
   }
 
+  /** See {@link Keyspace#transactInSteps}. */
+  public <T extends @Nullable Object> void transactInSteps(
+      List<Key> keys, Transaction<T> work, Completion<T> done) {
+    keyspace.transactInSteps(keys, consistency, by(work), done);
+  }
+
   /**
    * Runs one attempt of a blocking command, or its non-blocking variant, atomically on several
    * keys, and replies with the result.

@@ -10,10 +10,12 @@ import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -78,6 +80,22 @@ public final class ClusterKeyspace implements Keyspace {
   public <T extends @Nullable Object> void transactExclusively(
       Transaction<T> work, Completion<T> done) {
     coordinator.transactExclusively(work, done);
+  }
+
+  @Override
+  public boolean worksInSteps(Consistency consistency) {
+    return coordinator.worksInSteps(consistency);
+  }
+
+  @Override
+  public NewCollection newCollection(Key key, DataType type) {
+    return coordinator.newCollection(key, type);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactInSteps(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    coordinator.transactInSteps(keys, consistency, work, done);
   }
 
   @Override

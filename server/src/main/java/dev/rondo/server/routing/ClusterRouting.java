@@ -163,7 +163,7 @@ public final class ClusterRouting implements CommandRouting {
       implements Attempts.Task {
     @Override
     public boolean isLong() {
-      return call.spec().transactionRunner() != null;
+      return call.spec().transactionRunner() != null || call.spec().is(CommandFlag.MAY_TAKE_LONG);
     }
 
     @Override

@@ -25,7 +25,7 @@ public record ElementRange(
   private static final int MIN_ELEMENT_BYTES = 2;
 
   /** How many bytes it takes when it is encoded. */
-  int sizeBytes() {
+  public int sizeBytes() {
     int size = sizeOf(from) + sizeOf(to);
     if (elements == null) {
       return size + 1 + Long.BYTES;

@@ -25,7 +25,7 @@ public final class RangeDifference {
   private static final byte[] UNBOUNDED = {};
 
   /** The memory of a changed element besides its bytes. */
-  private static final int ELEMENT_BYTES = 200;
+  private static final int ELEMENT_BYTES = 280;
 
   /** The same in a tree ordered by hashes, where most changed elements need a new page. */
   private static final int SCATTERED_ELEMENT_BYTES = 2048;
@@ -46,7 +46,7 @@ public final class RangeDifference {
   private final @Nullable RangeReader local;
   private final Deque<ElementRange> different = new ArrayDeque<>();
   private TreeElements tree;
-  private SortedMap<byte[], SingleElement> changes = new TreeMap<>(Arrays::compareUnsigned);
+  private final List<PageTree.Edit> edits = new ArrayList<>();
   private long weightBytes;
 
   /** How many more elements the present step may read that only this copy has. */
@@ -105,7 +105,7 @@ public final class RangeDifference {
   }
 
   private SingleElement merge(SingleElement own, SingleElement other) {
-    return replaces ? other : own.mergeOne(mine.clock(), other, theirs.clock());
+    return own.mergeOne(mine.clock(), other, theirs.clock());
   }
 
   /** Whether all ranges were compared. */
@@ -180,14 +180,33 @@ public final class RangeDifference {
     if (Arrays.equals(own, other)) {
       return;
     }
-    SingleElement before = own == null ? SingleElement.NOTHING : StoredElement.decode(own);
-    SingleElement after =
-        merge(before, other == null ? SingleElement.NOTHING : StoredElement.decode(other));
-    if (!after.hasDotsOf(before)) {
-      changes.put(tree.keyOf(key), after);
-      weightBytes += key.length + Math.max(before.weightBytes(), after.weightBytes());
-      weightBytes += TreeElements.isHashed(type) ? SCATTERED_ELEMENT_BYTES : ELEMENT_BYTES;
+    if (replaces) {
+      change(key, own, other);
+      return;
     }
+    SingleElement before = decode(own);
+    SingleElement after = merge(before, decode(other));
+    if (!after.hasDotsOf(before)) {
+      change(key, own, after.isEmpty() ? null : StoredElement.encode(after));
+    }
+  }
+
+  private static SingleElement decode(byte @Nullable [] stored) {
+    return stored == null ? SingleElement.NOTHING : StoredElement.decode(stored);
+  }
+
+  private void change(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
+    edits.add(new PageTree.Edit(key, after));
+    weightBytes +=
+        key.length + Math.max(before == null ? 0 : before.length, after == null ? 0 : after.length);
+    weightBytes += TreeElements.isHashed(type) ? SCATTERED_ELEMENT_BYTES : ELEMENT_BYTES;
+  }
+
+  /** The edits by the keys of their elements. */
+  private SortedMap<byte[], SingleElement> changes() {
+    SortedMap<byte[], SingleElement> changes = new TreeMap<>(Arrays::compareUnsigned);
+    edits.forEach(edit -> changes.put(tree.keyOf(edit.key()), decode(edit.value())));
+    return changes;
   }
 
   /** About how much memory it takes to apply all changes that were found so far at once. */
@@ -202,10 +221,10 @@ public final class RangeDifference {
    */
   public void flush(UnaryOperator<TreeElements> store) {
     tree =
-        tree.with(changes) instanceof TreeElements changed
+        tree.withStored(edits, MapElements.NO_CHANGES) instanceof TreeElements changed
             ? store.apply(changed)
             : TreeElements.asTree(type, Elements.NONE);
-    changes = new TreeMap<>(Arrays::compareUnsigned);
+    edits.clear();
   }
 
   /**
@@ -215,7 +234,7 @@ public final class RangeDifference {
    *     memory
    */
   public Entry result() {
-    Elements elements = changes.isEmpty() && !tree.isEmpty() ? tree : tree.with(changes);
+    Elements elements = edits.isEmpty() && !tree.isEmpty() ? tree : tree.with(changes());
     if (replaces) {
       return theirs.with(elements);
     }
@@ -242,7 +261,7 @@ public final class RangeDifference {
       return null;
     }
     if (present.clock().equals(mine.clock())) {
-      return result.with(elements.with(changes));
+      return result.with(elements.with(changes()));
     }
     // An element that arrived meanwhile, and that the other copy has removed, is not in the
     // changes.
@@ -256,7 +275,7 @@ public final class RangeDifference {
             result.clock(),
             result.expireAtMillis(),
             result.expiryHybridTime(),
-            changes)
+            changes())
         .mergeInto(present);
   }
 }

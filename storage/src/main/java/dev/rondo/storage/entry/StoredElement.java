@@ -57,24 +57,32 @@ final class StoredElement {
     ByteBuffer from = ByteBuffer.wrap(bytes);
     try {
       int siblings = Varint.readCount(from, MIN_SIBLING_BYTES);
-      List<Dot> dots = new ArrayList<>(siblings);
-      List<byte[]> values = new ArrayList<>(siblings);
-      for (int i = 0; i < siblings; i++) {
-        long actor = from.getLong();
-        long counter = Varint.read(from);
-        dots.add(new Dot(actor, counter, counter ^ Varint.read(from)));
-        byte[] value = new byte[Varint.readCount(from, 1)];
-        from.get(value);
-        values.add(value);
-      }
+      SingleElement element =
+          siblings == 1
+              ? SingleElement.of(readDot(from), EntryDeltaCodec.readBytes(from))
+              : readSiblings(siblings, from);
       if (siblings == 0 || from.hasRemaining()) {
         throw StoreException.corrupt("not an element of a tree");
       }
-      return siblings == 1
-          ? SingleElement.of(dots.get(0), values.get(0))
-          : SingleElement.ofSiblings(dots, values);
+      return element;
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("element of a tree ends early");
     }
+  }
+
+  private static SingleElement readSiblings(int siblings, ByteBuffer from) {
+    List<Dot> dots = new ArrayList<>(siblings);
+    List<byte[]> values = new ArrayList<>(siblings);
+    for (int i = 0; i < siblings; i++) {
+      dots.add(readDot(from));
+      values.add(EntryDeltaCodec.readBytes(from));
+    }
+    return SingleElement.ofSiblings(dots, values);
+  }
+
+  private static Dot readDot(ByteBuffer from) {
+    long actor = from.getLong();
+    long counter = Varint.read(from);
+    return new Dot(actor, counter, counter ^ Varint.read(from));
   }
 }

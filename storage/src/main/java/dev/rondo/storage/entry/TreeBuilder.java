@@ -1,10 +1,10 @@
 package dev.rondo.storage.entry;
 
+import static dev.rondo.storage.tree.PageTree.Edit.BY_KEY;
+
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.version.Dot;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -15,8 +15,6 @@ import java.util.stream.IntStream;
  * collected and sorted, so that a page is written once for many of them. Not thread-safe.
  */
 public final class TreeBuilder {
-  private static final Comparator<PageTree.Edit> BY_KEY =
-      (one, other) -> Arrays.compareUnsigned(one.key(), other.key());
 
   /** About what a collected element takes besides its bytes. */
   private static final int EDIT_BYTES = 64;

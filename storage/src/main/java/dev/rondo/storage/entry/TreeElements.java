@@ -362,32 +362,52 @@ public final class TreeElements extends MapElements {
   @Override
   Elements with(SortedMap<byte[], SingleElement> changed) {
     List<PageTree.Edit> edits = new ArrayList<>(changed.size());
-    SortedMap<byte[], PageTree.Edit> rankEdits = new TreeMap<>(Arrays::compareUnsigned);
-    for (Map.Entry<byte[], SingleElement> change : changed.entrySet()) {
-      byte[] key = change.getKey();
-      SingleElement after = change.getValue();
-      byte[] placeKey = placeKey(key);
-      byte[] stored = after.isEmpty() ? null : StoredElement.encode(after);
-      edits.add(new PageTree.Edit(placeKey, stored));
-      if (byValue != null) {
-        byte[] before = elements.get(placeKey);
-        if (before != null) {
-          byte[] rankKey = rankKey(StoredElement.decode(before).value(0), key);
-          rankEdits.put(rankKey, new PageTree.Edit(rankKey, null));
-        }
-        if (!after.isEmpty()) {
-          byte[] rankKey = rankKey(after.value(0), key);
-          rankEdits.put(rankKey, new PageTree.Edit(rankKey, NO_VALUE));
-        }
-      }
-    }
-    edits.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+    changed.forEach(
+        (key, after) ->
+            edits.add(
+                new PageTree.Edit(
+                    placeKey(key), after.isEmpty() ? null : StoredElement.encode(after))));
+    return withStored(edits, changesWith(changed));
+  }
+
+  /**
+   * The same elements after edits of the first tree.
+   *
+   * @param edits each key once; the list is sorted here
+   * @param allChanges the result of {@link #changesSince} afterwards
+   */
+  Elements withStored(List<PageTree.Edit> edits, SortedMap<byte[], SingleElement> allChanges) {
+    edits.sort(PageTree.Edit.BY_KEY);
     PageTree edited = elements.edit(edits);
     if (edited.size() == 0) {
       return NONE;
     }
-    PageTree ranked = byValue == null ? null : byValue.edit(List.copyOf(rankEdits.values()));
-    return new TreeElements(type, collection, edited, ranked, resident, changesWith(changed));
+    PageTree ranked = byValue == null ? null : byValue.edit(rankEdits(edits));
+    return new TreeElements(type, collection, edited, ranked, resident, allChanges);
+  }
+
+  /** What edits of the first tree mean for the second. */
+  private List<PageTree.Edit> rankEdits(List<PageTree.Edit> edits) {
+    List<PageTree.Edit> rankEdits = new ArrayList<>();
+    for (PageTree.Edit edit : edits) {
+      byte[] before = rankKeyOf(edit.key(), elements.get(edit.key()));
+      byte[] after = rankKeyOf(edit.key(), edit.value());
+      if (Arrays.equals(before, after)) {
+        continue;
+      }
+      if (before != null) {
+        rankEdits.add(new PageTree.Edit(before, null));
+      }
+      if (after != null) {
+        rankEdits.add(new PageTree.Edit(after, NO_VALUE));
+      }
+    }
+    rankEdits.sort(PageTree.Edit.BY_KEY);
+    return rankEdits;
+  }
+
+  private byte @Nullable [] rankKeyOf(byte[] placeKey, byte @Nullable [] stored) {
+    return stored == null ? null : rankKey(StoredElement.decode(stored).value(0), keyOf(placeKey));
   }
 
   private SortedMap<byte[], SingleElement> changesWith(SortedMap<byte[], SingleElement> changed) {

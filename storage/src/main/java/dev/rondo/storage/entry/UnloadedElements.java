@@ -19,6 +19,12 @@ public record UnloadedElements(
     implements Elements {
   private static final long MEMORY_BYTES = 32;
 
+  /** The contents of a copy of an entry, which one write makes at a hybrid time. */
+  public static UnloadedElements ofCopy(Entry original, long hybridTime) {
+    return new UnloadedElements(
+        hybridTime, original.fieldsEndMillis(), 0, original.elements().weightBytes());
+  }
+
   @Override
   public boolean isEmpty() {
     return false;

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Operations on rows, each in two forms: {@code InMemory} runs on any thread and returns null if
- * the disk would have to be read; {@code Anywhere} may wait for the disk. No lock is held while the
- * disk is read. A row that was read is used under the lock only if its stripe has not changed
- * since. Only after many failed attempts, and in exclusive transactions, the disk is read under
- * locks.
+ * the disk would have to be read; {@code Anywhere} may wait for the disk. No lock is held while a
+ * row is read from the disk. A row that was read is used under the lock only if its stripe has not
+ * changed since. The disk is read under locks only for a few pages of a collection, after many
+ * failed attempts, and in exclusive transactions.
  */
 final class RowOperations {
   private static final Logger LOG = LoggerFactory.getLogger(RowOperations.class);
@@ -30,6 +30,9 @@ final class RowOperations {
 
   /** A change of a large collection that uses more pages takes too long for an event loop. */
   private static final int MAX_PAGES_AT_ONCE = 64;
+
+  /** Enough pages for one element. Reading them before the lock would apply its change twice. */
+  private static final int MAX_READS_UNDER_LOCK = 12;
 
   private final StripedLocks locks;
   private final PhysicalDatabases databases;
@@ -118,7 +121,7 @@ final class RowOperations {
   }
 
   <T extends @Nullable Object> @Nullable Result<T> mutateInMemory(Key key, Mutation<T> mutation) {
-    return mutate(key, mutation, null, Disk.LEFT_ALONE);
+    return mutate(key, mutation, null, Disk.HARDLY);
   }
 
   <T extends @Nullable Object> T mutateAnywhere(Key key, Mutation<T> mutation) {
@@ -126,7 +129,7 @@ final class RowOperations {
       Loaded loaded = lookup.load(databases.physical(key), mutation.needsElements());
       Result<T> result = null;
       if (usesPages(loaded.row(), mutation.needsElements())) {
-        result = mutate(key, mutation, loaded, Disk.LEFT_ALONE);
+        result = mutate(key, mutation, loaded, Disk.HARDLY);
         if (result == null) {
           readPages(loaded, mutation);
         }
@@ -157,7 +160,8 @@ final class RowOperations {
 
   /** Why the disk may be read while a lock is held. */
   private enum Disk {
-    LEFT_ALONE,
+    /** Never on an event loop; on other threads for a few pages. */
+    HARDLY,
     /** For pages of a large collection that have just been removed from the cache. */
     FOR_PAGES,
     FOR_ALL
@@ -183,12 +187,13 @@ final class RowOperations {
         throw StoreException.unreadable(key);
       }
       Mutation.Outcome<T> outcome =
-          usesPages && disk == Disk.LEFT_ALONE
-              ? pages.applyInMemory(
+          usesPages && disk == Disk.HARDLY
+              ? pages.applyWithin(
                   physical,
                   before,
                   mutation,
-                  loaded == null ? MAX_PAGES_AT_ONCE : Integer.MAX_VALUE)
+                  loaded == null ? MAX_PAGES_AT_ONCE : Integer.MAX_VALUE,
+                  loaded == null ? 0 : MAX_READS_UNDER_LOCK)
               : mutation.apply(before.entryOrNull());
       if (outcome == null) {
         return null;

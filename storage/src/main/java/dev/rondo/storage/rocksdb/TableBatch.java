@@ -207,6 +207,7 @@ final class TableBatch implements AutoCloseable {
 
     @Override
     public void free(long id) {
+      pages.free(id);
       add(() -> into.delete(files.pages(), TreePages.key(key, collection, id)));
     }
   }

@@ -26,6 +26,7 @@ final class TreeDraft implements Draft {
   private volatile @Nullable TreeElements stored;
   private volatile boolean isSealed;
   private volatile boolean isAttached;
+  private volatile boolean isClosed;
 
   private TreeDraft(RocksParts parts, Key key) {
     this.parts = parts;
@@ -70,6 +71,9 @@ final class TreeDraft implements Draft {
   }
 
   private Page load(long id) {
+    if (isClosed && !isAttached) {
+      throw StoreException.closed(); // its pages are gone, and its key is not damaged
+    }
     requireValid();
     return pages.load(id);
   }
@@ -104,6 +108,7 @@ final class TreeDraft implements Draft {
 
   @Override
   public void close() {
+    isClosed = true;
     batch.close();
     if (parts.pages().drafts().remove(collection) != null) {
       DraftMarks.discard(parts.files(), DraftMarks.key(physical, collection));

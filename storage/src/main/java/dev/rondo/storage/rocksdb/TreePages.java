@@ -1,7 +1,5 @@
 package dev.rondo.storage.rocksdb;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
@@ -42,7 +40,8 @@ final class TreePages {
 
   private final RocksFiles files;
   private final UnreadableRows unreadable;
-  private final Cache<Long, Page> cache;
+  private final ClockMap<Long, Cached> cache = new ClockMap<>();
+  private final long maxBytes;
   private final AtomicLong lastId;
   private final Map<Long, TreeDraft> drafts = new ConcurrentHashMap<>();
 
@@ -54,19 +53,28 @@ final class TreePages {
     this.files = files;
     this.unreadable = unreadable;
     this.lastId = new AtomicLong(opens << COUNTER_BITS);
-    this.cache =
-        Caffeine.newBuilder()
-            .maximumWeight(maxBytes)
-            .weigher((Long id, Page page) -> OVERHEAD_BYTES + page.weightBytes())
-            .executor(Runnable::run)
-            .build();
+    this.maxBytes = maxBytes;
+  }
+
+  private static final class Cached extends ClockMap.Value {
+    final Page page;
+
+    Cached(Page page) {
+      super(OVERHEAD_BYTES + page.weightBytes());
+      this.page = page;
+    }
   }
 
   /** A page is about to be written to the table; returns its id. */
   long add(Page page) {
     long id = lastId.incrementAndGet();
-    cache.put(id, page.alone());
+    cache.put(id, new Cached(page.alone()), maxBytes);
     return id;
+  }
+
+  /** A page is about to be deleted from the table; only snapshots still need it. */
+  void free(long id) {
+    cache.remove(id);
   }
 
   /** A new id for a large collection. */
@@ -157,18 +165,20 @@ final class TreePages {
   }
 
   /**
-   * Applies a mutation to a large collection without reading from the disk.
+   * Applies a mutation to a large collection, unless that takes too long.
    *
    * @param row the stored row, under its lock
    * @param maxPages how many pages it may use besides those that the row holds
-   * @return null when that needs more, or a page that is not in memory
+   * @param maxReads how many of them it may read from the disk
+   * @return null when it needs more
    */
-  <T extends @Nullable Object> Mutation.@Nullable Outcome<T> applyInMemory(
-      Key physical, StoredRow row, Mutation<T> mutation, int maxPages) {
+  <T extends @Nullable Object> Mutation.@Nullable Outcome<T> applyWithin(
+      Key physical, StoredRow row, Mutation<T> mutation, int maxPages, int maxReads) {
     TreeElements tree = (TreeElements) row.entry().elements();
     Source source = new Source(physical, tree.collection(), null);
     source.mayWait = false;
     source.pagesLeft = maxPages;
+    source.readsLeft = maxReads;
     try {
       Mutation.Outcome<T> outcome = mutation.apply(row.entry().with(tree.from(source)));
       Entry after = outcome.entry();
@@ -243,8 +253,9 @@ final class TreePages {
     private volatile boolean closed;
     private volatile boolean mayWait = true;
 
-    /** How many pages may be used while nothing may be read from the disk. */
+    // The limits while it may not wait.
     private int pagesLeft;
+    private int readsLeft;
 
     Source(Key physical, long collection, @Nullable ReadOptions asOf) {
       this.physical = physical;
@@ -257,15 +268,15 @@ final class TreePages {
       if (closed) {
         throw new IllegalStateException("a page is read after the row was given back");
       }
-      Page cached = cache.getIfPresent(id);
-      if (!mayWait && (cached == null || pagesLeft-- == 0)) {
+      Cached cached = cache.get(id);
+      if (!mayWait && (pagesLeft-- == 0 || (cached == null && readsLeft-- == 0))) {
         throw new NotInMemory();
       }
       if (cached != null) {
-        return cached;
+        return cached.page;
       }
       Page page = read(id);
-      cache.put(id, page);
+      cache.put(id, new Cached(page), maxBytes);
       return page;
     }
 
@@ -315,6 +326,6 @@ final class TreePages {
 
   /** The weight of all pages in memory, in bytes. */
   long weightBytes() {
-    return cache.policy().eviction().map(e -> e.weightedSize().orElse(0)).orElse(0L);
+    return cache.weightBytes();
   }
 }

@@ -3,6 +3,8 @@ package dev.rondo.storage.tree;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -192,7 +194,12 @@ public final class PageTree {
 
   /** What becomes of one key: a value, or null for none. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Edit(byte[] key, byte @Nullable [] value) {}
+  public record Edit(byte[] key, byte @Nullable [] value) {
+
+    /** The order that {@link #edit} needs. */
+    public static final Comparator<Edit> BY_KEY =
+        (one, other) -> Arrays.compareUnsigned(one.key(), other.key());
+  }
 
   // What a store needs.
 

@@ -2,6 +2,7 @@ package dev.rondo.server.command.keys;
 
 import static dev.rondo.server.command.CommandFlag.DENYOOM;
 import static dev.rondo.server.command.CommandFlag.FAST;
+import static dev.rondo.server.command.CommandFlag.MAY_TAKE_LONG;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
 
@@ -39,24 +40,24 @@ final class CopyCommands {
   List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("rename", 3, GENERIC, this::rename)
-            .flags(WRITE)
+            .flags(WRITE, MAY_TAKE_LONG)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "update"))
             .since("1.0.0")
             .summary("Renames a key, replacing the destination."),
         CommandSpec.named("renamenx", 3, GENERIC, this::renameIfAbsent)
-            .flags(WRITE, FAST)
+            .flags(WRITE, FAST, MAY_TAKE_LONG)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "insert"))
             .since("1.0.0")
             .summary("Renames a key unless the destination exists."),
         CommandSpec.named("copy", -3, GENERIC, this::copy)
-            .flags(WRITE, DENYOOM)
+            .flags(WRITE, DENYOOM, MAY_TAKE_LONG)
             .keys(KeySpec.one("RO", "access"), KeySpec.at(2, "OW", "update"))
             .alsoInDatabase(this::databaseOfCopy)
             .complexity("O(N) with N nested elements, O(1) for a string")
             .since("6.2.0")
             .summary("Copies a key's value to another key."),
         CommandSpec.named("move", 3, GENERIC, this::move)
-            .flags(WRITE, FAST)
+            .flags(WRITE, FAST, MAY_TAKE_LONG)
             .keys(KeySpec.one("RW", "access", "update"))
             .alsoInDatabase(arguments -> DatabaseIndex.find(arguments[2], databases))
             .since("1.0.0")
@@ -105,15 +106,19 @@ final class CopyCommands {
 
   private void transfer(Invocation call, KeyTransfer transfer, Function<Boolean, Reply> reply) {
     Completion<Boolean> answer = call.answering((done, out) -> reply.apply(done).writeTo(out));
-    Replica replica = Steps.replicaOf(call);
-    if (replica == null) {
+    if (!Steps.arePossible(call)) {
       call.transact(transfer.keys(), view -> transfer.run(view, null), answer);
       return;
     }
-    Supplier<Reply> inSteps = () -> reply.apply(new LargeCopy(call, replica, transfer).run());
+    Supplier<Reply> inSteps =
+        () ->
+            reply.apply(
+                call.keyspace() instanceof Replica single
+                    ? new LargeCopy(call, single, transfer).run()
+                    : Steps.adopt(call, transfer.keys(), transfer::runOnSnapshots));
     call.transact(
         transfer.keys(),
-        transfer::runIfQuick,
+        call.keyspace() instanceof Replica ? transfer::runIfQuick : transfer::runIfQuickInCluster,
         Completions.<Optional<Boolean>>then(
             answer,
             done ->

@@ -2,6 +2,7 @@ package dev.rondo.server.command.keys;
 
 import static dev.rondo.server.command.CommandFlag.ASKING;
 import static dev.rondo.server.command.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.CommandFlag.MAY_TAKE_LONG;
 import static dev.rondo.server.command.CommandFlag.READONLY;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
@@ -40,6 +41,9 @@ final class DumpCommands {
   /** Restoring more under the key's lock would delay other clients. */
   private static final int LARGE_PAYLOAD_BYTES = 128 << 10;
 
+  /** Higher, because in a cluster a RESTORE in steps is not repeated after a node's failure. */
+  private static final int LARGE_IN_CLUSTER_BYTES = 1 << 20;
+
   private final Background largeValues;
   private final RdbPayload payloads = new RdbPayload();
 
@@ -75,8 +79,11 @@ final class DumpCommands {
 
   private CommandSpec restoring(String name, CommandGroup group) {
     return CommandSpec.named(name, -4, group, this::restore)
-        .flags(WRITE, DENYOOM)
-        .repeatableWhen(arguments -> Bytes.containsWord(arguments, 4, "REPLACE"))
+        .flags(WRITE, DENYOOM, MAY_TAKE_LONG)
+        .repeatableWhen(
+            arguments ->
+                Bytes.containsWord(arguments, 4, "REPLACE")
+                    && !isLargeCollection(arguments[3], LARGE_IN_CLUSTER_BYTES))
         .categories("dangerous")
         .keys(KeySpec.one("OW", "update"))
         .complexity("O(N) with N bytes in the value");
@@ -110,17 +117,18 @@ final class DumpCommands {
           history.restored(key, options.idleMillis(), options.frequency());
           out.ok();
         };
-    Replica replica = Steps.replicaOf(call);
+
     ClientConnection connection = call.session().connection();
-    if (replica != null
-        && payload.length >= LARGE_PAYLOAD_BYTES
-        && RdbPayload.isCollection(payload)
+    if (isLargeCollection(
+            payload,
+            call.keyspace() instanceof Replica ? LARGE_PAYLOAD_BYTES : LARGE_IN_CLUSTER_BYTES)
+        && Steps.arePossible(call)
         && connection.holdQueued(payload.length)) {
       largeValues.answer(
           call,
           () -> {
             try {
-              restoreInSteps(call, replica, options);
+              restoreInSteps(call, options);
               return reply;
             } finally {
               connection.holdQueued(-payload.length);
@@ -137,14 +145,18 @@ final class DumpCommands {
         (done, out) -> reply.writeTo(out));
   }
 
-  private void restoreInSteps(Invocation call, Replica replica, RestoreOptions options) {
+  private static boolean isLargeCollection(byte[] payload, int minBytes) {
+    return payload.length >= minBytes && RdbPayload.isCollection(payload);
+  }
+
+  private void restoreInSteps(Invocation call, RestoreOptions options) {
     Key key = call.key(1);
     var unused =
-        Steps.transact(call, List.of(key), view -> timeToLive(call, options, view.read(key)));
-    try (LargeRestore restore = new LargeRestore(replica, key)) {
+        Steps.transact(call, List.of(key), view -> timeToLive(call, options, view.peek(key)));
+    try (LargeRestore restore = new LargeRestore(call.keyspace(), key)) {
       Entry contents = checked(() -> restore.read(payloads, call.argument(3)));
       Update<Boolean> update = change(call, options, at -> Change.adopt(true, contents, at));
-      Steps.transact(call, List.of(key), view -> view.update(key, update));
+      Steps.adopt(call, List.of(key), view -> view.update(key, update));
     }
   }
 

@@ -11,6 +11,7 @@ import dev.rondo.server.command.streams.StreamDump;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param replace whether an existing target is replaced
  */
 record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
+  /** A lighter collection whose keys have one coordinator is copied atomically, in memory. */
+  private static final long MAX_ATOMIC_BYTES = 8 << 20;
+
   enum Kind {
     COPY,
     RENAME,
@@ -40,10 +44,30 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
     return isSlow ? Optional.empty() : Optional.of(run(view, null));
   }
 
+  /** As {@link #run}; does nothing and returns nothing if it needs {@link #runOnSnapshots}. */
+  Optional<Boolean> runIfQuickInCluster(Transaction.View view) {
+    Entry entry = view.peek(source);
+    boolean isSlow =
+        entry != null
+            && isTree(entry)
+            && (!entry.isLoaded() || entry.elements().weightBytes() > MAX_ATOMIC_BYTES);
+    return isSlow ? Optional.empty() : Optional.of(run(view, null));
+  }
+
+  /** As {@link #run}, in a transaction whose replicas copy the source in steps. */
+  boolean runOnSnapshots(Transaction.View view) {
+    Entry entry = view.peek(source);
+    return run(view, entry != null && isTree(entry) ? entry : null);
+  }
+
+  private static boolean isTree(Entry entry) {
+    return !entry.isLoaded() || entry.elements() instanceof TreeElements;
+  }
+
   /**
    * Returns whether the target was written.
    *
-   * @param copy the source's contents, if they were copied in steps
+   * @param copy the source's contents, if they are copied in steps
    */
   boolean run(Transaction.View view, @Nullable Entry copy) {
     Entry entry = kind == Kind.COPY ? view.lookUp(source) : view.read(source);
@@ -74,7 +98,7 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
   }
 
   private boolean mayWrite(Transaction.View view) {
-    return !source.equals(target) && (replace || view.read(target) == null);
+    return !source.equals(target) && (replace || view.peek(target) == null);
   }
 
   private boolean isByReference(Transaction.View view, Entry entry) {

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Claims;
-import dev.rondo.cluster.replica.NewCollection;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;

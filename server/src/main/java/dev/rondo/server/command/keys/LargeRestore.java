@@ -1,8 +1,8 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.replica.NewCollection;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.server.rdb.BadPayloadException;
 import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.RestoredValue;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the collection of a large payload part by part. For one thread that may wait. */
 final class LargeRestore implements AutoCloseable {
-  private final Replica replica;
+  private final Keyspace keyspace;
   private final Key key;
   private @Nullable NewCollection collection;
   private byte[] listPosition = ListPositions.first();
 
-  LargeRestore(Replica replica, Key key) {
-    this.replica = replica;
+  LargeRestore(Keyspace keyspace, Key key) {
+    this.keyspace = keyspace;
     this.key = key;
   }
 
@@ -52,7 +52,7 @@ final class LargeRestore implements AutoCloseable {
 
   private BiConsumer<byte[], byte[]> adding(DataType type) {
     if (collection == null) {
-      collection = replica.newCollection(key, type);
+      collection = keyspace.newCollection(key, type);
     }
     return Steps.adding(collection);
   }

@@ -1,7 +1,8 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.replica.NewCollection;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Completion;
@@ -10,18 +11,17 @@ import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /** What commands need that build a large collection in steps, on a thread that may wait. */
 final class Steps {
   private Steps() {}
 
-  /**
-   * The node's copies; null in a cluster, a transaction or a script, where a command is one step.
-   */
-  static @Nullable Replica replicaOf(Invocation call) {
-    return call.keyspace() instanceof Replica replica && replica.isSingle() ? replica : null;
+  /** In a transaction or a script a command is one step. */
+  static boolean arePossible(Invocation call) {
+    return call.keyspace().worksInSteps(call.consistency());
   }
 
   /** Adds elements to a collection, and fails when the node stops. */
@@ -34,27 +34,28 @@ final class Steps {
     };
   }
 
-  /** Runs a transaction and waits for its end, even when the node stops: it may attach a draft. */
+  /** Runs a transaction and waits for its end. */
   static <T> T transact(Invocation call, List<Key> keys, Transaction<T> work) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    call.transact(
-        keys,
-        work,
-        new Completion<T>() {
-          @Override
-          public void success(T value) {
-            result.complete(value);
-          }
+    return await(call, done -> call.transact(keys, work, done));
+  }
 
-          @Override
-          public void failure(Throwable cause) {
-            result.completeExceptionally(cause);
-          }
-        });
+  /** As {@link #transact}, for work in which a key adopts a large collection. */
+  static <T> T adopt(Invocation call, List<Key> keys, Transaction<T> work) {
+    return await(call, done -> call.transactInSteps(keys, work, done));
+  }
+
+  private static <T> T await(Invocation call, Consumer<Completion<T>> operation) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    operation.accept(Completions.of(result::complete, result::completeExceptionally));
     try {
-      return result.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+      // A single node waits even while it stops, because the transaction may attach a draft. In a
+      // cluster the answers of other nodes may never come then.
+      return call.keyspace() instanceof Replica ? result.join() : result.get();
+    } catch (CompletionException | ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StoreException.closed();
     }
   }
 }

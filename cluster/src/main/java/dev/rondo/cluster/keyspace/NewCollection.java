@@ -1,4 +1,4 @@
-package dev.rondo.cluster.replica;
+package dev.rondo.cluster.keyspace;
 
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -21,7 +21,7 @@ public final class NewCollection implements AutoCloseable {
   private final VectorClock clock;
   private final TreeBuilder builder;
 
-  NewCollection(Draft draft, DataType type, Dot dot) {
+  public NewCollection(Draft draft, DataType type, Dot dot) {
     this.draft = draft;
     this.type = type;
     this.clock = VectorClock.EMPTY.advance(dot.actor(), dot.counter());

@@ -1,0 +1,165 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.ElementRange;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Offers the copy of a large collection to the live replicas of its key, until they have fetched
+ * it. Thread-safe.
+ */
+public final class CopyDelivery {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CopyDelivery.class);
+
+  /** A replica continues to fetch when a connection breaks, so asking again costs little. */
+  private static final int ATTEMPTS = 3;
+
+  private final ClusterState state;
+  private final ReplicaClient client;
+  private final Replica local;
+  private final UnconfirmedKeys unconfirmed;
+
+  /** By their numbers, which are hybrid times as those of snapshots. */
+  private final Map<Long, OfferedCopy> offered = new ConcurrentHashMap<>();
+
+  CopyDelivery(ClusterState state, ReplicaClient client, UnconfirmedKeys unconfirmed) {
+    this.state = state;
+    this.client = client;
+    this.local = client.local();
+    this.unconfirmed = unconfirmed;
+  }
+
+  /**
+   * One copy.
+   *
+   * @param version of the new entry
+   * @param original is not read any more when the delivery has completed
+   */
+  record Request(
+      Key key,
+      Entry version,
+      CopyOffer.RangeReading original,
+      Requirement requirement,
+      long deadlineNanos) {}
+
+  /** Succeeds if all live replicas have the copy, and they meet the requirement. */
+  void deliver(Request request, Completion<Boolean> done) {
+    new Delivery(request, done).start();
+  }
+
+  /** Answers a replica; false if the request is not for an offered copy. */
+  public boolean answer(Message.ReadRanges request, ReplyTo replyTo) {
+    OfferedCopy copy = offered.get(request.snapshot());
+    if (copy == null) {
+      return false;
+    }
+    BiConsumer<Message.Status, byte[]> reply =
+        (status, contents) ->
+            replyTo.send(
+                new Message.RangesReply(request.id(), status, request.snapshot(), contents));
+    Completion<List<ElementRange>> done =
+        Completions.of(
+            ranges -> reply.accept(Message.Status.OK, ElementRange.encode(ranges)),
+            cause -> {
+              LOG.warn("a collection cannot be copied to {}", request.key(), cause);
+              reply.accept(Message.Status.FAILED, new byte[0]);
+            });
+    local.execute(
+        () -> ElementRange.decode(request.ranges()),
+        Completions.then(done, asked -> copy.read(asked, done)));
+    return true;
+  }
+
+  private final class Delivery {
+    private final Request request;
+    private final Key key;
+    private final CopyOffer offer;
+    private final OfferedCopy copy;
+    private final Quorum quorum;
+    private final Completion<Boolean> done;
+
+    Delivery(Request request, Completion<Boolean> done) {
+      this.request = request;
+      this.key = request.key();
+      this.offer = new CopyOffer(local.nextHybridTime(), request.version());
+      this.copy = new OfferedCopy(local, request.original(), request.version());
+      this.quorum = new Quorum(request.requirement());
+      this.done = done;
+    }
+
+    void start() {
+      Placement placement = state.placement(key.slot());
+      Set<NodeId> nodes = new LinkedHashSet<>(state.live(placement.replicas()));
+      nodes.addAll(state.live(placement.others()));
+      offered.put(offer.number(), copy);
+      AllOf<Boolean> all =
+          new AllOf<>(
+              nodes.size(),
+              true,
+              Completions.of(
+                  answered -> end(quorum.isReached()),
+                  cause -> {
+                    LOG.warn("a replica could not fetch the copy for {}", key, cause);
+                    end(false);
+                  }));
+      nodes.forEach(node -> offerTo(node, 1, all));
+    }
+
+    private void offerTo(NodeId node, int attempt, Completion<Boolean> ended) {
+      Completion<Boolean> fetched =
+          Completions.of(
+              changed -> {
+                hasIt(node);
+                ended.success(true);
+              },
+              cause -> {
+                if (!state.isLive(node)) {
+                  ended.success(false);
+                } else if (attempt < ATTEMPTS) {
+                  offerTo(node, attempt + 1, ended);
+                } else {
+                  ended.failure(cause);
+                }
+              });
+      if (node.equals(state.self())) {
+        unconfirmed.merged(key);
+        offer.fetch(local, key, copy, Completions.after(() -> unconfirmed.merged(key), fetched));
+      } else {
+        EncodedEntry row = new EncodedEntry(request.version(), offer.encode(), false);
+        client.write(node, key, row, null, request.deadlineNanos(), RowWriter.Outcome.of(fetched));
+      }
+    }
+
+    private synchronized void hasIt(NodeId node) {
+      quorum.answered(node, state.dataCentreOf(node));
+    }
+
+    private void end(boolean isDelivered) {
+      offered.remove(offer.number());
+      copy.close(
+          isDelivered
+              ? () -> done.success(true)
+              : () ->
+                  done.failure(
+                      new ClusterException(
+                          ClusterException.Kind.TIMEOUT,
+                          "more replicas had to fetch the collection; the write may have been applied")));
+    }
+  }
+}
