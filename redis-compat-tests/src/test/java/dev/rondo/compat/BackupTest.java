@@ -1,5 +1,7 @@
 package dev.rondo.compat;
 
+import java.util.function.Supplier;
+import dev.rondo.compat.support.ThinkTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
@@ -22,6 +24,7 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Response;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.StreamEntryID;
@@ -53,7 +56,7 @@ class BackupTest {
         while (!stop.get()) {
           int number = acknowledged.get() + 1;
           jedis.set("live:" + number, Integer.toString(number));
-          acknowledged.set(number);
+          acknowledged.set(number); ThinkTime.pass();
         }
       }
     }
@@ -241,12 +244,16 @@ class BackupTest {
   /** Everything but what the writer wrote, with the very millisecond at which it ends. */
   private static Map<String, Object> contents(Jedis jedis) {
     Map<String, Object> contents = new TreeMap<>();
-    for (String key : jedis.keys("*")) {
-      if (!key.startsWith("live:")) {
-        contents.put(key, value(jedis, key));
-        contents.put(key + " ends", jedis.pexpireTime(key));
-      }
-    }
+    List<String> keys = jedis.keys("*").stream().filter(key -> !key.startsWith("live:")).toList();
+Map<String, Supplier<?>> replies = new HashMap<>();
+try (Pipeline pipeline = jedis.pipelined()) {
+List<Response<String>> types = keys.stream().map(pipeline::type).toList();
+pipeline.sync();
+for (int i = 0; i < keys.size(); i++) {
+String key = keys.get(i);
+replies.put(key, value(pipeline, key, types.get(i).get()));
+replies.put(key + " ends", pipeline.pexpireTime(key));}}
+replies.forEach((name, reply) -> contents.put(name, reply.get()));
     contents.put("fields", jedis.hgetAll("fields end"));
     contents.put("field ends", jedis.hpexpireTime("fields end", "ends"));
     contents.put("group", jedis.xinfoGroups("stream").get(0).getLastDeliveredId());
@@ -256,14 +263,14 @@ class BackupTest {
     return contents;
   }
 
-  private static Object value(Jedis jedis, String key) {
-    return switch (jedis.type(key)) {
-      case "string" -> jedis.get(key);
-      case "hash" -> jedis.hgetAll(key);
-      case "list" -> jedis.lrange(key, 0, -1);
-      case "set" -> jedis.smembers(key);
-      case "zset" -> jedis.zrangeWithScores(key, 0, -1);
-      case "stream" -> jedis.xrange(key, "-", "+").toString();
+  private static Supplier<?> value(Pipeline pipeline, String key, String type) {
+return switch (type) {
+case "string" -> pipeline.get(key);
+case "hash" -> pipeline.hgetAll(key);
+case "list" -> pipeline.lrange(key, 0, -1);
+case "set" -> pipeline.smembers(key);
+case "zset" -> pipeline.zrangeWithScores(key, 0, -1);
+case "stream" -> { Response<?> entries = pipeline.xrange(key, "-", "+"); yield () -> entries.get().toString(); }
       default -> throw new AssertionError(key + " is of a type that no test made");
     };
   }

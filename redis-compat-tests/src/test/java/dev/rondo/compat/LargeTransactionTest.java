@@ -1,5 +1,7 @@
 package dev.rondo.compat;
 
+import java.util.List;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
@@ -25,9 +27,7 @@ class LargeTransactionTest {
     try (RedisUnderTest server = RondoProcess.startWithMemory("1gb");
         RawClient client = RawClient.connect(server.address(), LIMIT)) {
       client.call("MULTI");
-      for (int i = 0; i < KEYS; i++) {
-        assertThat(client.call("SET", "k" + i, session).encode()).isEqualTo("+QUEUED\r\n");
-      }
+      assertThat(client.callAll(IntStream.range(0, KEYS).mapToObj(i -> List.of("SET", "k" + i, session)))).allMatch(reply -> reply.encode().equals("+QUEUED\r\n"));
       assertThat(client.call("EXEC").children()).hasSize(KEYS);
       assertThat(client.call("DBSIZE").integer()).isEqualTo(KEYS);
       assertThat(client.call("STRLEN", "k" + (KEYS - 1)).integer()).isEqualTo(session.length());

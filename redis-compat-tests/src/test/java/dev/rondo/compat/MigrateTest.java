@@ -1,5 +1,7 @@
 package dev.rondo.compat;
 
+import org.junit.jupiter.api.extension.ExtendWith;
+import dev.rondo.compat.support.SharedServers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
@@ -12,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** MIGRATE between servers of both kinds: from Rondo to Redis, and back. */
-class MigrateTest {
+@ExtendWith(SharedServers.Resolver.class) class MigrateTest {
   private static final Reply OK = Reply.line("+OK");
 
   private static Reply migrate(RawClient from, RedisUnderTest to, String key, String... more) {
@@ -24,12 +26,11 @@ class MigrateTest {
 
   @ParameterizedTest
   @CsvSource({"RONDO, REDIS", "REDIS, RONDO", "CLUSTER, REDIS", "REDIS, CLUSTER", "RONDO, RONDO"})
-  void keysMoveWithAllTheyHave(ServerKind from, ServerKind to) {
-    try (RedisUnderTest source = from.start();
+  void keysMoveWithAllTheyHave(ServerKind from, ServerKind to, SharedServers servers) { RedisUnderTest source = servers.get(from); try (
         RedisUnderTest target = to.start("--requirepass", "secret");
         RawClient here = source.connect();
         RawClient there = target.connect()) {
-      there.call("AUTH", "secret");
+      here.call("FLUSHALL"); there.call("AUTH", "secret");
       there.call("SELECT", "2");
       here.call("SET", "string", "v", "EX", "1000");
       here.call("RPUSH", "list", "a", "b");
@@ -61,8 +62,7 @@ class MigrateTest {
 
   @ParameterizedTest
   @CsvSource({"RONDO", "REDIS"})
-  void aKeyStaysWhenTheOtherServerDoesNotTakeIt(ServerKind kind) {
-    try (RedisUnderTest source = kind.start();
+  void aKeyStaysWhenTheOtherServerDoesNotTakeIt(ServerKind kind, SharedServers servers) { RedisUnderTest source = servers.get(kind); try (
         RedisUnderTest target = ServerKind.REDIS.start();
         RawClient here = source.connect();
         RawClient there = target.connect()) {

@@ -1,5 +1,6 @@
 package dev.rondo.compat.faults;
 
+import dev.rondo.compat.support.ThinkTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
@@ -32,7 +33,7 @@ final class Drill {
                 UNSHARE,
                 List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Drondo.lib=" + RondoProcess.libDirectory(),
+                    "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Drondo.faults.thinking=" + ThinkTime.LONGEST.toMillis(), "-Drondo.lib=" + RondoProcess.libDirectory(),
                     "-Drondo.faults.seconds=" + Integer.getInteger("rondo.faults.seconds", 4),
                     "-cp",
                     System.getProperty("java.class.path"),

@@ -1,5 +1,6 @@
 package dev.rondo.compat.faults;
 
+import java.util.stream.IntStream;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import java.io.UncheckedIOException;
@@ -34,13 +35,9 @@ final class Equality {
 
   private static long differences(InetSocketAddress node, Map<String, String> expected) {
     try (RawClient client = RawClient.connect(node)) {
-      return expected.entrySet().stream()
-          .filter(
-              each ->
-                  !client
-                      .call("AT", "ONE", "GET", each.getKey())
-                      .equals(Reply.bulk(each.getValue())))
-          .count();
+      List<Map.Entry<String, String>> all = List.copyOf(expected.entrySet());
+List<Reply> replies = client.callAll(all.stream().map(each -> List.of("AT", "ONE", "GET", each.getKey())));
+return IntStream.range(0, all.size()).filter(i -> !replies.get(i).equals(Reply.bulk(all.get(i).getValue()))).count();
     } catch (UncheckedIOException e) {
       return expected.size();
     }

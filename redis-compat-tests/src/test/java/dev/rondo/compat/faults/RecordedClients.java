@@ -1,5 +1,6 @@
 package dev.rondo.compat.faults;
 
+import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.compat.support.RawClient;
@@ -30,9 +31,7 @@ final class RecordedClients {
   /** After this time without a reply a client turns to another node. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  /** The longest pause before a command, for long runs on a machine that has other work. */
-  private static final Duration THINKING =
-      Duration.ofMillis(Integer.getInteger("rondo.faults.thinking", 0));
+  
 
   /** A client changes the node after about so many commands. */
   private static final int COMMANDS_A_NODE = 50;
@@ -130,7 +129,7 @@ final class RecordedClients {
     @Override
     public void run() {
       while (!stopped) {
-        LockSupport.parkNanos(random.nextLong(THINKING.toNanos() + 1));
+        ThinkTime.pass();
         if (random.nextInt(COMMANDS_A_NODE) == 0) {
           disconnect();
         }

@@ -1,5 +1,6 @@
 package dev.rondo.compat.faults;
 
+import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import java.net.InetSocketAddress;
@@ -35,6 +36,9 @@ final class SteadyLoad {
 
   private final boolean patient;
   private volatile boolean stopped;
+
+/** Up to so many requests the clients make no pauses. */
+private volatile long awaited;
 
   private SteadyLoad(boolean patient) {
     this.patient = patient;
@@ -91,8 +95,7 @@ final class SteadyLoad {
     return (System.nanoTime() - beganNanos) / 1_000_000 + " ms ";
   }
 
-  private Reply timed(RawClient client, String... command) {
-    long before = System.nanoTime();
+  private Reply timed(RawClient client, String... command) { if (latencies.count() >= awaited) { ThinkTime.pass(); } long before = System.nanoTime();
     Reply reply = client.call(command);
     while (patient && reply.isError() && System.nanoTime() - before < PATIENCE.toNanos()) {
       refusals.merge(reply.toString(), 1, Integer::sum);
@@ -106,10 +109,10 @@ final class SteadyLoad {
 
   /** Waits until so many more requests were answered, or one failed. */
   void awaitMore(long requests) {
-    long enough = latencies.count() + requests;
+    awaited = latencies.count() + requests;
     Awaitility.await()
         .atMost(PROGRESS_LIMIT)
-        .until(() -> !failures.isEmpty() || latencies.count() >= enough);
+        .until(() -> !failures.isEmpty() || latencies.count() >= awaited);
   }
 
   /** Goes on for some time. */

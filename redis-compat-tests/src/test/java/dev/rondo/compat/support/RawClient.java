@@ -1,5 +1,7 @@
 package dev.rondo.compat.support;
 
+import java.util.stream.Stream;
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedInputStream;
@@ -23,7 +25,7 @@ import java.util.List;
 public final class RawClient implements AutoCloseable {
 
   private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
-  private static final int BUFFER_BYTES = 64 * 1024;
+  private static final int BUFFER_BYTES = 64 * 1024; private static final int PIPELINE = 100;
 
   private final Socket socket;
   private final InputStream in;
@@ -71,7 +73,17 @@ public final class RawClient implements AutoCloseable {
     return read();
   }
 
-  /** Sends a command as an array of bulk strings. */
+  /** Sends commands in pipelines, and returns their replies. */
+public List<Reply> callAll(Stream<List<String>> commands) {
+List<String> requests = commands.map(RawClient::encode).toList();
+List<Reply> replies = new ArrayList<>();
+while (replies.size() < requests.size()) {
+List<String> pipeline = requests.subList(replies.size(), Math.min(requests.size(), replies.size() + PIPELINE));
+sendRaw(String.join("", pipeline));
+pipeline.forEach(request -> replies.add(read()));}
+return replies;}
+
+/** Sends a command as an array of bulk strings. */
   public void send(String... arguments) {
     sendRaw(encode(List.of(arguments)));
   }

@@ -1,5 +1,6 @@
 package dev.rondo.compat.support;
 
+import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayInputStream;
@@ -13,7 +14,7 @@ import java.util.List;
 /** Reads replies from bytes, and changes nothing about them. */
 final class ReplyReader {
   private static final int MAX_LINE_BYTES = 64 * 1024;
-  private static final int MAX_DEPTH = 32;
+  private static final int MAX_DEPTH = 32; private static final Pattern LENGTH = Pattern.compile("0|[1-9][0-9]{0,9}");
 
   private ReplyReader() {}
 
@@ -64,7 +65,7 @@ final class ReplyReader {
   }
 
   private static int count(String line, String digits) {
-    if (!digits.matches("0|[1-9][0-9]{0,9}")) {
+    if (!LENGTH.matcher(digits).matches()) {
       throw new IllegalStateException("no RESP length: " + Reply.quote(line));
     }
     return Integer.parseInt(digits);

@@ -1,5 +1,8 @@
 package dev.rondo.compat.support;
 
+import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +27,7 @@ public final class RondoProcess extends ServerProcess {
   private static final String MAIN = "dev.rondo.server.Main";
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
-  private static final Pattern HOST_AND_PORT = Pattern.compile("\\S+:(\\d{1,5})");
+  private static final Map<String, List<String>> OPTIONS_BY_MEMORY = new ConcurrentHashMap<>(); private static final Pattern HOST_AND_PORT = Pattern.compile("\\S+:(\\d{1,5})");
 
   private final List<String> prefix;
   private final List<String> jvmOptions;
@@ -56,9 +59,9 @@ public final class RondoProcess extends ServerProcess {
    * because a test waits for that more often than for anything else.
    */
   public static List<String> jvmOptions(String heap) {
-    return List.of(
-        "-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", ClassArchive.option());
-  }
+    return withQuickStart(List.of("-Xmx" + heap, "-XX:+UseSerialGC")); }
+
+private static List<String> withQuickStart(List<String> jvmOptions) { return Stream.concat(jvmOptions.stream(), QuickStart.options().stream()).toList(); }
 
   /** Starts a node whose Java virtual machine gets {@code jvmOptions}. */
   public static RondoProcess start(List<String> jvmOptions, String... options) {
@@ -107,14 +110,15 @@ public final class RondoProcess extends ServerProcess {
    * @param nodeMemory the setting {@code node-memory}, for instance 512mb
    */
   public static RondoProcess startWithMemory(String nodeMemory, String... options) {
-    Program.Result computed = command(PLAN_LIMIT, "jvm-options", "--node-memory", nodeMemory);
-    if (computed.exitCode() != 0) {
-      throw new IllegalStateException(computed.output());
-    }
+    
     List<String> all = new ArrayList<>(List.of("--node-memory", nodeMemory));
     all.addAll(List.of(options));
-    return start(List.of(computed.output().strip().split("\\s+")), all.toArray(new String[0]));
-  }
+    return start(withQuickStart(OPTIONS_BY_MEMORY.computeIfAbsent(nodeMemory, RondoProcess::launcherOptions)), all.toArray(new String[0])); }
+
+private static List<String> launcherOptions(String nodeMemory) {
+Program.Result computed = command(PLAN_LIMIT, "jvm-options", "--node-memory", nodeMemory);
+if (computed.exitCode() != 0) { throw new IllegalStateException(computed.output()); }
+return List.of(computed.output().strip().split("\\s+"));}
 
   /** Runs a command of the command line, such as {@code status}, to its end. */
   public static Program.Result command(Duration limit, String... words) {
@@ -172,12 +176,12 @@ public final class RondoProcess extends ServerProcess {
     return line;
   }
 
-  private static String java() {
+  static String java() {
     return System.getProperty(
         "rondo.java", Path.of(System.getProperty("java.home"), "bin", "java").toString());
   }
 
-  private static String classPath() {
+  static String classPath() {
     return libDirectory().resolve("*").toString();
   }
 

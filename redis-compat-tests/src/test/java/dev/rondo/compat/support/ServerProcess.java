@@ -89,7 +89,7 @@ abstract class ServerProcess implements RedisUnderTest {
       Awaitility.await()
           .atMost(START_LIMIT)
           .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(20))
+          .pollInterval(Duration.ofMillis(50))
           .until(() -> !started.isAlive() || readyPort(outputSince(from)).isPresent());
     } catch (ConditionTimeoutException e) {
       kill9();
