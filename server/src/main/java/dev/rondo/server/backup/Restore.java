@@ -84,7 +84,7 @@ public final class Restore {
       Entry entry = next.get().getValue();
       if (!entry.isLive(clock.millis())) {
         dead++;
-      } else if (SavedParts.isLarge(entry)) {
+      } else if (SavedParts.isFor(entry)) {
         sendInParts(key, entry);
       } else {
         add(key, entry);

@@ -4,7 +4,9 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.ListPositions;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +27,20 @@ public final class SavedParts {
   private final Entry saved;
   private final MapElements elements;
   private int next;
+  private byte[] listPosition = ListPositions.first();
 
   SavedParts(Entry saved) {
     this.saved = saved;
     this.elements = (MapElements) saved.shownElements();
   }
 
-  static boolean isLarge(Entry entry) {
-    return entry.shownElements() instanceof MapElements all && all.weightBytes() > MAX_WHOLE_BYTES;
+  /**
+   * Whether an entry is restored in parts. A whole row would lose the concurrent pushes to a list.
+   */
+  static boolean isFor(Entry entry) {
+    return entry.shownElements() instanceof MapElements all
+        && (all.weightBytes() > MAX_WHOLE_BYTES
+            || (entry.type() == DataType.LIST && all.hasSiblings()));
   }
 
   /**
@@ -46,7 +54,9 @@ public final class SavedParts {
         next++) {
       byte[] key = elements.key(next);
       byte[] value = elements.value(next);
-      if (saved.type() != DataType.HASH || HashFields.expireAtMillis(value) >= nowMillis) {
+      if (saved.type() == DataType.LIST) {
+        bytes += addItems(elements.element(next), part);
+      } else if (saved.type() != DataType.HASH || HashFields.expireAtMillis(value) >= nowMillis) {
         part.put(key, value);
         bytes += key.length + value.length;
       }
@@ -60,5 +70,16 @@ public final class SavedParts {
             UNFINISHED,
             dot.hybridTime(),
             MapElements.of(part, dot));
+  }
+
+  /** Each sibling is an item, the earliest first. Returns their bytes. */
+  private long addItems(SingleElement element, ElementEdits part) {
+    long bytes = 0;
+    for (int i = element.siblings() - 1; i >= 0; i--) {
+      part.put(listPosition, element.value(i));
+      bytes += listPosition.length + element.value(i).length;
+      listPosition = ListPositions.after(listPosition);
+    }
+    return bytes;
   }
 }
