@@ -186,6 +186,11 @@ public abstract sealed class MapElements implements Elements
         .toArray();
   }
 
+  /** The places of the elements that have siblings, ascending. */
+  public int[] withSiblings() {
+    return IntStream.range(0, size()).filter(i -> element(i).siblings() > 1).toArray();
+  }
+
   /**
    * These elements after some edits, which replace all siblings of the edited elements.
    *

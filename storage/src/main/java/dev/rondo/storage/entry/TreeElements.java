@@ -348,6 +348,11 @@ public final class TreeElements extends MapElements {
     return elements.endedBefore(nowMillis);
   }
 
+  @Override
+  public int[] withSiblings() {
+    return elements.withSiblings();
+  }
+
   // Changes.
 
   @Override

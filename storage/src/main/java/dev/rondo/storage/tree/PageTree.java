@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -137,25 +138,34 @@ public final class PageTree {
 
   /** The places of the elements that end before a time, ascending. Reads no other leaves. */
   public int[] endedBefore(long millis) {
+    return placesWhere(summary -> summary.firstEndMillis() < millis);
+  }
+
+  /** The places of the elements that have siblings, ascending. Reads no other leaves. */
+  public int[] withSiblings() {
+    return placesWhere(summary -> summary.dottedValues() > summary.count());
+  }
+
+  private int[] placesWhere(Predicate<Summary> hasAny) {
     IntStream.Builder places = IntStream.builder();
-    findEnded(root, 0, millis, places);
+    find(root, 0, hasAny, places);
     return places.build().toArray();
   }
 
-  private void findEnded(PageRef ref, int first, long millis, IntConsumer places) {
-    if (ref.summary().firstEndMillis() >= millis) {
+  private void find(PageRef ref, int first, Predicate<Summary> hasAny, IntConsumer places) {
+    if (!hasAny.test(ref.summary())) {
       return;
     }
     Page page = ref.page(source);
     if (page instanceof Inner inner) {
       int place = first;
       for (PageRef child : inner.children()) {
-        findEnded(child, place, millis, places);
+        find(child, place, hasAny, places);
         place += child.summary().count();
       }
     } else if (page instanceof Leaf leaf) {
       for (int i = 0; i < leaf.size(); i++) {
-        if (measure.of(leaf.keys()[i], leaf.values()[i]).firstEndMillis() < millis) {
+        if (hasAny.test(measure.of(leaf.keys()[i], leaf.values()[i]))) {
           places.accept(first + i);
         }
       }

@@ -9,6 +9,7 @@ import dev.rondo.storage.entry.ListPositions;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListItems {
   /** A list without items, which is what a missing key is. */
-  public static final ListItems EMPTY = new ListItems(null, null);
+  public static final ListItems EMPTY = new ListItems(null, new int[0]);
 
   /**
    * Positions grow where items are put between others repeatedly; when one would become longer than
@@ -35,12 +36,12 @@ public final class ListItems {
 
   private final @Nullable MapElements elements;
 
-  /** The place of each item's element; null when each element is one item. */
-  private final int @Nullable [] places;
+  /** The items that share their element with the item before them, ascending; usually none. */
+  private final int[] sharing;
 
-  private ListItems(@Nullable MapElements elements, int @Nullable [] places) {
+  private ListItems(@Nullable MapElements elements, int[] sharing) {
     this.elements = elements;
-    this.places = places;
+    this.sharing = sharing;
   }
 
   /**
@@ -53,18 +54,19 @@ public final class ListItems {
     if (elements == null) {
       return EMPTY;
     }
-    return new ListItems(elements, elements.hasSiblings() ? placesOfItems(elements) : null);
+    return new ListItems(elements, elements.hasSiblings() ? sharingItems(elements) : EMPTY.sharing);
   }
 
-  private static int[] placesOfItems(MapElements elements) {
-    int[] places = new int[elements.dottedValues()];
-    int item = 0;
-    for (int place = 0; place < elements.size(); place++) {
-      for (int i = elements.element(place).siblings(); i > 0; i--) {
-        places[item++] = place;
+  private static int[] sharingItems(MapElements elements) {
+    int[] items = new int[elements.dottedValues() - elements.size()];
+    int found = 0;
+    for (int place : elements.withSiblings()) {
+      for (int i = elements.element(place).siblings(); i > 1; i--) {
+        items[found] = place + found + 1;
+        found++;
       }
     }
-    return places;
+    return items;
   }
 
   /** How many items there are. */
@@ -94,7 +96,7 @@ public final class ListItems {
 
   /** Edits that make a list of some items, from one to another, which is not included. */
   ElementEdits copying(int from, int to) {
-    if (places != null) {
+    if (sharing.length > 0) {
       return EMPTY.pushing(IntStream.range(from, to).mapToObj(this::get).toList(), false);
     }
     ElementEdits edits = new ElementEdits();
@@ -235,13 +237,14 @@ public final class ListItems {
   }
 
   private int placeOf(int item) {
-    return places == null ? item : places[item];
+    int index = Arrays.binarySearch(sharing, item);
+    return item - (index >= 0 ? index + 1 : -index - 1);
   }
 
   /** The first of the items that share the element of one. */
   private int firstItemOf(int item) {
     int first = item;
-    while (places != null && first > 0 && places[first - 1] == places[item]) {
+    while (Arrays.binarySearch(sharing, first) >= 0) {
       first--;
     }
     return first;
@@ -250,7 +253,7 @@ public final class ListItems {
   /** The item behind those that share the element of one. */
   private int endOf(int item) {
     int end = item + 1;
-    while (places != null && end < places.length && places[end] == places[item]) {
+    while (Arrays.binarySearch(sharing, end) >= 0) {
       end++;
     }
     return end;

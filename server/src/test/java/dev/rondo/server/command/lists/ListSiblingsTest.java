@@ -86,6 +86,14 @@ final class ListSiblingsTest {
   }
 
   @Test
+  void longListFindsItsSiblingsInItsTree() {
+    diverge("RPUSH l a", "RPUSH l one" + " more".repeat(2000), "RPUSH l other");
+
+    assertThat(one.runLine("LINDEX l 2")).isEqualTo("$5\r\nother\r\n");
+    assertThat(one.runLine("LINDEX l 2002")).isEqualTo("$4\r\nmore\r\n");
+  }
+
+  @Test
   void aCopyHasAllOfThem() {
     diverge("RPUSH l a", "RPUSH l one", "RPUSH l other");
     one.runLine("COPY l copy");
