@@ -6,6 +6,7 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,6 +37,10 @@ class BeyondMemoryTest {
     RondoProcess.requirePackaged();
     node = RondoProcess.start(RondoProcess.jvmOptions("96m"));
     client = connect();
+    fill(client);
+  }
+
+  private static void fill(RawClient client) {
     for (int i = 0; i < JOBS; i += 100) {
       client.call(
           Stream.concat(
@@ -150,6 +155,22 @@ class BeyondMemoryTest {
     } finally {
       client.call("LTRIM", "jobs", "0", Integer.toString(JOBS - 1));
       client.call("DEL", "copy");
+    }
+  }
+
+  @Test
+  void nodeWithoutACopyRenamesAndReturnsTheWholeValue() {
+    try (RondoCluster cluster = RondoCluster.start(2, "--cluster-replicas", "1");
+        RawClient one = RawClient.connect(cluster.node(0).address(), LIMIT);
+        RawClient other = RawClient.connect(cluster.node(1).address(), LIMIT)) {
+      fill(one);
+      RawClient withoutCopy = one.call("INFO", "keyspace").string().contains("db0") ? other : one;
+
+      beginJobs(withoutCopy, "jobs");
+      expectJobs(withoutCopy);
+      assertThat(withoutCopy.call("RENAME", "jobs", "renamed").string()).isEqualTo("OK");
+      assertThat(withoutCopy.call("LINDEX", "renamed", Integer.toString(JOBS - 1)).string())
+          .isEqualTo(job(JOBS - 1));
     }
   }
 

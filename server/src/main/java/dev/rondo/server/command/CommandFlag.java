@@ -50,7 +50,7 @@ public enum CommandFlag {
    */
   NEVER_FORWARDED(false),
   /**
-   * May copy a large collection in steps, so a node that forwards it waits longer: RENAME, RESTORE.
+   * Works on a whole collection in steps, so a node that forwards it waits longer: RENAME, DUMP.
    */
   MAY_TAKE_LONG(false),
   /** A preceding CLIENT CACHING still applies to the command after this one: CLIENT, MULTI. */

@@ -4,7 +4,6 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.session.ClientConnection;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -12,15 +11,12 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.StringParts;
 import dev.rondo.storage.entry.TreeElements;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends a {@link LongReply} in parts. Each part is read on a thread of the store when the client
  * has taken the earlier ones. All parts show the value as it was when the command ran.
  */
 final class ReplyStream implements Completion<List<byte[]>> {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplyStream.class);
 
   /** Elements of up to this weight are answered at once: some thousands of small ones. */
   private static final long MAX_SHORT_BYTES = 512 << 10;
@@ -61,11 +57,13 @@ final class ReplyStream implements Completion<List<byte[]>> {
     return weightBytes(entry, elements) > MAX_SHORT_BYTES;
   }
 
-  /** Refuses a forwarded read with a very long reply: the client's node then reads the replicas. */
+  /**
+   * Refuses a forwarded read with a very long reply: the client's node then reads its own copy, or
+   * fetches the reply in parts.
+   */
   static void requireFitsMessage(Entry entry, int elements) {
     if (weightBytes(entry, elements) > MAX_FORWARDED_BYTES) {
-      throw new ClusterException(
-          ClusterException.Kind.UNAVAILABLE, "the reply is too long for one message");
+      throw new ClusterException(ClusterException.Kind.UNAVAILABLE, StreamTarget.TOO_LONG);
     }
   }
 
@@ -111,10 +109,7 @@ final class ReplyStream implements Completion<List<byte[]>> {
   public void failure(Throwable cause) {
     unpin.run();
     if (isBegun) {
-      // the protocol has no error in the middle of a reply
-      ClientConnection connection = call.session().connection();
-      LOG.warn("client {} is disconnected: its reply failed", connection.remoteAddress(), cause);
-      connection.closeNow();
+      target.abort(cause);
     } else {
       call.fail(cause);
     }

@@ -7,6 +7,10 @@ import java.util.function.Consumer;
  * {@link #deliver}.
  */
 public interface StreamTarget extends ReplyTarget {
+
+  /** Why a node refuses a forwarded read whose reply must be fetched in parts. */
+  String TOO_LONG = "the reply is too long for one message";
+
   /**
    * Takes a part, on any thread. The first one must be empty, because earlier replies may be
    * missing.
@@ -15,4 +19,7 @@ public interface StreamTarget extends ReplyTarget {
    *     connection has ended
    */
   void deliverPart(Reply part, Consumer<Boolean> next);
+
+  /** Ends a reply of which parts were sent. The protocol has no error in the middle of one. */
+  void abort(Throwable cause);
 }

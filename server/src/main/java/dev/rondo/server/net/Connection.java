@@ -316,6 +316,12 @@ final class Connection extends ChannelInboundHandlerAdapter
           });
     }
 
+    @Override
+    public void abort(Throwable cause) {
+      LOG.warn("client {} is disconnected: its reply failed", remoteAddress(), cause);
+      closeNow();
+    }
+
     private void deliverLate(Reply reply) {
       try {
         deliver(reply);

@@ -49,6 +49,7 @@ import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** This node as a member of a cluster: its bus, its timers, and the {@link Node} on them. */
@@ -72,7 +73,7 @@ final class ClusterMember implements OtherNodes {
   private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
-  private volatile @Nullable ForwardHandler forwards;
+  private volatile @Nullable ForwardService forwards;
 
   /**
    * @throws IOException when the port for other nodes is not available, or the settings name none
@@ -308,6 +309,7 @@ final class ClusterMember implements OtherNodes {
     expiryTurns.tick(notifications::ended);
     settings.tick();
     remoteTracking.tick();
+    Objects.requireNonNull(forwards).tick();
   }
 
   private void runForwarded(

@@ -46,6 +46,8 @@ final class ForwardCodec {
   private static final int MISSED_USERS = 17;
   private static final int FOR_USER = 18;
   private static final int REPEATED = 19;
+  private static final int LONG_READ = 20;
+  private static final int NEXT_PART = 21;
 
   /** Their places are their codes; new ones go to the end. */
   private static final List<Level.Named> NAMED_LEVELS =
@@ -82,11 +84,7 @@ final class ForwardCodec {
 
   static byte[] encode(ForwardRequest request) {
     if (request instanceof ForwardRequest.Command command) {
-      FieldWriter out =
-          begin(COMMAND, HEAD_BYTES + lengthOf(command.arguments()), command.caller());
-      caller(command.caller(), out);
-      arguments(command.arguments(), out);
-      return out.done();
+      return command(COMMAND, command);
     } else if (request instanceof ForwardRequest.Transaction transaction) {
       FieldWriter out =
           begin(
@@ -144,8 +142,19 @@ final class ForwardCodec {
     return encodeMore(request);
   }
 
+  private static byte[] command(int kind, ForwardRequest.Command command) {
+    FieldWriter out = begin(kind, HEAD_BYTES + lengthOf(command.arguments()), command.caller());
+    caller(command.caller(), out);
+    arguments(command.arguments(), out);
+    return out.done();
+  }
+
   private static byte[] encodeMore(ForwardRequest request) {
-    if (request instanceof ForwardRequest.Libraries libraries) {
+    if (request instanceof ForwardRequest.LongRead read) {
+      return command(LONG_READ, read.command());
+    } else if (request instanceof ForwardRequest.NextPart next) {
+      return begin(NEXT_PART, HEAD_BYTES).i64(next.number()).done();
+    } else if (request instanceof ForwardRequest.Libraries libraries) {
       return begin(LIBRARIES, HEAD_BYTES + libraries.catalog().length)
           .bytes(libraries.catalog())
           .done();
@@ -255,6 +264,10 @@ final class ForwardCodec {
                   caller(in, user, repeatedSince), queue(in, limits), watched(in, limits));
           case PAGE ->
               new ForwardRequest.Page(in.u8(), in.i64(), in.varint(MAX_PAGE_KEYS), slot(in));
+          case LONG_READ ->
+              new ForwardRequest.LongRead(
+                  new ForwardRequest.Command(caller(in, "", 0), arguments(in, limits)));
+          case NEXT_PART -> new ForwardRequest.NextPart(in.i64());
           case COUNT -> new ForwardRequest.Count(in.u8());
           case PUBLISH ->
               new ForwardRequest.Publish(

@@ -30,6 +30,17 @@ final class ForwardReplyCodec {
 
   private ForwardReplyCodec() {}
 
+  static byte[] part(ReplyPart part) {
+    return begin(HEAD_BYTES + part.bytes().length).i64(part.next()).bytes(part.bytes()).done();
+  }
+
+  static ReplyPart decodePart(byte[] bytes) {
+    FieldReader in = begin(bytes);
+    ReplyPart part = new ReplyPart(in.i64(), in.bytes(bytes.length));
+    in.end();
+    return part;
+  }
+
   static byte[] touched() {
     return begin(HEAD_BYTES).u8(TOUCHED).done();
   }

@@ -75,6 +75,15 @@ sealed interface ForwardRequest {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Command(Caller caller, byte[][] arguments) implements ForwardRequest {}
 
+  /** A read whose reply is too long for one message; answered with the first {@link ReplyPart}. */
+  record LongRead(Command command) implements ForwardRequest {
+    /** The message level of the nodes that know it. */
+    static final int LEVEL = 7;
+  }
+
+  /** Continues a {@link LongRead}; answered with a {@link ReplyPart}. */
+  record NextPart(long number) implements ForwardRequest {}
+
   /** Queued commands, to be run as one; answered with a {@link TransactionReply}. */
   record Transaction(Caller caller, List<byte[][]> queue, WatchedKeys watched)
       implements ForwardRequest {}

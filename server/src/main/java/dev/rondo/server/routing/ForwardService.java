@@ -63,6 +63,7 @@ public final class ForwardService implements ForwardHandler {
   private final CatalogExchange libraries;
   private final CatalogExchange users;
   private final ForeignAccounts accounts = new ForeignAccounts();
+  private final LongReplies longReplies;
   private final InstantSource clock;
   private final int databases;
   private final Supplier<RequestLimits> limits;
@@ -111,6 +112,12 @@ public final class ForwardService implements ForwardHandler {
     this.databases = databases;
     this.limits = limits;
     this.settings = settings;
+    this.longReplies = new LongReplies(clock, replica::nextHybridTime);
+  }
+
+  /** Ends the long replies that are not read any more; called regularly. */
+  public void tick() {
+    longReplies.tick();
   }
 
   /**
@@ -135,6 +142,10 @@ public final class ForwardService implements ForwardHandler {
       command(command, deadlineMillis, lateMillis, done);
     } else if (request instanceof ForwardRequest.Transaction transaction) {
       transaction(transaction, deadlineMillis, lateMillis, done);
+    } else if (request instanceof ForwardRequest.LongRead read) {
+      longRead(read.command(), deadlineMillis, done);
+    } else if (request instanceof ForwardRequest.NextPart next) {
+      longReplies.next(next.number(), done);
     } else if (request instanceof ForwardRequest.Page page) {
       checkDatabase(page.database());
       ScanRun.read(
@@ -204,6 +215,22 @@ public final class ForwardService implements ForwardHandler {
     noteOtherAttempt(
         session, command.caller(), spec.changesData() && spec.isRepeatable(arguments), lateMillis);
     dispatch(dispatcher, session, command, deadlineMillis, target(session, done), done);
+  }
+
+  private void longRead(
+      ForwardRequest.Command command, long deadlineMillis, Completion<byte[]> done) {
+    CommandSpec spec = coordinating.table().resolve(command.arguments());
+    if (spec == null || !isHandedOn(spec) || !spec.is(CommandFlag.READONLY)) {
+      throw new MalformedForwardException("this command is no read");
+    }
+    Session session = session(command.caller());
+    dispatch(
+        coordinating,
+        session,
+        command,
+        deadlineMillis,
+        longReplies.target(reply -> encode(reply, session), done),
+        done);
   }
 
   private static boolean isHandedOn(CommandSpec spec) {

@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.server.command.StreamTarget;
 import dev.rondo.storage.Completion;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -58,7 +59,19 @@ final class ForwardedRead implements Completion<byte[]> {
 
   @Override
   public void failure(Throwable cause) {
-    repeat();
+    failed(to, cause, this::repeat);
+  }
+
+  private void failed(NodeId node, Throwable cause, Runnable otherwise) {
+    if (StreamTarget.TOO_LONG.equals(cause.getMessage())
+        && call.target() instanceof StreamTarget stream
+        && router.fetchesLongReply(call.spec(), call.arguments(), node)) {
+      if (isAnswered.compareAndSet(false, true)) {
+        new LongForwardedRead(call, stream, forwarder, node).start();
+      }
+    } else {
+      otherwise.run();
+    }
   }
 
   private void repeat() {
@@ -69,7 +82,10 @@ final class ForwardedRead implements Completion<byte[]> {
         runHere();
       } else {
         forwarder.forwardRead(
-            other, request, () -> {}, Completions.of(this::success, cause -> runHere()));
+            other,
+            request,
+            () -> {},
+            Completions.of(this::success, cause -> failed(other, cause, this::runHere)));
       }
     }
   }

@@ -48,11 +48,11 @@ public final class Router {
         || (spec.hasKeys() && (spec.changesData() || spec.is(CommandFlag.READONLY)));
   }
 
-  /** Whether a command may read a small part of a large value. */
+  /** Whether a command may read a large value in parts. */
   private static boolean readsCollection(CommandSpec spec) {
     return switch (spec.group()) {
       case HASH, SET, SORTED_SET, LIST, STREAM, GEO, BITMAP -> true;
-      default -> false;
+      default -> spec.is(CommandFlag.MAY_TAKE_LONG);
     };
   }
 
@@ -106,6 +106,13 @@ public final class Router {
         .filter(node -> !node.equals(slow))
         .findFirst()
         .orElse(null);
+  }
+
+  /** Whether a long reply is fetched from a node in parts, because this one has no copy to read. */
+  boolean fetchesLongReply(CommandSpec spec, byte[][] arguments, NodeId from) {
+    int slot = slotOf(spec.keyPositions(arguments), arguments);
+    return !state.replicas(slot).contains(state.self())
+        && state.messageLevelOf(from) >= ForwardRequest.LongRead.LEVEL;
   }
 
   /** Runs a read here if this node has a copy, or no better node can be reached. */

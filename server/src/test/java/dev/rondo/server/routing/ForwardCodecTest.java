@@ -134,6 +134,15 @@ final class ForwardCodecTest {
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Page(1, 0x300000004L, 200, 16383))))
         .isEqualTo("010301" + "0000000300000004" + "c801" + "3fff");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Count(15)))).isEqualTo("01040f");
+    assertThat(
+            hex(
+                ForwardCodec.encode(
+                    new ForwardRequest.LongRead(new ForwardRequest.Command(CALLER, SET)))))
+        .isEqualTo("0114" + CALLER_HEX + SET_HEX);
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.NextPart(7))))
+        .isEqualTo("0115" + "0000000000000007");
+    assertThat(hex(ForwardReplyCodec.part(new ReplyPart(7, Bytes.of("k")))))
+        .isEqualTo("01" + "0000000000000007" + "016b");
     assertThat(hex(ForwardCodec.encode(PUBLISH))).isEqualTo("010501" + "026368" + "00");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Time()))).isEqualTo("0106");
     assertThat(hex(ForwardCodec.encode(FLUSH))).isEqualTo("0107" + "020005" + "0000000000000102");

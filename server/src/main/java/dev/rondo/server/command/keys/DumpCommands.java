@@ -63,7 +63,7 @@ final class DumpCommands {
   List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("dump", 2, GENERIC, this::dump)
-            .flags(READONLY)
+            .flags(READONLY, MAY_TAKE_LONG)
             .keys(KeySpec.one("RO", "access"))
             .tips("nondeterministic_output")
             .complexity("O(N) with N bytes in the value")

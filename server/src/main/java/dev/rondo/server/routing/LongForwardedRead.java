@@ -1,0 +1,66 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.server.command.ErrorReplies;
+import dev.rondo.server.command.StreamTarget;
+import dev.rondo.storage.Completion;
+
+/** Fetches a long reply from another node part by part, as fast as the client reads it. */
+final class LongForwardedRead implements Completion<byte[]> {
+
+  private final RoutedCall call;
+  private final StreamTarget target;
+  private final Forwarder forwarder;
+  private final NodeId from;
+  private boolean isBegun;
+
+  LongForwardedRead(RoutedCall call, StreamTarget target, Forwarder forwarder, NodeId from) {
+    this.call = call;
+    this.target = target;
+    this.forwarder = forwarder;
+    this.from = from;
+  }
+
+  void start() {
+    deliver(
+        new byte[0],
+        new ForwardRequest.LongRead(new ForwardRequest.Command(call.caller(), call.arguments())));
+  }
+
+  private void deliver(byte[] part, ForwardRequest next) {
+    isBegun |= part.length > 0;
+    target.deliverPart(
+        out -> out.encoded(part),
+        isConnected -> {
+          if (isConnected) {
+            forwarder.forwardLong(from, ForwardCodec.encode(next), this);
+          }
+        });
+  }
+
+  @Override
+  public void success(byte[] answer) {
+    ReplyPart part;
+    try {
+      part = ForwardReplyCodec.decodePart(answer);
+    } catch (MalformedForwardException e) {
+      failure(e);
+      return;
+    }
+    if (part.next() == ReplyPart.END) {
+      target.deliver(out -> out.encoded(part.bytes()));
+    } else {
+      deliver(part.bytes(), new ForwardRequest.NextPart(part.next()));
+    }
+  }
+
+  @Override
+  public void failure(Throwable cause) {
+    if (isBegun) {
+      target.abort(cause);
+    } else {
+      call.refuse(ErrorReplies.textOf(cause));
+    }
+  }
+}

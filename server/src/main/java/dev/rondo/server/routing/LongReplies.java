@@ -1,0 +1,114 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.StreamTarget;
+import dev.rondo.storage.Completion;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * The long replies that this node sends to the clients of other nodes, a part for each request.
+ * Thread-safe.
+ */
+final class LongReplies {
+
+  /** Each keeps a snapshot. */
+  static final int MAX_WAITING = 256;
+
+  /** As long as a client may stop reading such a reply. */
+  static final long IDLE_MILLIS = 120_000;
+
+  private final InstantSource clock;
+  private final LongSupplier numbers;
+  private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+
+  private record Waiting(Target target, Consumer<Boolean> next, long sinceMillis) {}
+
+  /**
+   * @param numbers never repeat, not after a restart either
+   */
+  LongReplies(InstantSource clock, LongSupplier numbers) {
+    this.clock = clock;
+    this.numbers = numbers;
+  }
+
+  /**
+   * Where a command writes its reply.
+   *
+   * @param done receives the first part
+   */
+  StreamTarget target(Function<Reply, byte[]> encoder, Completion<byte[]> done) {
+    return new Target(encoder, done);
+  }
+
+  /** Continues a reply. */
+  void next(long number, Completion<byte[]> done) {
+    Waiting reply = waiting.remove(number);
+    if (reply == null) {
+      done.failure(
+          new ClusterException(ClusterException.Kind.UNAVAILABLE, "the reply was abandoned"));
+    } else {
+      reply.target().done = done;
+      reply.next().accept(true);
+    }
+  }
+
+  /** Ends the replies that are not read any more; called regularly. */
+  void tick() {
+    long now = clock.millis();
+    waiting.forEach(
+        (number, reply) -> {
+          if (now - reply.sinceMillis() > IDLE_MILLIS && waiting.remove(number, reply)) {
+            reply.next().accept(false);
+          }
+        });
+  }
+
+  private final class Target implements StreamTarget {
+    private final Function<Reply, byte[]> encoder;
+
+    /** Of the request that waits for a part. */
+    private volatile Completion<byte[]> done;
+
+    private boolean isBegun;
+
+    Target(Function<Reply, byte[]> encoder, Completion<byte[]> done) {
+      this.encoder = encoder;
+      this.done = done;
+    }
+
+    @Override
+    public void deliverPart(Reply part, Consumer<Boolean> next) {
+      if (!isBegun && waiting.size() >= MAX_WAITING) {
+        next.accept(false);
+        abort(
+            new ClusterException(
+                ClusterException.Kind.OVERLOADED, "too many long replies are being sent"));
+        return;
+      }
+      isBegun = true;
+      long number = numbers.getAsLong();
+      waiting.put(number, new Waiting(this, next, clock.millis()));
+      send(number, part);
+    }
+
+    @Override
+    public void deliver(Reply reply) {
+      send(ReplyPart.END, reply);
+    }
+
+    @Override
+    public void abort(Throwable cause) {
+      done.failure(cause);
+    }
+
+    private void send(long next, Reply part) {
+      done.success(ForwardReplyCodec.part(new ReplyPart(next, encoder.apply(part))));
+    }
+  }
+}
