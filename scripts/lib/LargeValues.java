@@ -9,6 +9,7 @@ import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,14 +29,16 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Measures one column of scripts/bench-collections. Arguments: port, elements,
- * batches, requests. Prints lines of "what|target|result".
+ * Measures one column of scripts/bench-collections. Arguments: port, elements, batches, requests,
+ * jobs. Prints lines of "what|target|result".
  */
 public final class LargeValues {
   private static final int SMALL = 1000;
   private static final int AT_ONCE = 500;
   private static final int RENAMED_FIELDS = 300_000;
-  private static final int WARM_UP_BATCHES = 10;
+  private static final int WARM_UP_BATCHES = 40;
+  private static final int WARM_UP_RENAMES = 5;
+  private static final int JOB_BYTES = 1024;
 
   /** Larger collections are made by RESTORE, which is quicker. */
   private static final int MAX_ADDED = 100_000;
@@ -45,6 +48,7 @@ public final class LargeValues {
   private final int large;
   private final int batches;
   private final int requests;
+  private final int jobs;
   private final Client client;
 
   private interface Work {
@@ -56,6 +60,7 @@ public final class LargeValues {
     large = arguments[1];
     batches = arguments[2];
     requests = arguments[3];
+    jobs = arguments[4];
     client = new Client(port);
   }
 
@@ -89,6 +94,45 @@ public final class LargeValues {
           client.call("COPY " + hash + " copy");
           client.call("DEL copy");
         });
+    if (jobs > 0) {
+      queue();
+    }
+  }
+
+  /** Fills a list while no worker runs, empties it, and checks each job. */
+  private void queue() throws IOException {
+    byte[] noise = new byte[AT_ONCE * JOB_BYTES];
+    random.nextBytes(noise);
+    long began = System.nanoTime();
+    for (int from = 0; from < jobs; from += AT_ONCE) {
+      client.out.write(
+          bytes("*" + (2 + Math.min(AT_ONCE, jobs - from)) + "\r\n$5\r\nRPUSH\r\n$5\r\nqueue\r\n"));
+      client.out.write(jobs(from, noise));
+      client.await(1);
+    }
+    long filled = System.nanoTime();
+    for (int from = 0; from < jobs; from += AT_ONCE) {
+      client.out.write(bytes("LPOP queue " + AT_ONCE + "\r\n"));
+      client.expect(bytes("*" + Math.min(AT_ONCE, jobs - from) + "\r\n"));
+      client.expect(jobs(from, noise));
+    }
+    client.out.write(bytes("EXISTS queue\r\n"));
+    client.expect(bytes(":0\r\n"));
+    System.out.printf(
+        "a queue of %,d jobs of 1 KB is filled / emptied||%.0f / %.0f s%n",
+        jobs, (filled - began) / 1e9, (System.nanoTime() - filled) / 1e9);
+  }
+
+  /** The jobs of one command in RESP; each has its number, and bytes that cannot be compressed. */
+  private byte[] jobs(int from, byte[] noise) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream(2 * noise.length);
+    for (int i = 0; i < Math.min(AT_ONCE, jobs - from); i++) {
+      String name = element(from + i);
+      all.writeBytes(bytes("$" + JOB_BYTES + "\r\n" + name));
+      all.write(noise, i * JOB_BYTES, JOB_BYTES - name.length());
+      all.writeBytes(bytes("\r\n"));
+    }
+    return all.toByteArray();
   }
 
   /** Both sizes are in one slot, so that their requests take the same way through a cluster. */
@@ -208,12 +252,14 @@ public final class LargeValues {
   private void rename() throws IOException {
     fill("HSET", "name0", RENAMED_FIELDS);
     System.out.print("RENAME of 300,000 fields to another slot|100 ms; cluster 1 s|");
-    double[] millis = new double[3];
+    double[] millis = new double[WARM_UP_RENAMES + batches];
     try {
       for (int i = 0; i < millis.length; i++) {
         millis[i] = client.call("RENAME name" + i + " name" + (i + 1)) / 1e6;
       }
-      System.out.println(withSpread(millis) + " ms");
+      System.out.printf(
+          "%s ms, the first %.0f%n",
+          withSpread(Arrays.copyOfRange(millis, WARM_UP_RENAMES, millis.length)), millis[0]);
     } catch (ErrorReply e) {
       System.out.println(e.cell());
     }
@@ -314,6 +360,15 @@ public final class LargeValues {
       out.write(payload);
       out.write(bytes("\r\n"));
       await(1);
+    }
+
+    void expect(byte[] reply) throws IOException {
+      out.flush();
+      byte[] read = in.readNBytes(reply.length);
+      if (!Arrays.equals(read, reply)) {
+        throw new IOException(
+            "unexpected reply: " + new String(read, 0, Math.min(40, read.length), ISO_8859_1));
+      }
     }
 
     private long await(int replies) throws IOException {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The table of targets of scripts/bench-collections.
 #
-# Expects: servers.sh, and that script's here, servers, port, batches and requests
+# Expects: servers.sh, and that script's here, servers, port, batches, requests and jobs
 # shellcheck disable=SC2154  # these are the sourcing script's
 
 die() {
@@ -45,7 +45,7 @@ measure_column() {
     *) die "a column is redis, node or cluster, not $kind" ;;
   esac
   java -XX:+UseSerialGC -cp "${RONDO_LIB:-$lib}/*" "$here/scripts/lib/LargeValues.java" \
-    "$port" "$elements" "$batches" "$requests"
+    "$port" "$elements" "$batches" "$requests" "$jobs"
   if [ "$kind" = cluster ]; then
     echo "suspected nodes|0|$(cat "$work"/cluster/*/log | grep -c 'is suspected')"
     "$here/scripts/cluster" stop --dir "$work/cluster" >&2
