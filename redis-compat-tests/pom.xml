@@ -14,6 +14,11 @@
   <name>Rondo :: redis-compat-tests</name>
   <description>Real clients against the packaged server, and against real Redis. Runs after server was packaged.</description>
 
+  <properties>
+    <!-- many of these tests wait for timers of the nodes -->
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <!-- the check of histories, which needs nothing else -->
     <dependency>

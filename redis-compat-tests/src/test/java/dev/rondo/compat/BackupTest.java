@@ -1,12 +1,11 @@
 package dev.rondo.compat;
 
-import java.util.function.Supplier;
-import dev.rondo.compat.support.ThinkTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.compat.support.ThinkTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,14 +18,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.Response;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
 import redis.clients.jedis.StreamEntryID;
 import redis.clients.jedis.params.SetParams;
 
@@ -56,7 +56,8 @@ class BackupTest {
         while (!stop.get()) {
           int number = acknowledged.get() + 1;
           jedis.set("live:" + number, Integer.toString(number));
-          acknowledged.set(number); ThinkTime.pass();
+          acknowledged.set(number);
+          ThinkTime.pass();
         }
       }
     }
@@ -245,15 +246,17 @@ class BackupTest {
   private static Map<String, Object> contents(Jedis jedis) {
     Map<String, Object> contents = new TreeMap<>();
     List<String> keys = jedis.keys("*").stream().filter(key -> !key.startsWith("live:")).toList();
-Map<String, Supplier<?>> replies = new HashMap<>();
-try (Pipeline pipeline = jedis.pipelined()) {
-List<Response<String>> types = keys.stream().map(pipeline::type).toList();
-pipeline.sync();
-for (int i = 0; i < keys.size(); i++) {
-String key = keys.get(i);
-replies.put(key, value(pipeline, key, types.get(i).get()));
-replies.put(key + " ends", pipeline.pexpireTime(key));}}
-replies.forEach((name, reply) -> contents.put(name, reply.get()));
+    Map<String, Supplier<?>> replies = new HashMap<>();
+    try (Pipeline pipeline = jedis.pipelined()) {
+      List<Response<String>> types = keys.stream().map(pipeline::type).toList();
+      pipeline.sync();
+      for (int i = 0; i < keys.size(); i++) {
+        String key = keys.get(i);
+        replies.put(key, value(pipeline, key, types.get(i).get()));
+        replies.put(key + " ends", pipeline.pexpireTime(key));
+      }
+    }
+    replies.forEach((name, reply) -> contents.put(name, reply.get()));
     contents.put("fields", jedis.hgetAll("fields end"));
     contents.put("field ends", jedis.hpexpireTime("fields end", "ends"));
     contents.put("group", jedis.xinfoGroups("stream").get(0).getLastDeliveredId());
@@ -264,13 +267,16 @@ replies.forEach((name, reply) -> contents.put(name, reply.get()));
   }
 
   private static Supplier<?> value(Pipeline pipeline, String key, String type) {
-return switch (type) {
-case "string" -> pipeline.get(key);
-case "hash" -> pipeline.hgetAll(key);
-case "list" -> pipeline.lrange(key, 0, -1);
-case "set" -> pipeline.smembers(key);
-case "zset" -> pipeline.zrangeWithScores(key, 0, -1);
-case "stream" -> { Response<?> entries = pipeline.xrange(key, "-", "+"); yield () -> entries.get().toString(); }
+    return switch (type) {
+      case "string" -> pipeline.get(key);
+      case "hash" -> pipeline.hgetAll(key);
+      case "list" -> pipeline.lrange(key, 0, -1);
+      case "set" -> pipeline.smembers(key);
+      case "zset" -> pipeline.zrangeWithScores(key, 0, -1);
+      case "stream" -> {
+        Response<?> entries = pipeline.xrange(key, "-", "+");
+        yield () -> entries.get().toString();
+      }
       default -> throw new AssertionError(key + " is of a type that no test made");
     };
   }

@@ -64,7 +64,8 @@ class HostLimitsTest {
   @Test
   void killedNodesLeaveNothingInTheTemporaryDirectory(@TempDir Path temporary) throws IOException {
     List<String> options = new ArrayList<>(RondoProcess.jvmOptions("256m"));
-    options.add("-Djava.io.tmpdir=" + temporary); options.add("-Djava.library.path=" + temporary); // so that they unpack their libraries
+    options.add("-Djava.io.tmpdir=" + temporary);
+    options.add("-Djava.library.path=" + temporary); // so that they unpack their libraries
 
     try (RedisUnderTest one = RondoProcess.start(options);
         RedisUnderTest other = RondoProcess.start(options)) {

@@ -1,13 +1,13 @@
 package dev.rondo.compat;
 
-import java.util.List;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.RondoProcess;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,10 @@ class LargeTransactionTest {
     try (RedisUnderTest server = RondoProcess.startWithMemory("1gb");
         RawClient client = RawClient.connect(server.address(), LIMIT)) {
       client.call("MULTI");
-      assertThat(client.callAll(IntStream.range(0, KEYS).mapToObj(i -> List.of("SET", "k" + i, session)))).allMatch(reply -> reply.encode().equals("+QUEUED\r\n"));
+      assertThat(
+              client.callAll(
+                  IntStream.range(0, KEYS).mapToObj(i -> List.of("SET", "k" + i, session))))
+          .allMatch(reply -> reply.encode().equals("+QUEUED\r\n"));
       assertThat(client.call("EXEC").children()).hasSize(KEYS);
       assertThat(client.call("DBSIZE").integer()).isEqualTo(KEYS);
       assertThat(client.call("STRLEN", "k" + (KEYS - 1)).integer()).isEqualTo(session.length());

@@ -1,20 +1,21 @@
 package dev.rondo.compat;
 
-import org.junit.jupiter.api.extension.ExtendWith;
-import dev.rondo.compat.support.SharedServers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
+import dev.rondo.compat.support.SharedServers;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** MIGRATE between servers of both kinds: from Rondo to Redis, and back. */
-@ExtendWith(SharedServers.Resolver.class) class MigrateTest {
+@ExtendWith(SharedServers.Resolver.class)
+class MigrateTest {
   private static final Reply OK = Reply.line("+OK");
 
   private static Reply migrate(RawClient from, RedisUnderTest to, String key, String... more) {
@@ -26,11 +27,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
   @ParameterizedTest
   @CsvSource({"RONDO, REDIS", "REDIS, RONDO", "CLUSTER, REDIS", "REDIS, CLUSTER", "RONDO, RONDO"})
-  void keysMoveWithAllTheyHave(ServerKind from, ServerKind to, SharedServers servers) { RedisUnderTest source = servers.get(from); try (
-        RedisUnderTest target = to.start("--requirepass", "secret");
+  void keysMoveWithAllTheyHave(ServerKind from, ServerKind to, SharedServers servers) {
+    RedisUnderTest source = servers.get(from);
+    try (RedisUnderTest target = to.start("--requirepass", "secret");
         RawClient here = source.connect();
         RawClient there = target.connect()) {
-      here.call("FLUSHALL"); there.call("AUTH", "secret");
+      here.call("FLUSHALL");
+      there.call("AUTH", "secret");
       there.call("SELECT", "2");
       here.call("SET", "string", "v", "EX", "1000");
       here.call("RPUSH", "list", "a", "b");
@@ -62,8 +65,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
   @ParameterizedTest
   @CsvSource({"RONDO", "REDIS"})
-  void aKeyStaysWhenTheOtherServerDoesNotTakeIt(ServerKind kind, SharedServers servers) { RedisUnderTest source = servers.get(kind); try (
-        RedisUnderTest target = ServerKind.REDIS.start();
+  void aKeyStaysWhenTheOtherServerDoesNotTakeIt(ServerKind kind, SharedServers servers) {
+    RedisUnderTest source = servers.get(kind);
+    try (RedisUnderTest target = ServerKind.REDIS.start();
         RawClient here = source.connect();
         RawClient there = target.connect()) {
       here.call("SET", "k", "v");

@@ -1,6 +1,5 @@
 package dev.rondo.compat;
 
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +21,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,8 @@ class MigrationTest {
         "SET string other",
         "SET flushed v",
         "SELECT 0");
-    client.callAll(IntStream.range(0, 3_000).mapToObj(i -> List.of("SET", "key:" + i, "value " + i)));
+    client.callAll(
+        IntStream.range(0, 3_000).mapToObj(i -> List.of("SET", "key:" + i, "value " + i)));
   }
 
   /** All keys of the databases that are used, with values and expiries. */
@@ -92,21 +93,29 @@ class MigrationTest {
     for (int database : List.of(0, 3)) {
       client.call("SELECT", Integer.toString(database));
       List<String> keys = client.call("KEYS", "*").children().stream().map(Reply::string).toList();
-List<Reply> types = client.callAll(keys.stream().map(key -> List.of("TYPE", key)));
-List<Reply> values = client.callAll(IntStream.range(0, keys.size()).mapToObj(i -> read(keys.get(i), types.get(i).string())));
-List<Reply> expiries = client.callAll(keys.stream().map(key -> List.of("PEXPIRETIME", key)));
-for (int i = 0; i < keys.size(); i++) { contents.put(database + "/" + keys.get(i), values.get(i).encode() + expiries.get(i).integer()); }
+      List<Reply> types = client.callAll(keys.stream().map(key -> List.of("TYPE", key)));
+      List<Reply> values =
+          client.callAll(
+              IntStream.range(0, keys.size())
+                  .mapToObj(i -> read(keys.get(i), types.get(i).string())));
+      List<Reply> expiries = client.callAll(keys.stream().map(key -> List.of("PEXPIRETIME", key)));
+      for (int i = 0; i < keys.size(); i++) {
+        contents.put(
+            database + "/" + keys.get(i), values.get(i).encode() + expiries.get(i).integer());
+      }
     }
     client.call("SELECT", "0");
     return contents;
   }
 
   private static List<String> read(String key, String type) {
-List<String> read = new ArrayList<>(List.of(Objects.requireNonNull(READS.get(type)).split(" ")));
-read.add(type.equals("stream") ? 2 : 1, key);
-return read;}
+    List<String> read =
+        new ArrayList<>(List.of(Objects.requireNonNull(READS.get(type)).split(" ")));
+    read.add(type.equals("stream") ? 2 : 1, key);
+    return read;
+  }
 
-private static String url(RedisUnderTest redis) {
+  private static String url(RedisUnderTest redis) {
     return "redis://:p%40ss:w/o#rd %2541@127.0.0.1:" + redis.port();
   }
 

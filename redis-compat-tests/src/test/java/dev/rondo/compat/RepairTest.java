@@ -1,6 +1,5 @@
 package dev.rondo.compat;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,6 @@ class RepairTest {
   private static final int KEYS = 10 * ALTERED;
   private static final int VALUE_BYTES = 500;
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  
 
   @Test
   void findsAllThatWasAlteredAndMovesLittleElse() throws URISyntaxException {
@@ -62,7 +61,11 @@ class RepairTest {
 
   private static void fill(RondoProcess node) {
     try (RawClient client = RawClient.connect(node.address())) {
-      assertThat(client.callAll(IntStream.range(0, KEYS).mapToObj(i -> List.of("AT", "ALL", "SET", "k" + i, value(i))))).containsOnly(Reply.line("+OK"));
+      assertThat(
+              client.callAll(
+                  IntStream.range(0, KEYS)
+                      .mapToObj(i -> List.of("AT", "ALL", "SET", "k" + i, value(i)))))
+          .containsOnly(Reply.line("+OK"));
     }
   }
 
@@ -70,8 +73,11 @@ class RepairTest {
   private static int wrong(RondoProcess node) {
     int wrong = 0;
     try (RawClient client = RawClient.connect(node.address())) {
-      List<Reply> replies = client.callAll(IntStream.range(0, KEYS).mapToObj(i -> List.of("AT", "ONE", "GET", "k" + i)));
-for (int i = 0; i < KEYS; i++) { wrong += replies.get(i).equals(Reply.bulk(value(i))) ? 0 : 1;
+      List<Reply> replies =
+          client.callAll(
+              IntStream.range(0, KEYS).mapToObj(i -> List.of("AT", "ONE", "GET", "k" + i)));
+      for (int i = 0; i < KEYS; i++) {
+        wrong += replies.get(i).equals(Reply.bulk(value(i))) ? 0 : 1;
       }
     }
     return wrong;
@@ -96,14 +102,16 @@ for (int i = 0; i < KEYS; i++) { wrong += replies.get(i).equals(Reply.bulk(value
   }
 
   private static boolean isRepaired(RondoProcess node) {
-    Program.Result result = RondoProcess.command(LIMIT, "repair", "--wait", "--port", Integer.toString(node.port()));
+    Program.Result result =
+        RondoProcess.command(LIMIT, "repair", "--wait", "--port", Integer.toString(node.port()));
     assertThat(result.output()).contains("slots-done", "differences");
     return result.exitCode() == 0;
   }
 
   private static Program.Result java(String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> line = new ArrayList<>(List.of(java, "-cp", libraries())); line.addAll(RondoProcess.jvmOptions("256m"));
+    List<String> line = new ArrayList<>(List.of(java, "-cp", libraries()));
+    line.addAll(RondoProcess.jvmOptions("256m"));
     line.addAll(List.of(arguments));
     return Program.run(LIMIT, "", line);
   }

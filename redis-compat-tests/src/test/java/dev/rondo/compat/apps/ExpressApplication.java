@@ -8,9 +8,12 @@ import dev.rondo.compat.support.ServerKind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +54,16 @@ final class ExpressApplication implements AutoCloseable {
    */
   static Path install() throws IOException {
     Path home = Files.createDirectories(Path.of("target", "node").toAbsolutePath());
+    // another test process may be installing
+    try (FileChannel lock =
+        FileChannel.open(
+            home.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      FileLock unused = lock.lock(); // until the channel is closed
+      return install(home);
+    }
+  }
+
+  private static Path install(Path home) throws IOException {
     for (String file : FILES) {
       Files.copy(SOURCE.resolve(file), home.resolve(file), StandardCopyOption.REPLACE_EXISTING);
     }

@@ -1,10 +1,10 @@
 package dev.rondo.compat.faults;
 
-import dev.rondo.compat.support.ThinkTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoProcess;
+import dev.rondo.compat.support.ThinkTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,10 @@ final class Drill {
                 UNSHARE,
                 List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Drondo.faults.thinking=" + ThinkTime.LONGEST.toMillis(), "-Drondo.lib=" + RondoProcess.libDirectory(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-Drondo.faults.thinking=" + ThinkTime.LONGEST.toMillis(),
+                    "-Drondo.lib=" + RondoProcess.libDirectory(),
                     "-Drondo.faults.seconds=" + Integer.getInteger("rondo.faults.seconds", 4),
                     "-cp",
                     System.getProperty("java.class.path"),

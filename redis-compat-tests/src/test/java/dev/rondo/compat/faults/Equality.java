@@ -1,6 +1,5 @@
 package dev.rondo.compat.faults;
 
-import java.util.stream.IntStream;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import java.io.UncheckedIOException;
@@ -8,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** Whether every node itself has what was acknowledged. */
@@ -36,8 +36,11 @@ final class Equality {
   private static long differences(InetSocketAddress node, Map<String, String> expected) {
     try (RawClient client = RawClient.connect(node)) {
       List<Map.Entry<String, String>> all = List.copyOf(expected.entrySet());
-List<Reply> replies = client.callAll(all.stream().map(each -> List.of("AT", "ONE", "GET", each.getKey())));
-return IntStream.range(0, all.size()).filter(i -> !replies.get(i).equals(Reply.bulk(all.get(i).getValue()))).count();
+      List<Reply> replies =
+          client.callAll(all.stream().map(each -> List.of("AT", "ONE", "GET", each.getKey())));
+      return IntStream.range(0, all.size())
+          .filter(i -> !replies.get(i).equals(Reply.bulk(all.get(i).getValue())))
+          .count();
     } catch (UncheckedIOException e) {
       return expected.size();
     }

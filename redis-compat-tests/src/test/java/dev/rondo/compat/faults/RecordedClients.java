@@ -1,10 +1,10 @@
 package dev.rondo.compat.faults;
 
-import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.ThinkTime;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -17,7 +17,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,8 @@ final class RecordedClients {
   /** After this time without a reply a client turns to another node. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  
+  /** So many commands follow each other at once, so that those of the clients overlap. */
+  private static final int COMMANDS_A_BURST = 4;
 
   /** A client changes the node after about so many commands. */
   private static final int COMMANDS_A_NODE = 50;
@@ -129,7 +129,9 @@ final class RecordedClients {
     @Override
     public void run() {
       while (!stopped) {
-        ThinkTime.pass();
+        if (commands % COMMANDS_A_BURST == 0) {
+          ThinkTime.pass();
+        }
         if (random.nextInt(COMMANDS_A_NODE) == 0) {
           disconnect();
         }

@@ -1,8 +1,8 @@
 package dev.rondo.compat.faults;
 
-import dev.rondo.compat.support.ThinkTime;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.ThinkTime;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,8 +37,8 @@ final class SteadyLoad {
   private final boolean patient;
   private volatile boolean stopped;
 
-/** Up to so many requests the clients make no pauses. */
-private volatile long awaited;
+  /** Up to so many requests the clients make no pauses. */
+  private volatile long awaited;
 
   private SteadyLoad(boolean patient) {
     this.patient = patient;
@@ -95,7 +95,11 @@ private volatile long awaited;
     return (System.nanoTime() - beganNanos) / 1_000_000 + " ms ";
   }
 
-  private Reply timed(RawClient client, String... command) { if (latencies.count() >= awaited) { ThinkTime.pass(); } long before = System.nanoTime();
+  private Reply timed(RawClient client, String... command) {
+    if (latencies.count() >= awaited) {
+      ThinkTime.pass();
+    }
+    long before = System.nanoTime();
     Reply reply = client.call(command);
     while (patient && reply.isError() && System.nanoTime() - before < PATIENCE.toNanos()) {
       refusals.merge(reply.toString(), 1, Integer::sum);

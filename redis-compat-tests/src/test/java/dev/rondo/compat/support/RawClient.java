@@ -1,7 +1,5 @@
 package dev.rondo.compat.support;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedInputStream;
@@ -12,7 +10,9 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A blocking connection that hides nothing: it sends the given bytes unchanged, and returns each
@@ -25,7 +25,8 @@ import java.util.List;
 public final class RawClient implements AutoCloseable {
 
   private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
-  private static final int BUFFER_BYTES = 64 * 1024; private static final int PIPELINE = 100;
+  private static final int BUFFER_BYTES = 64 * 1024;
+  private static final int PIPELINE = 100;
 
   private final Socket socket;
   private final InputStream in;
@@ -74,16 +75,19 @@ public final class RawClient implements AutoCloseable {
   }
 
   /** Sends commands in pipelines, and returns their replies. */
-public List<Reply> callAll(Stream<List<String>> commands) {
-List<String> requests = commands.map(RawClient::encode).toList();
-List<Reply> replies = new ArrayList<>();
-while (replies.size() < requests.size()) {
-List<String> pipeline = requests.subList(replies.size(), Math.min(requests.size(), replies.size() + PIPELINE));
-sendRaw(String.join("", pipeline));
-pipeline.forEach(request -> replies.add(read()));}
-return replies;}
+  public List<Reply> callAll(Stream<List<String>> commands) {
+    List<String> requests = commands.map(RawClient::encode).toList();
+    List<Reply> replies = new ArrayList<>();
+    while (replies.size() < requests.size()) {
+      List<String> pipeline =
+          requests.subList(replies.size(), Math.min(requests.size(), replies.size() + PIPELINE));
+      sendRaw(String.join("", pipeline));
+      pipeline.forEach(request -> replies.add(read()));
+    }
+    return replies;
+  }
 
-/** Sends a command as an array of bulk strings. */
+  /** Sends a command as an array of bulk strings. */
   public void send(String... arguments) {
     sendRaw(encode(List.of(arguments)));
   }

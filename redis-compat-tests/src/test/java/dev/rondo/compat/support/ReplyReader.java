@@ -1,6 +1,5 @@
 package dev.rondo.compat.support;
 
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayInputStream;
@@ -10,11 +9,13 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Reads replies from bytes, and changes nothing about them. */
 final class ReplyReader {
   private static final int MAX_LINE_BYTES = 64 * 1024;
-  private static final int MAX_DEPTH = 32; private static final Pattern LENGTH = Pattern.compile("0|[1-9][0-9]{0,9}");
+  private static final int MAX_DEPTH = 32;
+  private static final Pattern LENGTH = Pattern.compile("0|[1-9][0-9]{0,9}");
 
   private ReplyReader() {}
 

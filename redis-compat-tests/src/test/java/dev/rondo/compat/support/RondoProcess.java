@@ -1,8 +1,5 @@
 package dev.rondo.compat.support;
 
-import java.util.stream.Stream;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,10 +7,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A Rondo node, run from the directory of jars that the server module packages.
@@ -27,7 +27,8 @@ public final class RondoProcess extends ServerProcess {
   private static final String MAIN = "dev.rondo.server.Main";
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
-  private static final Map<String, List<String>> OPTIONS_BY_MEMORY = new ConcurrentHashMap<>(); private static final Pattern HOST_AND_PORT = Pattern.compile("\\S+:(\\d{1,5})");
+  private static final Map<String, List<String>> OPTIONS_BY_MEMORY = new ConcurrentHashMap<>();
+  private static final Pattern HOST_AND_PORT = Pattern.compile("\\S+:(\\d{1,5})");
 
   private final List<String> prefix;
   private final List<String> jvmOptions;
@@ -59,9 +60,12 @@ public final class RondoProcess extends ServerProcess {
    * because a test waits for that more often than for anything else.
    */
   public static List<String> jvmOptions(String heap) {
-    return withQuickStart(List.of("-Xmx" + heap, "-XX:+UseSerialGC")); }
+    return withQuickStart(List.of("-Xmx" + heap, "-XX:+UseSerialGC"));
+  }
 
-private static List<String> withQuickStart(List<String> jvmOptions) { return Stream.concat(jvmOptions.stream(), QuickStart.options().stream()).toList(); }
+  private static List<String> withQuickStart(List<String> jvmOptions) {
+    return Stream.concat(jvmOptions.stream(), QuickStart.options().stream()).toList();
+  }
 
   /** Starts a node whose Java virtual machine gets {@code jvmOptions}. */
   public static RondoProcess start(List<String> jvmOptions, String... options) {
@@ -110,15 +114,22 @@ private static List<String> withQuickStart(List<String> jvmOptions) { return Str
    * @param nodeMemory the setting {@code node-memory}, for instance 512mb
    */
   public static RondoProcess startWithMemory(String nodeMemory, String... options) {
-    
+
     List<String> all = new ArrayList<>(List.of("--node-memory", nodeMemory));
     all.addAll(List.of(options));
-    return start(withQuickStart(OPTIONS_BY_MEMORY.computeIfAbsent(nodeMemory, RondoProcess::launcherOptions)), all.toArray(new String[0])); }
+    return start(
+        withQuickStart(
+            OPTIONS_BY_MEMORY.computeIfAbsent(nodeMemory, RondoProcess::launcherOptions)),
+        all.toArray(new String[0]));
+  }
 
-private static List<String> launcherOptions(String nodeMemory) {
-Program.Result computed = command(PLAN_LIMIT, "jvm-options", "--node-memory", nodeMemory);
-if (computed.exitCode() != 0) { throw new IllegalStateException(computed.output()); }
-return List.of(computed.output().strip().split("\\s+"));}
+  private static List<String> launcherOptions(String nodeMemory) {
+    Program.Result computed = command(PLAN_LIMIT, "jvm-options", "--node-memory", nodeMemory);
+    if (computed.exitCode() != 0) {
+      throw new IllegalStateException(computed.output());
+    }
+    return List.of(computed.output().strip().split("\\s+"));
+  }
 
   /** Runs a command of the command line, such as {@code status}, to its end. */
   public static Program.Result command(Duration limit, String... words) {
@@ -169,7 +180,7 @@ return List.of(computed.output().strip().split("\\s+"));}
   }
 
   private static List<String> cli(String heap, String... words) {
-    List<String> line = new ArrayList<>(List.of(java()));
+    List<String> line = new ArrayList<>(List.of("nice", java()));
     line.addAll(jvmOptions(heap));
     line.addAll(List.of("-cp", classPath(), MAIN));
     line.addAll(List.of(words));
@@ -188,6 +199,9 @@ return List.of(computed.output().strip().split("\\s+"));}
   @Override
   List<String> commandLine() {
     List<String> line = new ArrayList<>(prefix);
+    if (!options.contains("--seeds")) {
+      line.add("nice"); // the nodes of other tests' clusters would suspect each other
+    }
     line.add(java());
     line.addAll(jvmOptions);
     line.add("-Dio.netty.leakDetection.level=advanced");

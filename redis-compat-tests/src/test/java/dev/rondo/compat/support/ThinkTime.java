@@ -1,17 +1,22 @@
 package dev.rondo.compat.support;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.ThreadLocalRandom;
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+
 /**
- * The pause between two requests of a client that runs while a test waits for something else. Without it such clients take all processors.
- * {@code -Drondo.faults.thinking=0} removes it.
+ * The pause between two requests of a client that runs while a test waits for something else.
+ * Without it such clients take all processors. {@code -Drondo.faults.thinking=0} removes it.
  */
 public final class ThinkTime {
 
-public static final Duration LONGEST = Duration.ofMillis(Integer.getInteger("rondo.faults.thinking", 30));
+  public static final Duration LONGEST =
+      Duration.ofMillis(Integer.getInteger("rondo.faults.thinking", 30));
 
-private ThinkTime() {}
+  private ThinkTime() {}
 
-/** Pauses for a random time. */
-public static void pass() { LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(LONGEST.toNanos() + 1)); }}
+  /** Pauses for a random time. */
+  public static void pass() {
+    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(LONGEST.toNanos() + 1));
+  }
+}

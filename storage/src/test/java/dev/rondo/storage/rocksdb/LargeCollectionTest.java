@@ -144,6 +144,19 @@ class LargeCollectionTest {
   }
 
   @Test
+  void unwrittenPagesDoNotDependOnTheCache() throws IOException {
+    put(KEY, 0, MEMBERS);
+    put(key("other"), 0, MEMBERS);
+    store = TestStore.reopenCold(store, settings);
+    put(KEY, MEMBERS, MEMBERS + 1);
+
+    assertThat(contents(key("other")).size()).as("more than the cache holds").isEqualTo(MEMBERS);
+
+    assertThat(store.store.parts().changed().size()).isOne();
+    assertThat(contents(KEY).get(member(MEMBERS))).isEqualTo(Scores.encode(MEMBERS));
+  }
+
+  @Test
   void survivesARestart() throws IOException {
     put(KEY, 0, MEMBERS);
     put(KEY, 77, 78);
