@@ -14,6 +14,11 @@
   <name>Rondo :: storage</name>
   <description>One node's data: entries, versions, rows, RocksDB, expiry.</description>
 
+  <properties>
+    <!-- these tests often wait for the disk -->
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.rocksdb</groupId>

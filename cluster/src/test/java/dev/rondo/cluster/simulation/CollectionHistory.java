@@ -68,7 +68,7 @@ final class CollectionHistory {
               event.edits().edits().puts(element)
                   && seen.stream()
                       .noneMatch(
-                          other -> other.touches(element) && other.base().includes(event.dot()));
+                          other -> other.base().includes(event.dot()) && other.touches(element));
           if (holds) {
             expected.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
           }

@@ -13,15 +13,17 @@ import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,7 @@ final class History {
   private final Simulation simulation;
   private final Map<Long, Operation> operations = new HashMap<>();
   private final List<Operation> inOrder = new ArrayList<>();
+  private final Map<Key, List<Operation>> byKey = new TreeMap<>(SimDisk.ROW_ORDER);
   private final Set<Event> events = new HashSet<>();
   private final Set<Key> onlyRepair = new HashSet<>();
   private final CollectionHistory collections = new CollectionHistory();
@@ -73,9 +76,11 @@ final class History {
 
   /** The keys that anything was done with. */
   Set<Key> keys() {
-    Set<Key> keys = new TreeSet<>(SimDisk.ROW_ORDER);
-    inOrder.forEach(operation -> keys.add(operation.command.key()));
-    return keys;
+    return new LinkedHashSet<>(byKey.keySet());
+  }
+
+  private List<Operation> on(Key key) {
+    return byKey.getOrDefault(key, List.of());
   }
 
   // What happens.
@@ -85,6 +90,7 @@ final class History {
     Operation operation = new Operation(simulation, command, at, ended);
     operations.put(command.id(), operation);
     inOrder.add(operation);
+    byKey.computeIfAbsent(command.key(), key -> new ArrayList<>()).add(operation);
     expectAnswer(operation);
     return operation;
   }
@@ -179,24 +185,38 @@ final class History {
    * that was acknowledged before they began. Holds for strict majorities without loss of disks.
    */
   void checkNoReaderGoesBack() {
-    Map<Key, List<Operation>> byKey = new HashMap<>();
-    for (Operation operation : inOrder) {
-      if (operation.isDone()) {
-        byKey.computeIfAbsent(operation.command.key(), key -> new ArrayList<>()).add(operation);
-      }
-    }
-    byKey.values().forEach(History::checkNoReaderGoesBack);
+    checkPairs(
+        Operation::seen,
+        (seen, earlier, later) -> {
+          if (isPromisedToSee(later, earlier)) {
+            checkCovers(seen, earlier, later);
+          }
+        });
   }
 
-  private static void checkNoReaderGoesBack(List<Operation> ofKey) {
-    for (Operation later : ofKey) {
-      VectorClock seen = later.seen();
-      if (seen == null) {
-        continue;
-      }
-      for (Operation earlier : ofKey) {
-        if (earlier.endedNanos() < later.beganNanos && isPromisedToSee(later, earlier)) {
-          checkCovers(seen, earlier, later);
+  private interface PairCheck {
+    void check(VectorClock ofLater, Operation earlier, Operation later);
+  }
+
+  /**
+   * Checks the pairs of successful operations on a key of which one ended before the other began.
+   * It skips a later one that covers all that earlier ones saw and wrote, so it usually takes
+   * linear time.
+   */
+  private void checkPairs(Function<Operation, @Nullable VectorClock> versionOf, PairCheck pair) {
+    for (List<Operation> ofKey : byKey.values()) {
+      List<Operation> done = ofKey.stream().filter(Operation::isDone).toList();
+      List<Operation> byEnd =
+          done.stream().sorted(Comparator.comparingLong(Operation::endedNanos)).toList();
+      VectorClock known = VectorClock.EMPTY;
+      int ended = 0;
+      for (Operation later : done) {
+        while (byEnd.get(ended).endedNanos() < later.beganNanos) {
+          known = known.merge(byEnd.get(ended++).seenOrWritten());
+        }
+        VectorClock version = versionOf.apply(later);
+        if (version != null && !version.covers(known)) {
+          byEnd.subList(0, ended).forEach(earlier -> pair.check(version, earlier, later));
         }
       }
     }
@@ -234,22 +254,15 @@ final class History {
    * had it. Holds while no two nodes coordinate a key at once.
    */
   void checkNoWriterWorksOnLess() {
-    for (Operation later : inOrder) {
-      VectorClock base = later.base();
-      if (!later.isDone() || base == null) {
-        continue;
-      }
-      for (Operation earlier : inOrder) {
-        if (earlier.isDone()
-            && earlier.endedNanos() < later.beganNanos
-            && earlier.command.key().equals(later.command.key())
-            && !earlier.dots.stream().allMatch(base::includes)) {
-          throw new AssertionError(
-              "%s was made from %s, which lacks %s of %s"
-                  .formatted(later, base, earlier.dots, earlier));
-        }
-      }
-    }
+    checkPairs(
+        Operation::base,
+        (base, earlier, later) -> {
+          if (!earlier.dots.stream().allMatch(base::includes)) {
+            throw new AssertionError(
+                "%s was made from %s, which lacks %s of %s"
+                    .formatted(later, base, earlier.dots, earlier));
+          }
+        });
   }
 
   /**
@@ -342,10 +355,9 @@ final class History {
   }
 
   private @Nullable Operation writerOf(Key key, String value) {
-    for (Operation operation : inOrder) {
+    for (Operation operation : on(key)) {
       if (!operation.dots.isEmpty()
           && operation.command.kind() != SimCommand.Kind.DEL
-          && operation.command.key().equals(key)
           && operation.command.value().equals(value)) {
         return operation;
       }
@@ -355,12 +367,11 @@ final class History {
 
   /** The acknowledged write that ended what another one wrote; null when none did. */
   private @Nullable Operation endOf(Operation write) {
-    for (Operation later : inOrder) {
+    for (Operation later : on(write.command.key())) {
       VectorClock base = later.base();
       if (later != write
           && later.isDone()
           && base != null
-          && later.command.key().equals(write.command.key())
           && write.dots.stream().allMatch(base::includes)) {
         return later;
       }

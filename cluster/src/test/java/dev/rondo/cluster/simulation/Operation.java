@@ -78,6 +78,15 @@ final class Operation {
     return seen;
   }
 
+  /** All events that it saw as a read, or left as a write. */
+  VectorClock seenOrWritten() {
+    VectorClock all = seen == null ? VectorClock.EMPTY : seen;
+    for (Dot dot : dots) {
+      all = all.merge(VectorClock.EMPTY.advance(dot.actor(), dot.counter()));
+    }
+    return all;
+  }
+
   void answered(String text) {
     reply = text;
     end(Outcome.DONE);
