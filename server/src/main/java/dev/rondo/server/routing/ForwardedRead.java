@@ -43,7 +43,8 @@ final class ForwardedRead implements Completion<byte[]> {
         to,
         request,
         () -> {
-          if (dependencies.repetitions().tryTake()) {
+          if (router.hasOtherSource(call.spec(), call.arguments(), call.consistency().read(), to)
+              && dependencies.repetitions().tryTake()) {
             read.repeat();
           }
         },

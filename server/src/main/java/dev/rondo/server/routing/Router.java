@@ -102,10 +102,18 @@ public final class Router {
     if (!readsCollection(spec) || slot < 0 || state.replicas(slot).contains(state.self())) {
       return null;
     }
+    return otherReplicas(slot, level, slow).stream().findFirst().orElse(null);
+  }
+
+  /** Whether any replica but a slow one could answer a read. */
+  boolean hasOtherSource(CommandSpec spec, byte[][] arguments, Level level, NodeId slow) {
+    return !otherReplicas(slotOf(spec.keyPositions(arguments), arguments), level, slow).isEmpty();
+  }
+
+  private List<NodeId> otherReplicas(int slot, Level level, NodeId slow) {
     return state.readers(state.replicasOfLevel(level, state.replicas(slot))).stream()
         .filter(node -> !node.equals(slow))
-        .findFirst()
-        .orElse(null);
+        .toList();
   }
 
   /** Whether a long reply is fetched from a node in parts, because this one has no copy to read. */
