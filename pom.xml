@@ -404,6 +404,7 @@
           <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</argLine>
           <excludedGroups>${rondo.excluded.tags}</excludedGroups>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <reportsDirectory>${project.basedir}/target/surefire-reports</reportsDirectory>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -426,7 +427,10 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"/>
+              <compilerArgs combine.self="override">
+                <!-- a node starts sooner without linking each concatenation at run time -->
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>
             </configuration>

@@ -15,8 +15,8 @@
   <description>Ring, membership, coordinator, repair, and the transport between nodes.</description>
 
   <properties>
-    <!-- simulations run long enough for the optimizing compiler -->
-    <rondo.test.jvm>-XX:+UseParallelGC -Xmn512m</rondo.test.jvm>
+    <!-- simulations run long enough for the optimizing compiler, if it inlines little -->
+    <rondo.test.jvm>-XX:+UseParallelGC -Xmn512m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0</rondo.test.jvm>
     <!-- seeds use all cores, and a second process would compile the same code again -->
     <forkCount>1</forkCount>
   </properties>

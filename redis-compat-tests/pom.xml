@@ -93,6 +93,30 @@
           <execution>
             <id>default-test</id>
             <phase>integration-test</phase>
+            <configuration>
+              <groups>!shared-servers &amp; !reused-cluster</groups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>shared-servers</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>shared-servers</groups>
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>reused-cluster</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>reused-cluster</groups>
+            </configuration>
           </execution>
         </executions>
         <configuration>

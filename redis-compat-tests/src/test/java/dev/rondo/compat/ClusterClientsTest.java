@@ -11,6 +11,7 @@ import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
+import dev.rondo.compat.support.SharesServers;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.LettuceFutures;
 import io.lettuce.core.RedisFuture;
@@ -34,7 +35,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -46,7 +46,7 @@ import redis.clients.jedis.exceptions.JedisClusterOperationException;
 
 /** Clients that know of clusters, and send each command to the node that its key belongs to. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(SharedServers.Resolver.class)
+@SharesServers
 class ClusterClientsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int MANY = 2_000;

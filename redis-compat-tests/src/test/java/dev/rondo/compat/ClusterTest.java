@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisProcess;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import io.lettuce.core.RedisURI;
@@ -27,7 +29,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,7 @@ import redis.clients.jedis.params.SetParams;
 
 /** Three real nodes, real clients, and real kills. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ReusesCluster
 class ClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int TIMEOUT_MILLIS = 10_000;
@@ -48,15 +50,7 @@ class ClusterTest {
 
   @BeforeAll
   void start() {
-    RondoProcess.requirePackaged();
-    started = RondoCluster.start(3);
-  }
-
-  @AfterAll
-  void stop() {
-    if (started != null) {
-      started.close();
-    }
+    started = ReusedCluster.take();
   }
 
   @AfterEach

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ServerKind;
@@ -12,6 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Libraries of functions through restarts, on all nodes, and from server to server. */
+@ReusesCluster
 class FunctionsOfNodesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -58,39 +61,37 @@ class FunctionsOfNodesTest {
 
   @Test
   void allNodesKnowThem() {
-    RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
-      load(cluster.node(0), "first", "a");
-      load(cluster.node(1), "second", "b");
-      for (RondoProcess node : cluster.nodes()) {
-        assertThat(call(node, "first")).isEqualTo(answer("a"));
-        assertThat(call(node, "second")).isEqualTo(answer("b"));
-      }
+    RondoCluster cluster = ReusedCluster.take();
+    load(cluster.node(0), "first", "a");
+    load(cluster.node(1), "second", "b");
+    for (RondoProcess node : cluster.nodes()) {
+      assertThat(call(node, "first")).isEqualTo(answer("a"));
+      assertThat(call(node, "second")).isEqualTo(answer("b"));
+    }
 
-      cluster.node(2).kill9();
-      load(cluster.node(0), "first", "c");
-      load(cluster.node(0), "third", "d");
-      try (RawClient client = cluster.node(1).connect()) {
-        assertThat(client.call("FUNCTION", "DELETE", "second").encode()).isEqualTo("+OK\r\n");
-      }
-      cluster.node(2).restart();
-      Awaitility.await()
-          .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                assertThat(readHere(cluster.node(2), "first")).isEqualTo(answer("c"));
-                assertThat(readHere(cluster.node(2), "second")).isEqualTo(UNKNOWN);
-                assertThat(readHere(cluster.node(2), "third")).isEqualTo(answer("d"));
-              });
-      cluster.awaitAllUp();
-      assertThat(readHere(cluster.node(0), "second")).isEqualTo(UNKNOWN);
+    cluster.node(2).kill9();
+    load(cluster.node(0), "first", "c");
+    load(cluster.node(0), "third", "d");
+    try (RawClient client = cluster.node(1).connect()) {
+      assertThat(client.call("FUNCTION", "DELETE", "second").encode()).isEqualTo("+OK\r\n");
+    }
+    cluster.node(2).restart();
+    Awaitility.await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              assertThat(readHere(cluster.node(2), "first")).isEqualTo(answer("c"));
+              assertThat(readHere(cluster.node(2), "second")).isEqualTo(UNKNOWN);
+              assertThat(readHere(cluster.node(2), "third")).isEqualTo(answer("d"));
+            });
+    cluster.awaitAllUp();
+    assertThat(readHere(cluster.node(0), "second")).isEqualTo(UNKNOWN);
 
-      try (RawClient client = cluster.node(2).connect()) {
-        assertThat(client.call("FUNCTION", "FLUSH").encode()).isEqualTo("+OK\r\n");
-      }
-      for (RondoProcess node : cluster.nodes()) {
-        assertThat(readHere(node, "first")).isEqualTo(UNKNOWN);
-      }
+    try (RawClient client = cluster.node(2).connect()) {
+      assertThat(client.call("FUNCTION", "FLUSH").encode()).isEqualTo("+OK\r\n");
+    }
+    for (RondoProcess node : cluster.nodes()) {
+      assertThat(readHere(node, "first")).isEqualTo(UNKNOWN);
     }
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.EventCollector;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Keyspace notifications of a cluster whose nodes come and go. */
+@ReusesCluster
 class KeyspaceEventsInClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration GRACE = Duration.ofSeconds(2);
@@ -24,41 +27,37 @@ class KeyspaceEventsInClusterTest {
 
   @Test
   void successorPublishesExpiriesAfterFailure() {
-    RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
-      choose(cluster.node(0), "Ex");
-      try (EventCollector one = EventCollector.on(cluster.node(0), "*");
-          EventCollector other = EventCollector.on(cluster.node(1), "*");
-          RawClient client = cluster.node(0).connect()) {
-        for (int i = 0; i < KEYS; i++) {
-          client.call("SET", "k" + i, "v", "PX", "8000");
-        }
-        cluster.node(2).kill9();
-        assertToldOnce("k", one, other);
-        cluster.node(2).restart();
-        cluster.awaitAllUp();
-        assertToldOnce("k", one, other);
+    RondoCluster cluster = ReusedCluster.take();
+    choose(cluster.node(0), "Ex");
+    try (EventCollector one = EventCollector.on(cluster.node(0), "*");
+        EventCollector other = EventCollector.on(cluster.node(1), "*");
+        RawClient client = cluster.node(0).connect()) {
+      for (int i = 0; i < KEYS; i++) {
+        client.call("SET", "k" + i, "v", "PX", "8000");
       }
+      cluster.node(2).kill9();
+      assertToldOnce("k", one, other);
+      cluster.node(2).restart();
+      cluster.awaitAllUp();
+      assertToldOnce("k", one, other);
     }
   }
 
   @Test
   void returningNodeReceivesLatestSetting() {
-    RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
-      cluster.node(2).kill9();
-      choose(cluster.node(0), "E$x");
-      cluster.node(2).restart();
-      cluster.awaitAllUp();
-      Awaitility.await().atMost(LIMIT).until(() -> setting(cluster.node(2)).equals("$xE"));
-      try (EventCollector one = EventCollector.on(cluster.node(0), "expired");
-          EventCollector other = EventCollector.on(cluster.node(2), "expired");
-          RawClient client = cluster.node(1).connect()) {
-        for (int i = 0; i < KEYS; i++) {
-          client.call("SET", "again" + i, "v", "PX", "500");
-        }
-        assertToldOnce("again", one, other);
+    RondoCluster cluster = ReusedCluster.take();
+    cluster.node(2).kill9();
+    choose(cluster.node(0), "E$x");
+    cluster.node(2).restart();
+    cluster.awaitAllUp();
+    Awaitility.await().atMost(LIMIT).until(() -> setting(cluster.node(2)).equals("$xE"));
+    try (EventCollector one = EventCollector.on(cluster.node(0), "expired");
+        EventCollector other = EventCollector.on(cluster.node(2), "expired");
+        RawClient client = cluster.node(1).connect()) {
+      for (int i = 0; i < KEYS; i++) {
+        client.call("SET", "again" + i, "v", "PX", "500");
       }
+      assertToldOnce("again", one, other);
     }
   }
 

@@ -2,6 +2,8 @@ package dev.rondo.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +18,6 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -29,6 +30,7 @@ import redis.clients.jedis.util.SafeEncoder;
  * on three real nodes, with kills.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ReusesCluster
 class LargeCollectionsTest {
   private static final int ELEMENTS = 10_000;
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -37,15 +39,7 @@ class LargeCollectionsTest {
 
   @BeforeAll
   void start() {
-    RondoProcess.requirePackaged();
-    started = RondoCluster.start(3);
-  }
-
-  @AfterAll
-  void stop() {
-    if (started != null) {
-      started.close();
-    }
+    started = ReusedCluster.take();
   }
 
   private RondoCluster cluster() {

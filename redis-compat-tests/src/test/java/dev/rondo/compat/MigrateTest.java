@@ -7,14 +7,14 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
+import dev.rondo.compat.support.SharesServers;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** MIGRATE between servers of both kinds: from Rondo to Redis, and back. */
-@ExtendWith(SharedServers.Resolver.class)
+@SharesServers
 class MigrateTest {
   private static final Reply OK = Reply.line("+OK");
 

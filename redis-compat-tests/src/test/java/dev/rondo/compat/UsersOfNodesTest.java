@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users on all nodes of a cluster, and through restarts. */
+@ReusesCluster
 class UsersOfNodesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String OK = "+OK\r\n";
@@ -29,33 +32,31 @@ class UsersOfNodesTest {
 
   @Test
   void theLatestChangeReachesAllNodesAlsoOneThatWasDown() {
-    RondoProcess.requirePackaged();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
-      assertThat(reply(cluster.node(0), "ACL SETUSER bob on >old ~* +@all")).isEqualTo(OK);
-      assertThat(reply(cluster.node(0), "ACL SETUSER gone on >old ~* +@all")).isEqualTo(OK);
-      for (RondoProcess node : cluster.nodes()) {
-        assertThat(reply(node, "AUTH bob old")).isEqualTo(OK);
-      }
-
-      cluster.node(2).kill9();
-      assertThat(reply(cluster.node(0), "ACL SETUSER bob <old >new")).isEqualTo(OK);
-      assertThat(reply(cluster.node(1), "ACL DELUSER gone")).isEqualTo(":1\r\n");
-      cluster.node(2).restart();
-
-      Awaitility.await()
-          .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                assertThat(reply(cluster.node(2), "AUTH bob new")).isEqualTo(OK);
-                assertThat(reply(cluster.node(2), "AUTH bob old")).isEqualTo(WRONG);
-                assertThat(reply(cluster.node(2), "AUTH gone old")).isEqualTo(WRONG);
-              });
-
-      cluster.node(0).kill9();
-      cluster.node(0).restart();
-      assertThat(reply(cluster.node(0), "AUTH bob new")).as("from its own disk").isEqualTo(OK);
-      assertThat(reply(cluster.node(0), "AUTH gone old")).isEqualTo(WRONG);
+    RondoCluster cluster = ReusedCluster.take();
+    assertThat(reply(cluster.node(0), "ACL SETUSER bob on >old ~* +@all")).isEqualTo(OK);
+    assertThat(reply(cluster.node(0), "ACL SETUSER gone on >old ~* +@all")).isEqualTo(OK);
+    for (RondoProcess node : cluster.nodes()) {
+      assertThat(reply(node, "AUTH bob old")).isEqualTo(OK);
     }
+
+    cluster.node(2).kill9();
+    assertThat(reply(cluster.node(0), "ACL SETUSER bob <old >new")).isEqualTo(OK);
+    assertThat(reply(cluster.node(1), "ACL DELUSER gone")).isEqualTo(":1\r\n");
+    cluster.node(2).restart();
+
+    Awaitility.await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              assertThat(reply(cluster.node(2), "AUTH bob new")).isEqualTo(OK);
+              assertThat(reply(cluster.node(2), "AUTH bob old")).isEqualTo(WRONG);
+              assertThat(reply(cluster.node(2), "AUTH gone old")).isEqualTo(WRONG);
+            });
+
+    cluster.node(0).kill9();
+    cluster.node(0).restart();
+    assertThat(reply(cluster.node(0), "AUTH bob new")).as("from its own disk").isEqualTo(OK);
+    assertThat(reply(cluster.node(0), "AUTH gone old")).isEqualTo(WRONG);
   }
 
   @Test

@@ -47,6 +47,10 @@ final class History {
   private final Map<Long, Operation> operations = new HashMap<>();
   private final List<Operation> inOrder = new ArrayList<>();
   private final Map<Key, List<Operation>> byKey = new TreeMap<>(SimDisk.ROW_ORDER);
+
+  /** The operations that changed a row. */
+  private final Map<Key, List<Operation>> writes = new HashMap<>();
+
   private final Set<Event> events = new HashSet<>();
   private final Set<Key> onlyRepair = new HashSet<>();
   private final CollectionHistory collections = new CollectionHistory();
@@ -79,8 +83,8 @@ final class History {
     return new LinkedHashSet<>(byKey.keySet());
   }
 
-  private List<Operation> on(Key key) {
-    return byKey.getOrDefault(key, List.of());
+  private List<Operation> writesOf(Key key) {
+    return writes.getOrDefault(key, List.of());
   }
 
   // What happens.
@@ -152,6 +156,7 @@ final class History {
     }
     Dot dot = new Dot(node.actor(), own, 0);
     operation.wrote(dot, before);
+    writes.computeIfAbsent(key, first -> new ArrayList<>()).add(operation);
     collections.add(key, dot, before, effect);
     if (!events.add(new Event(key, node.actor(), own))) {
       throw new AssertionError(
@@ -355,9 +360,8 @@ final class History {
   }
 
   private @Nullable Operation writerOf(Key key, String value) {
-    for (Operation operation : on(key)) {
-      if (!operation.dots.isEmpty()
-          && operation.command.kind() != SimCommand.Kind.DEL
+    for (Operation operation : writesOf(key)) {
+      if (operation.command.kind() != SimCommand.Kind.DEL
           && operation.command.value().equals(value)) {
         return operation;
       }
@@ -367,7 +371,7 @@ final class History {
 
   /** The acknowledged write that ended what another one wrote; null when none did. */
   private @Nullable Operation endOf(Operation write) {
-    for (Operation later : on(write.command.key())) {
+    for (Operation later : writesOf(write.command.key())) {
       VectorClock base = later.base();
       if (later != write
           && later.isDone()

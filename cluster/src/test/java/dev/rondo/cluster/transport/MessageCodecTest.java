@@ -33,6 +33,7 @@ import dev.rondo.cluster.transport.Message.Write;
 import dev.rondo.cluster.transport.Message.WriteAll;
 import dev.rondo.cluster.transport.Message.WriteReply;
 import dev.rondo.storage.key.Key;
+import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 final class MessageCodecTest {
   /** A message and its bytes, head / tail, in hexadecimal digits. */
@@ -289,6 +291,11 @@ final class MessageCodecTest {
   }
 
   private static void assertSame(Message actual, Message expected) {
-    assertThat(actual).usingRecursiveComparison().withStrictTypeChecking().isEqualTo(expected);
+    assertThat(actual).hasSameClassAs(expected);
+    for (RecordComponent field : expected.getClass().getRecordComponents()) {
+      assertThat(ReflectionSupport.invokeMethod(field.getAccessor(), actual))
+          .as("%s", field)
+          .isEqualTo(ReflectionSupport.invokeMethod(field.getAccessor(), expected));
+    }
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.compat.apps;
 
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import org.jspecify.annotations.Nullable;
@@ -7,8 +9,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
-/** One node and three nodes, each started when the first test of a class asks for them. */
+/** One node and three nodes, each made ready when the first test of a class asks for them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ReusesCluster
 abstract class AppTestCase {
   private @Nullable RondoProcess node;
   private @Nullable RondoCluster cluster;
@@ -23,9 +26,6 @@ abstract class AppTestCase {
     if (node != null) {
       node.close();
     }
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   /** One node by itself. */
@@ -39,7 +39,7 @@ abstract class AppTestCase {
   /** Three nodes, all up. */
   final RondoCluster cluster() {
     if (cluster == null) {
-      cluster = RondoCluster.start(3);
+      cluster = ReusedCluster.take();
     }
     return cluster;
   }

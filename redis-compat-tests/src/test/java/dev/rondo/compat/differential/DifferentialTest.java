@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
+import dev.rondo.compat.support.SharesServers;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Asks Rondo, one node and then a cluster of them, and a real Redis the same random questions and
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * cluster 300), {@code rondo.differential.kinds}, after how many kinds of difference to stop
  * (default 10).
  */
-@ExtendWith(SharedServers.Resolver.class)
+@SharesServers
 class DifferentialTest {
 
   /** The ordinary build repeats these sequences; a longer hunt draws its own. */

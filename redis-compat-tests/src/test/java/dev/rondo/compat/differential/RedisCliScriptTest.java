@@ -10,6 +10,7 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
+import dev.rondo.compat.support.SharesServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestReporter;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code redis-cli -c} for a cluster: what is printed is the same.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(SharedServers.Resolver.class)
+@SharesServers
 class RedisCliScriptTest {
   private static final String BYTE = "\\\\x[0-9a-f]{2}|\\\\.|[^\\\\]";
 

@@ -1,29 +1,23 @@
 package dev.rondo.compat.faults;
 
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** One of three nodes dies or hangs under load through the others. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ReusesCluster
 class FaultTest {
   private @Nullable RondoCluster started;
 
   @BeforeAll
   void start() {
-    RondoProcess.requirePackaged();
-    started = RondoCluster.start(3);
-  }
-
-  @AfterAll
-  void stop() {
-    if (started != null) {
-      started.close();
-    }
+    started = ReusedCluster.take();
   }
 
   private interface Fault {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Linearizability;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * A cluster whose nodes are killed and paused, one at a time, replies to its clients as a single
  * Redis server would. {@code scripts/scenario-faults} runs this for longer.
  */
+@ReusesCluster
 class LinearizableClusterTest {
   private static final String MINUTES = "rondo.faults.minutes";
 
@@ -39,12 +42,11 @@ class LinearizableClusterTest {
     RondoProcess.requirePackaged();
     RandomGenerator random = new SplittableRandom();
     long endNanos = System.nanoTime() + TIME.toNanos();
-    try (RondoCluster cluster = RondoCluster.start(3)) {
-      int round = 0;
-      do {
-        round(cluster, ++round, random);
-      } while (System.nanoTime() < endNanos);
-    }
+    RondoCluster cluster = ReusedCluster.take();
+    int round = 0;
+    do {
+      round(cluster, ++round, random);
+    } while (System.nanoTime() < endNanos);
   }
 
   /** Uses new keys, so that histories do not grow with the time. */

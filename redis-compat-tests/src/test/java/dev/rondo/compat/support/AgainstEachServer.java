@@ -32,7 +32,8 @@ import org.opentest4j.TestAbortedException;
 @ParameterizedClass(name = "{0}")
 @ArgumentsSource(Pairing.Provider.class)
 @TestInstance(PER_CLASS)
-@ExtendWith({ShowServerOutput.class, SharedServers.Resolver.class})
+@ExtendWith(ShowServerOutput.class)
+@SharesServers
 public abstract class AgainstEachServer {
 
   private static final Pattern VERSION = Pattern.compile("redis_version:(\\d+\\.\\d+)");

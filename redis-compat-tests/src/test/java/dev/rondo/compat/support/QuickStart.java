@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 /**
  * Lets a node start with less than half the processor time, because the tests start hundreds: its
  * classes are mapped from an archive, RocksDB's library is unpacked already, and only the quick
- * compiler runs. The first test process after a build makes the files.
+ * compiler runs, and early. The first test process after a build makes the files.
  */
 final class QuickStart {
 
@@ -39,7 +39,7 @@ final class QuickStart {
     }
     return List.of(
         QUICK_COMPILER,
-        "-XX:CompileThresholdScaling=4",
+        "-XX:CompileThresholdScaling=0.3",
         "-XX:-UsePerfData",
         "-XX:SharedArchiveFile=" + ARCHIVE,
         "-Djava.library.path=" + DIRECTORY);

@@ -28,6 +28,7 @@ public final class RondoProcess extends ServerProcess {
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
   private static final Map<String, List<String>> OPTIONS_BY_MEMORY = new ConcurrentHashMap<>();
+  private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "3");
   private static final Pattern HOST_AND_PORT = Pattern.compile("\\S+:(\\d{1,5})");
 
   private final List<String> prefix;
@@ -180,7 +181,8 @@ public final class RondoProcess extends ServerProcess {
   }
 
   private static List<String> cli(String heap, String... words) {
-    List<String> line = new ArrayList<>(List.of("nice", java()));
+    List<String> line = new ArrayList<>(LOW_PRIORITY);
+    line.add(java());
     line.addAll(jvmOptions(heap));
     line.addAll(List.of("-cp", classPath(), MAIN));
     line.addAll(List.of(words));
@@ -200,7 +202,7 @@ public final class RondoProcess extends ServerProcess {
   List<String> commandLine() {
     List<String> line = new ArrayList<>(prefix);
     if (!options.contains("--seeds")) {
-      line.add("nice"); // the nodes of other tests' clusters would suspect each other
+      line.addAll(LOW_PRIORITY); // the nodes of other tests' clusters would suspect each other
     }
     line.add(java());
     line.addAll(jvmOptions);
