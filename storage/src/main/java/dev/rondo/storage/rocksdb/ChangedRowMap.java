@@ -2,9 +2,13 @@ package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.RowKey;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,20 @@ final class ChangedRowMap {
       new AtomicReferenceArray<>(BUCKETS);
   private final AtomicReferenceArray<@Nullable ChangedRow> slots =
       new AtomicReferenceArray<>(Slots.COUNT);
+
+  /** The order of a slot with more rows is kept, because a scan asks for it with each page. */
+  private static final int MAX_SORTED_AGAIN = 64;
+
+  private static final Comparator<ChangedRow> ORDER =
+      Comparator.comparing(ChangedRow::key, RowKey.ORDER_IN_SLOT);
+
+  /** The sorted rows of a slot from one row on, which was then the first of its list. */
+  private record Sorted(@Nullable ChangedRow first, List<ChangedRow> rows) {
+    static final Sorted NONE = new Sorted(null, List.of());
+  }
+
+  /** By slot; replaced after a removal, so that a sorting that overlaps it is not kept. */
+  private volatile Map<Integer, Sorted> sorted = new ConcurrentHashMap<>();
 
   private static int bucketOf(Key key) {
     return key.hash() & (BUCKETS - 1);
@@ -59,6 +77,7 @@ final class ChangedRowMap {
     if (!slots.compareAndSet(slot, row, row.nextInSlot)) {
       predecessor(row, slots.get(slot), each -> each.nextInSlot).nextInSlot = row.nextInSlot;
     }
+    sorted = new ConcurrentHashMap<>();
   }
 
   private static ChangedRow predecessor(
@@ -75,6 +94,32 @@ final class ChangedRowMap {
     List<ChangedRow> rows = new ArrayList<>();
     for (ChangedRow row = slots.get(slot); row != null; row = row.nextInSlot) {
       rows.add(row);
+    }
+    return rows;
+  }
+
+  /** The rows of a slot in the order of the table; must not be changed. */
+  List<ChangedRow> ordered(int slot) {
+    if (slots.get(slot) == null) {
+      return List.of();
+    }
+    Map<Integer, Sorted> kept = sorted;
+    Sorted known = kept.getOrDefault(slot, Sorted.NONE);
+    ChangedRow first = slots.get(slot);
+    List<ChangedRow> rows = new ArrayList<>();
+    ChangedRow row = first;
+    for (; row != null && row != known.first(); row = row.nextInSlot) {
+      rows.add(row);
+    }
+    if (row != null) {
+      if (rows.isEmpty()) {
+        return known.rows();
+      }
+      rows.addAll(known.rows());
+    }
+    rows.sort(ORDER);
+    if (rows.size() > MAX_SORTED_AGAIN) {
+      kept.put(slot, new Sorted(first, rows));
     }
     return rows;
   }

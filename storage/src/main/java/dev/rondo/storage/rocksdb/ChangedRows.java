@@ -3,11 +3,9 @@ package dev.rondo.storage.rocksdb;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.tree.PageSource;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -80,11 +78,9 @@ final class ChangedRows {
       return map.inSlot(slot);
     }
 
-    /** The rows of a slot in the order of the table. */
+    /** The rows of a slot in the order of the table; must not be changed. */
     List<ChangedRow> ordered(int slot) {
-      List<ChangedRow> ordered = map.inSlot(slot);
-      ordered.sort(Comparator.comparing(ChangedRow::key, RowKey.ORDER_IN_SLOT));
-      return ordered;
+      return map.ordered(slot);
     }
 
     /** The sources and targets of {@link TreeMove}s. */

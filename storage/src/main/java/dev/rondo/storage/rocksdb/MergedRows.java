@@ -6,11 +6,8 @@ import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.rocksdb.ChangedRows.Generation;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
@@ -26,7 +23,7 @@ final class MergedRows {
   private boolean tableHasRow;
 
   /** The remaining changed rows of the present slot. */
-  private final Deque<ChangedRow> changed = new ArrayDeque<>();
+  private ChangedRowCursor changed = new ChangedRowCursor(List.of(), 0);
 
   private final int lastSlot;
   private int nextSlot;
@@ -66,10 +63,7 @@ final class MergedRows {
     tableHasRow = table != null && table.seek(from);
     nextSlot = from.length == 0 ? 0 : (int) (RowKey.position(from) >>> 32);
     takeSlot();
-    while (!changed.isEmpty()
-        && Arrays.compareUnsigned(RowKey.encode(changed.element().key()), from) < 0) {
-      changed.remove();
-    }
+    changed.seek(from);
     return selectNext();
   }
 
@@ -78,33 +72,23 @@ final class MergedRows {
     if (current == null) {
       tableHasRow = table != null && table.next();
     } else {
-      changed.remove();
+      changed.next();
     }
     return selectNext();
   }
 
-  /** Reads the changed rows of the next slot; if a row is in both generations, the later one. */
   private void takeSlot() {
-    int slot = nextSlot++;
-    if (generations.size() == 1) {
-      changed.addAll(generations.get(0).ordered(slot));
-      return;
-    }
-    TreeMap<Key, ChangedRow> latest = new TreeMap<>(RowKey.ORDER_IN_SLOT);
-    for (int i = generations.size() - 1; i >= 0; i--) {
-      generations.get(i).inSlot(slot).forEach(row -> latest.put(row.key(), row));
-    }
-    changed.addAll(latest.values());
+    changed = new ChangedRowCursor(generations, nextSlot++);
   }
 
   /** Decides which of both rows comes first. */
   private boolean selectNext() {
     byte[] inTable = tableHasRow && table != null ? table.rowKey() : AFTER_ALL;
     int tableSlot = tableHasRow ? (int) (RowKey.position(inTable) >>> 32) : lastSlot;
-    while (changed.isEmpty() && nextSlot <= Math.min(tableSlot, lastSlot)) {
+    while (changed.isAtEnd() && nextSlot <= Math.min(tableSlot, lastSlot)) {
       takeSlot();
     }
-    ChangedRow first = changed.peek();
+    ChangedRow first = changed.row();
     byte[] firstKey = first == null ? AFTER_ALL : RowKey.encode(first.key());
     int order = Arrays.compareUnsigned(firstKey, inTable);
     if (first != null && order <= 0) {

@@ -89,11 +89,11 @@ final class RocksFiles implements AutoCloseable {
     RocksOptions options = new RocksOptions(settings);
     List<ColumnFamilyDescriptor> families =
         List.of(
-            new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.columnFamily()),
+            new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.entryFamily()),
             new ColumnFamilyDescriptor(EXPIRY, options.columnFamily()),
             new ColumnFamilyDescriptor(META, options.columnFamily()),
             new ColumnFamilyDescriptor(HINTS, options.logFamily()),
-            new ColumnFamilyDescriptor(PAGES, options.columnFamily()));
+            new ColumnFamilyDescriptor(PAGES, options.pageFamily()));
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try {
       Files.createDirectories(directory.database());

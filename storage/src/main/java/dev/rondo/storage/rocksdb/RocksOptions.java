@@ -13,6 +13,8 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
@@ -30,6 +32,12 @@ final class RocksOptions implements AutoCloseable {
   private static final int BLOOM_BITS = 10;
   private static final int LEVEL_0_FILES = 8;
 
+  /**
+   * A file is compacted at once if nearly all of so many neighbouring rows are deletions: a scan
+   * would step over each of them.
+   */
+  private static final int DELETION_WINDOW = 10_000;
+
   /** Four sessions of 2 KB: with one or two in a block, compaction mostly handles blocks. */
   private static final long BLOCK_BYTES = 8 << 10;
 
@@ -40,6 +48,8 @@ final class RocksOptions implements AutoCloseable {
   private final Cache blockCache;
   private final DBOptions database;
   private final ColumnFamilyOptions columnFamily;
+  private final ColumnFamilyOptions entryFamily;
+  private final ColumnFamilyOptions pageFamily;
   private final ColumnFamilyOptions logFamily;
 
   RocksOptions(StoreSettings settings) {
@@ -47,6 +57,9 @@ final class RocksOptions implements AutoCloseable {
     long memtables = Math.min(MEMTABLE_BYTES, Math.max(MB, settings.blockCacheBytes() / 4));
     database = own(databaseOptions(settings, memtables));
     columnFamily = own(columnFamilyOptions(memtables));
+    entryFamily = own(entryFamilyOptions());
+    // a page that is looked up exists, so the last level needs no filters
+    pageFamily = own(new ColumnFamilyOptions(columnFamily).setOptimizeFiltersForHits(true));
     logFamily = own(logFamilyOptions(Math.min(LOG_MEMTABLE_BYTES, memtables)));
   }
 
@@ -78,6 +91,17 @@ final class RocksOptions implements AutoCloseable {
         .setMemtablePrefixBloomSizeRatio(0.02)
         .setMemtableWholeKeyFiltering(true)
         .setTableFormatConfig(table().setFilterPolicy(own(new BloomFilter(BLOOM_BITS))));
+  }
+
+  /** RocksDB's Java interface has this setting only in the options of a whole database. */
+  private ColumnFamilyOptions entryFamilyOptions() {
+    Options all = own(new Options(database, columnFamily));
+    all.setTablePropertiesCollectorFactory(
+        List.of(
+            own(
+                TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                    DELETION_WINDOW, DELETION_WINDOW / 100 * 98, 0))));
+    return new ColumnFamilyOptions(all);
   }
 
   private ColumnFamilyOptions logFamilyOptions(long memtableBytes) {
@@ -129,6 +153,14 @@ final class RocksOptions implements AutoCloseable {
 
   ColumnFamilyOptions columnFamily() {
     return columnFamily;
+  }
+
+  ColumnFamilyOptions entryFamily() {
+    return entryFamily;
+  }
+
+  ColumnFamilyOptions pageFamily() {
+    return pageFamily;
   }
 
   /** For a column family that is written and read in order. */

@@ -4,12 +4,15 @@ import static dev.rondo.storage.rocksdb.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,5 +203,32 @@ class ScanTest {
     assertThat(store.scan(0, 10).size()).isLessThan(10);
     store.set("k7", "v");
     assertThat(keys(store.scan(0, 10))).contains(key("k0"), key("k7"));
+  }
+
+  @Test
+  void crowdedSlotIsScannedWhileItGrows() {
+    for (int round = 1; round <= 3; round++) {
+      for (int i = 0; i < 100; i++) {
+        store.set(TestStore.key("{one}" + round + ":" + i), "v");
+      }
+
+      assertThat(store.scan(0, 7))
+          .extracting(ScanPage.Row::key)
+          .hasSize(100 * round)
+          .isSortedAccordingTo(RowKey.ORDER);
+    }
+  }
+
+  @Test
+  void manyDeletionsBesideALiveKeyLeaveTheTable() {
+    List<Key> keys = IntStream.range(0, 12_000).mapToObj(i -> TestStore.key("{one}" + i)).toList();
+    keys.forEach(key -> store.set(key, "v"));
+    store.writeTable();
+    keys.stream().skip(1).forEach(key -> store.mutate(key, TestStore.purging()));
+    store.writeTable();
+
+    RocksFiles files = store.store.parts().files();
+    Awaitility.await().until(() -> files.rawBytes(files.entries()) < 1000);
+    assertThat(store.scan(0, 7)).extracting(ScanPage.Row::key).containsExactly(keys.get(0));
   }
 }
