@@ -73,6 +73,12 @@ public final class LargeValues {
     growth("RPUSH", size -> "job");
     growth("HSET", size -> element(random.nextInt(size)) + " " + random.nextInt());
     growth("ZADD", size -> random.nextInt(size) + " " + element(random.nextInt(size)));
+    compare(
+        "ZADD",
+        "the same with the time as score",
+        SMALL,
+        large,
+        size -> System.currentTimeMillis() + " " + element(random.nextInt(size)));
     growth("XADD", size -> "* field value");
     for (int bytes : new int[] {6 << 10, 6 << 20}) {
       client.call("SET " + key("SETBIT", bytes) + " " + "U".repeat(bytes));
