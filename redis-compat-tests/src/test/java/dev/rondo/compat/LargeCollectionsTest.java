@@ -113,6 +113,7 @@ class LargeCollectionsTest {
         jedis.rpush("built", items.subList(i, i + 20).toArray(String[]::new));
       }
       jedis.restore("restored", 900_000, jedis.dump("built"));
+      assertThat(jedis.info("commandstats")).as("it is not forwarded").contains("cmdstat_restore:");
       assertThat(jedis.renamenx("restored", "built")).isZero();
       assertThat(jedis.copy("restored", "built", true)).isTrue();
       jedis.rename("built", "{built}same slot");

@@ -99,7 +99,7 @@ public final class Coordinator implements Keyspace {
     this.availability = new ReplicaAvailability(state, requests, sloppy);
     this.leases = leases;
     this.unconfirmed = unconfirmed;
-    this.copyDelivery = new CopyDelivery(state, client, unconfirmed);
+    this.copyDelivery = new CopyDelivery(state, requests, client, unconfirmed);
     this.waitPolicy = new WaitPolicy(state, requests, settings.requestTimeoutMillis());
     this.reads =
         new Reads(

@@ -28,9 +28,16 @@ public final class CopyDelivery {
   private static final Logger LOG = LoggerFactory.getLogger(CopyDelivery.class);
 
   /** A replica continues to fetch when a connection breaks, so asking again costs little. */
-  private static final int ATTEMPTS = 3;
+  private static final int ATTEMPTS = 5;
+
+  /**
+   * The pause before the next attempt. Copying makes nodes busy, so they may be suspected for a
+   * moment.
+   */
+  private static final long PAUSE_MILLIS = 1000;
 
   private final ClusterState state;
+  private final Requests requests;
   private final ReplicaClient client;
   private final Replica local;
   private final UnconfirmedKeys unconfirmed;
@@ -38,8 +45,10 @@ public final class CopyDelivery {
   /** By their numbers, which are hybrid times as those of snapshots. */
   private final Map<Long, OfferedCopy> offered = new ConcurrentHashMap<>();
 
-  CopyDelivery(ClusterState state, ReplicaClient client, UnconfirmedKeys unconfirmed) {
+  CopyDelivery(
+      ClusterState state, Requests requests, ReplicaClient client, UnconfirmedKeys unconfirmed) {
     this.state = state;
+    this.requests = requests;
     this.client = client;
     this.local = client.local();
     this.unconfirmed = unconfirmed;
@@ -128,21 +137,24 @@ public final class CopyDelivery {
                 hasIt(node);
                 ended.success(true);
               },
-              cause -> {
-                if (!state.isLive(node)) {
-                  ended.success(false);
-                } else if (attempt < ATTEMPTS) {
-                  offerTo(node, attempt + 1, ended);
-                } else {
-                  ended.failure(cause);
-                }
-              });
+              cause -> requests.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
       if (node.equals(state.self())) {
         unconfirmed.merged(key);
         offer.fetch(local, key, copy, Completions.after(() -> unconfirmed.merged(key), fetched));
       } else {
         EncodedEntry row = new EncodedEntry(request.version(), offer.encode(), false);
         client.write(node, key, row, null, request.deadlineNanos(), RowWriter.Outcome.of(fetched));
+      }
+    }
+
+    private void failed(NodeId node, int attempt, Throwable cause, Completion<Boolean> ended) {
+      if (!state.isLive(node)) {
+        ended.success(false);
+      } else if (attempt < ATTEMPTS) {
+        LOG.info("node {} is asked again to fetch a copy: {}", node, cause.toString());
+        offerTo(node, attempt + 1, ended);
+      } else {
+        ended.failure(cause);
       }
     }
 

@@ -198,6 +198,25 @@ final class CopySimulationTest {
   }
 
   @Test
+  void renameOutlastsAShortSuspicion() {
+    scenes(
+        3,
+        scene -> {
+          CompletableFuture<Boolean> renamed = rename(scene.cluster.member(0), SOURCE, TARGET);
+          scene.awaitPartOfCopy();
+          List<SimMember> others = scene.cluster.members.subList(1, 3);
+          others.forEach(SimMember::pause);
+          scene.cluster.simulation.runUntil(
+              "both are suspected",
+              LIMIT,
+              () -> scene.cluster.member(0).node().members().live().size() == 1);
+          others.forEach(SimMember::resume);
+          scene.await(renamed);
+          scene.awaitEverywhere(TARGET, scene.items);
+        });
+  }
+
+  @Test
   void oldNameStaysWhenNoMajorityHasTheCopy() {
     scenes(
         3,

@@ -55,6 +55,7 @@ public final class CommandSpec {
   private @Nullable Function<byte[][], KeySpec> actualKeys;
   private ToIntFunction<byte[][]> otherDatabase = arguments -> OWN_DATABASE_ONLY;
   private Predicate<byte[][]> repeatable = arguments -> false;
+  private Predicate<byte[][]> largePayload = arguments -> false;
   private Predicate<byte[][]> mayWrite = arguments -> true;
   private @Nullable Deprecation deprecation;
   private @Nullable TransactionRunner transactionRunner;
@@ -496,5 +497,17 @@ public final class CommandSpec {
   @Override
   public String toString() {
     return name.toUpperCase(Locale.ROOT);
+  }
+
+  /**
+   * Names the calls that carry a large collection, which their node hands to the replicas in steps.
+   */
+  public CommandSpec largePayloadWhen(Predicate<byte[][]> condition) {
+    largePayload = condition;
+    return this;
+  }
+
+  public boolean hasLargePayload(byte[][] arguments) {
+    return largePayload.test(arguments);
   }
 }

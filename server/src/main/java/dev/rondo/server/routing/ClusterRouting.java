@@ -69,6 +69,9 @@ public final class ClusterRouting implements CommandRouting {
         session.lastWrite(LastWrite.of(keys, writeLevel(keys, consistency)));
       }
     }
+    if (spec.hasLargePayload(arguments) && dispatcher.keyspace().worksInSteps(consistency)) {
+      return false; // forwarded, it would fill the room of all requests to the coordinator
+    }
     RoutedCall call = new RoutedCall(dispatcher, spec, arguments, session, consistency, target);
     return exec ? takeOverExec(call) : takeOver(call);
   }

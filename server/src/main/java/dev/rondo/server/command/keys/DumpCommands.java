@@ -41,7 +41,7 @@ final class DumpCommands {
   /** Restoring more under the key's lock would delay other clients. */
   private static final int LARGE_PAYLOAD_BYTES = 128 << 10;
 
-  /** Higher, because in a cluster a RESTORE in steps is not repeated after a node's failure. */
+  /** Higher, because in a cluster a RESTORE in steps is not isolated from other writes. */
   private static final int LARGE_IN_CLUSTER_BYTES = 1 << 20;
 
   private final Background largeValues;
@@ -79,11 +79,9 @@ final class DumpCommands {
 
   private CommandSpec restoring(String name, CommandGroup group) {
     return CommandSpec.named(name, -4, group, this::restore)
-        .flags(WRITE, DENYOOM, MAY_TAKE_LONG)
-        .repeatableWhen(
-            arguments ->
-                Bytes.containsWord(arguments, 4, "REPLACE")
-                    && !isLargeCollection(arguments[3], LARGE_IN_CLUSTER_BYTES))
+        .flags(WRITE, DENYOOM)
+        .repeatableWhen(arguments -> Bytes.containsWord(arguments, 4, "REPLACE"))
+        .largePayloadWhen(arguments -> isLargeCollection(arguments[3], LARGE_IN_CLUSTER_BYTES))
         .categories("dangerous")
         .keys(KeySpec.one("OW", "update"))
         .complexity("O(N) with N bytes in the value");
@@ -122,8 +120,10 @@ final class DumpCommands {
     if (isLargeCollection(
             payload,
             call.keyspace() instanceof Replica ? LARGE_PAYLOAD_BYTES : LARGE_IN_CLUSTER_BYTES)
-        && Steps.arePossible(call)
-        && connection.holdQueued(payload.length)) {
+        && Steps.arePossible(call)) {
+      if (!connection.holdQueued(payload.length)) {
+        throw new CommandException("BUSY node-memory has no room for another large RESTORE");
+      }
       largeValues.answer(
           call,
           () -> {
