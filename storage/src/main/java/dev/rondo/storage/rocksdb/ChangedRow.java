@@ -44,6 +44,10 @@ final class ChangedRow {
   private boolean knowsTable;
 
   private boolean replacedPages;
+
+  /** The part of its weight that is counted in the generation that is being written. */
+  private long sharedBytes;
+
   private volatile StoredRow row;
   private volatile int lastUseSecond;
 
@@ -173,7 +177,11 @@ final class ChangedRow {
   }
 
   long weightBytes() {
-    return weigh(key, row);
+    return weigh(key, row) - sharedBytes;
+  }
+
+  void shares(long bytes) {
+    sharedBytes = bytes;
   }
 
   static long weigh(Key key, StoredRow row) {

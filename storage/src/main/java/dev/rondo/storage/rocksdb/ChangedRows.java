@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -178,6 +179,7 @@ final class ChangedRows {
     int now = nowSecond();
     if (row == null) {
       row = new ChangedRow(change.key(), change.before(), change.after(), now);
+      row.shares(sharedBytes(change));
       generation.map.add(row);
       change.isFirst(true);
       generation.rows.incrementAndGet();
@@ -203,15 +205,48 @@ final class ChangedRows {
   }
 
   /**
+   * The pages that a tree shares with the generation that is being written. Counted twice, one busy
+   * collection would stop all writers until that is done. Half of them stay counted, because a
+   * change copies pages.
+   */
+  private long sharedBytes(RowChange change) {
+    Generation earlier = ended;
+    boolean isShared =
+        earlier != null
+            && !earlier.movesToCache
+            && change.kind() == RowChange.Kind.DELTA
+            && change.after().entry().elements() instanceof TreeElements
+            && earlier.get(change.key()) != null;
+    return isShared ? change.before().entry().weightBytes() / 2 : 0;
+  }
+
+  /**
+   * A row was written to the table, so its next change counts fully. Called under the key's lock.
+   */
+  void endSharing(Key physical) {
+    reweigh(physical, row -> row.shares(0));
+  }
+
+  /**
    * A row was written to the table, and has changed since: the pages that the table has are not
    * held in memory any more. Called under the key's lock.
    */
   void release(Key physical, LongFunction<PageSource> pagesOf) {
+    reweigh(
+        physical,
+        row -> {
+          if (row.tableCollection() != 0) {
+            row.release(pagesOf.apply(row.tableCollection()));
+          }
+        });
+  }
+
+  private void reweigh(Key physical, Consumer<ChangedRow> change) {
     Generation generation = current;
     ChangedRow row = generation.get(physical);
-    if (row != null && row.tableCollection() != 0) {
+    if (row != null) {
       long before = row.weightBytes();
-      row.release(pagesOf.apply(row.tableCollection()));
+      change.accept(row);
       generation.weightBytes.addAndGet(row.weightBytes() - before);
     }
   }

@@ -311,9 +311,11 @@ final class TableWriter implements AutoCloseable {
         boolean keepsContents = row.wasRead() || cache.hasRoomFor(key, written);
         cache.put(key, keepsContents ? written : written.unloaded(), row.lastUseSecond());
       }
-      if (written.entry().elements() instanceof TreeElements tree
-          && !(tree.isResident() && cache.fits(key, written))) {
-        changed.release(key, collection -> pages.now(key, collection));
+      if (written.entry().elements() instanceof TreeElements tree) {
+        if (!(tree.isResident() && cache.fits(key, written))) {
+          changed.release(key, collection -> pages.now(key, collection));
+        }
+        changed.endSharing(key);
       }
     } finally {
       locks.unlock(stripe);

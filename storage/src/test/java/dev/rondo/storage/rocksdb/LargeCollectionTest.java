@@ -12,6 +12,7 @@ import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
@@ -24,6 +25,7 @@ import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,6 +157,28 @@ class LargeCollectionTest {
 
     assertThat(store.store.parts().changed().size()).isOne();
     assertThat(contents(KEY).get(member(MEMBERS))).isEqualTo(Scores.encode(MEMBERS));
+  }
+
+  @Test
+  void collectionThatIsBeingWrittenLeavesRoomForOtherChanges() {
+    ChangedRows rows = new ChangedRows(InstantSource.system());
+    ElementEdits all = new ElementEdits();
+    IntStream.range(0, MEMBERS).forEach(i -> all.put(member(i), Scores.encode(i)));
+    RowChange first = change(StoredRow.ABSENT, all);
+    rows.show(first);
+    long dueBytes = rows.end().weightBytes();
+    TableLimits limits = new TableLimits(3 * dueBytes, 2 * dueBytes);
+
+    rows.show(change(first.after(), new ElementEdits().put(member(MEMBERS), Scores.encode(0))));
+
+    assertThat(limits.isFull(rows)).isFalse();
+    rows.endSharing(KEY);
+    assertThat(rows.current().weightBytes()).isGreaterThan(dueBytes);
+  }
+
+  private RowChange change(StoredRow before, ElementEdits edits) {
+    return Objects.requireNonNull(
+        RowChange.of(KEY, before, editing(edits).apply(before.entryOrNull()), () -> 1));
   }
 
   @Test
