@@ -41,6 +41,7 @@ final class ChangedRows {
     private final ExpiryQueue expiries = new ExpiryQueue();
     private final AtomicLong weightBytes = new AtomicLong();
     private final AtomicLong rows = new AtomicLong();
+    private final AtomicLong heaviestTreeBytes = new AtomicLong();
     private final AtomicLong replayCost = new AtomicLong();
     private final Set<Key> moved = ConcurrentHashMap.newKeySet();
     private final AtomicLong lastMove = new AtomicLong();
@@ -109,6 +110,11 @@ final class ChangedRows {
 
     long weightBytes() {
       return weightBytes.get();
+    }
+
+    /** The most memory that one large collection has taken. */
+    long heaviestTreeBytes() {
+      return heaviestTreeBytes.get();
     }
 
     long rows() {
@@ -190,6 +196,9 @@ final class ChangedRows {
       if (grown != 0) {
         generation.weightBytes.addAndGet(grown);
       }
+    }
+    if (change.after().entry().elements() instanceof TreeElements) {
+      generation.heaviestTreeBytes.accumulateAndGet(row.weightBytes(), Math::max);
     }
     if (change.kind() == RowChange.Kind.ATTACH) {
       row.attached((TreeElements) change.after().entry().elements());

@@ -35,9 +35,14 @@ record TableLimits(long rowBytes, long maxBytes) {
     return logBytes + RECORD_COST * records;
   }
 
-  /** Whether a generation is to be ended. */
+  /**
+   * Whether a generation is to be ended. A growing collection ends it early, because its pages also
+   * take room in the next one while they are written.
+   */
   boolean isDue(Generation generation) {
-    return generation.weightBytes() >= maxBytes / 2 || hasLongLog(generation);
+    return generation.weightBytes() >= maxBytes / 2
+        || generation.heaviestTreeBytes() >= maxBytes / 5
+        || hasLongLog(generation);
   }
 
   private static boolean hasLongLog(Generation generation) {
