@@ -37,7 +37,7 @@ public final class LargeValues {
   private static final int AT_ONCE = 500;
   private static final int RENAMED_FIELDS = 300_000;
   private static final int WARM_UP_BATCHES = 40;
-  private static final int WARM_UP_RENAMES = 5;
+  private static final int WARM_UP_RUNS = 5;
   private static final int JOB_BYTES = 1024;
 
   /** Larger collections are made by RESTORE, which is quicker. */
@@ -70,15 +70,12 @@ public final class LargeValues {
   }
 
   private void run() throws Exception {
+    if (jobs > 0) {
+      queue();
+    }
     growth("RPUSH", size -> "job");
     growth("HSET", size -> element(random.nextInt(size)) + " " + random.nextInt());
     growth("ZADD", size -> random.nextInt(size) + " " + element(random.nextInt(size)));
-    compare(
-        "ZADD",
-        "the same with the time as score",
-        SMALL,
-        large,
-        size -> System.currentTimeMillis() + " " + element(random.nextInt(size)));
     growth("XADD", size -> "* field value");
     for (int bytes : new int[] {6 << 10, 6 << 20}) {
       client.call("SET " + key("SETBIT", bytes) + " " + "U".repeat(bytes));
@@ -88,7 +85,9 @@ public final class LargeValues {
     rename();
     String hash = key("HSET", large);
     Work pings = () -> client.call("PING");
-    bystander(pings); // warms up
+    for (int i = 0; i < WARM_UP_RUNS; i++) {
+      bystander(pings);
+    }
     beside("PINGs", pings);
     beside(
         "HSETs", () -> client.call("HSET %s %s x".formatted(hash, element(random.nextInt(large)))));
@@ -100,9 +99,6 @@ public final class LargeValues {
           client.call("COPY " + hash + " copy");
           client.call("DEL copy");
         });
-    if (jobs > 0) {
-      queue();
-    }
   }
 
   /** Fills a list while no worker runs, empties it, and checks each job. */
@@ -258,14 +254,14 @@ public final class LargeValues {
   private void rename() throws IOException {
     fill("HSET", "name0", RENAMED_FIELDS);
     System.out.print("RENAME of 300,000 fields to another slot|100 ms; cluster 1 s|");
-    double[] millis = new double[WARM_UP_RENAMES + batches];
+    double[] millis = new double[WARM_UP_RUNS + batches];
     try {
       for (int i = 0; i < millis.length; i++) {
         millis[i] = client.call("RENAME name" + i + " name" + (i + 1)) / 1e6;
       }
       System.out.printf(
           "%s ms, the first %.0f%n",
-          withSpread(Arrays.copyOfRange(millis, WARM_UP_RENAMES, millis.length)), millis[0]);
+          withSpread(Arrays.copyOfRange(millis, WARM_UP_RUNS, millis.length)), millis[0]);
     } catch (ErrorReply e) {
       System.out.println(e.cell());
     }
