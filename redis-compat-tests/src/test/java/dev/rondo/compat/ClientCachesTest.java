@@ -75,7 +75,7 @@ class ClientCachesTest extends AgainstEachServer {
     List<CachingClient> caches = caches();
     try (RawClient writer = server().connect()) {
       writer.call("SET", "deleted", "v");
-      writer.call("SET", "expired", "v", "PX", "3000");
+      writer.call("SET", "expired", "v", "PX", "6000");
       writer.call("SET", "flushed", "v");
       for (CachingClient cache : caches) {
         for (String key : List.of("deleted", "expired", "flushed")) {

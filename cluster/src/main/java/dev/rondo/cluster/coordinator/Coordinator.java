@@ -32,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,8 +205,7 @@ public final class Coordinator implements Keyspace {
       return;
     }
     int slot = named.get(0).slot();
-    boolean haveOneCoordinator =
-        state.keepsTogether() || named.stream().allMatch(key -> key.slot() == slot);
+    boolean haveOneCoordinator = haveOneCoordinator(named);
     boolean isCoordinated =
         leases.areUsed(slot)
             || state.self().equals(state.writeCoordinator(slot, consistency.write()));
@@ -279,6 +279,10 @@ public final class Coordinator implements Keyspace {
    */
   private Consistency atLeastMajorities(Consistency asked) {
     return new Consistency(asked.read().orMajority(replicas), asked.write().orMajority(replicas));
+  }
+
+  private boolean haveOneCoordinator(List<Key> keys) {
+    return state.keepsTogether() || keys.stream().allMatch(key -> key.slot() == keys.get(0).slot());
   }
 
   private static List<Key> distinct(Iterable<Key> keys) {
@@ -481,7 +485,8 @@ public final class Coordinator implements Keyspace {
    * written last: if something fails in between, what was moved exists twice and is not lost.
    *
    * @param before the entries that the rows replace
-   * @param areStoredHere whether this node has stored the rows already
+   * @param areStoredHere whether this node has stored the rows already; then all are sent, or
+   *     become hints, after a failure, too
    */
   void writeAll(
       Map<Key, EncodedEntry> rows,
@@ -495,12 +500,18 @@ public final class Coordinator implements Keyspace {
     Map<Key, EncodedEntry> last = new LinkedHashMap<>();
     rows.forEach(
         (key, row) -> (losesContents(before.get(key), row.entry()) ? last : first).put(key, row));
+    Consumer<Completion<Boolean>> writeLast =
+        then -> writeAll(last, alreadyAt, level, deadlineNanos, then);
+    Consumer<Throwable> failed =
+        areStoredHere
+            ? cause -> writeLast.accept(Completions.then(done, written -> done.failure(cause)))
+            : done::failure;
     writeAll(
         first,
         alreadyAt,
         level,
         deadlineNanos,
-        Completions.then(done, written -> writeAll(last, alreadyAt, level, deadlineNanos, done)));
+        Completions.of(written -> writeLast.accept(done), failed));
   }
 
   private void writeAll(
@@ -530,6 +541,14 @@ public final class Coordinator implements Keyspace {
             || after.elements().weightBytes() < before.elements().weightBytes());
   }
 
+  /**
+   * This node's copies of some keys change without a lease, so it must not answer reads from them
+   * alone.
+   */
+  void doubt(Collection<Key> keys) {
+    keys.forEach(unconfirmed::merged);
+  }
+
   /** Whether this node is a replica of a key. */
   boolean isReplicaOf(Key key) {
     return state.replicas(key.slot()).contains(state.self());
@@ -553,8 +572,16 @@ public final class Coordinator implements Keyspace {
   @Override
   public <T extends @Nullable Object> void transactInSteps(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    new CopyTransaction<>(
-            this, state, client, distinct(keys), atLeastMajorities(consistency), work, done)
+    List<Key> named = distinct(keys);
+    NodeId coordinator = state.writeCoordinator(named.get(0).slot(), consistency.write());
+    if (named.size() > 1
+        && haveOneCoordinator(named)
+        && coordinator != null
+        && !coordinator.equals(state.self())) {
+      done.failure(new MovedException(coordinator)); // only there their writers wait
+      return;
+    }
+    new CopyTransaction<>(this, state, client, named, atLeastMajorities(consistency), work, done)
         .start();
   }
 

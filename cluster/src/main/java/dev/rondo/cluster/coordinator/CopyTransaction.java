@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *       lost.
  * </ol>
  *
- * <p>Writes to its keys that this node coordinates wait meanwhile. Those of other nodes are
- * concurrent, as in a {@link MultiSlotTransaction}.
+ * <p>Writes to the changed keys wait meanwhile if this node coordinates them. All others are
+ * concurrent.
  */
 final class CopyTransaction<T extends @Nullable Object> {
 
@@ -62,7 +63,7 @@ final class CopyTransaction<T extends @Nullable Object> {
   private final Completion<T> done;
   private final Map<Key, @Nullable Entry> stored = new HashMap<>();
   private final IdentityHashMap<Entry, RangeSource> snapshots = new IdentityHashMap<>();
-  private final Claims.Claim claim;
+  private Claims.Claim claim;
 
   /**
    * @param consistency majorities at least
@@ -154,7 +155,7 @@ final class CopyTransaction<T extends @Nullable Object> {
 
   private void run() {
     local.observe(local.nextHybridTime() + CopiedRanges.RESERVED_DOTS);
-    DetachedView view = new DetachedView(local, stored);
+    DetachedView view = new DetachedView(local, local.copyingActor(), stored);
     T result;
     try {
       result = work.run(view);
@@ -168,6 +169,7 @@ final class CopyTransaction<T extends @Nullable Object> {
   }
 
   private void copy(DetachedView view, T result) {
+    claimOnly(view.written().keySet());
     Entry original = view.adopted();
     if (original == null) {
       write(view, 0, result);
@@ -189,6 +191,14 @@ final class CopyTransaction<T extends @Nullable Object> {
                 coordinator.requirement(target.getKey(), consistency.write()),
                 coordinator.deadline() + moreNanos),
             Completions.then(done, delivered -> write(view, moreNanos, result)));
+  }
+
+  /** The source of a COPY is read from a snapshot, so its writers need not wait. */
+  private void claimOnly(Set<Key> written) {
+    Claims.Claim ofAll = claim;
+    claim = local.claims().open();
+    claim.add(written);
+    ofAll.close();
   }
 
   private CopyOffer.RangeReading rangesOf(Entry original) {

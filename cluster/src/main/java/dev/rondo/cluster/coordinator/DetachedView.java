@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 class DetachedView implements Transaction.View {
 
   private final Replica local;
+  private final long actor;
   private final Map<Key, @Nullable Entry> entries;
   private final Map<Key, Entry> written = new LinkedHashMap<>();
   private final long nowMillis;
@@ -32,10 +33,12 @@ class DetachedView implements Transaction.View {
   private @Nullable Entry adopted;
 
   /**
+   * @param actor names the writes in vector clocks
    * @param stored the entry of each key of the transaction, as it is stored
    */
-  DetachedView(Replica local, Map<Key, @Nullable Entry> stored) {
+  DetachedView(Replica local, long actor, Map<Key, @Nullable Entry> stored) {
     this.local = local;
+    this.actor = actor;
     this.entries = new HashMap<>(stored);
     this.nowMillis = local.nowMillis();
     this.recorder = local.recorder();
@@ -94,7 +97,7 @@ class DetachedView implements Transaction.View {
 
   @Override
   public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-    RowWrite<R> write = local.version(key, stored(key), update, nowMillis, recorder);
+    RowWrite<R> write = local.version(actor, key, stored(key), update, nowMillis, recorder);
     Entry after = write.written();
     if (after != null) {
       entries.put(key, after);

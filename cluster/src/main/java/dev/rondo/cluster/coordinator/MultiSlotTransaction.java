@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * writes, so it must have seen them. At LOCAL levels they are majorities of this data centre.
  *
  * <p>The work first runs on what was read, without the elements of large collections. If it needs
- * those, or edits a key, and this node is a replica of all keys, it runs again on this node's
- * copies. So it touches only the parts concerned, and sees the writes that this node has
- * coordinated since the read. Any other node copies the large collections into memory.
+ * those, or changes a key by its present contents, and this node is a replica of all keys, it runs
+ * again on this node's copies. So it touches only the parts concerned, and sees the writes that
+ * this node has coordinated since the read. Any other node copies the large collections into
+ * memory.
  */
 final class MultiSlotTransaction<T extends @Nullable Object> {
   /** The extra time for each byte of a large value in memory: a second for 8 MB. */
@@ -161,10 +162,11 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       view = new View(mayRunHere);
       result = work.run(view);
     } catch (NeedsElements needed) {
-      if (mayRunHere) {
-        updateOwnCopies();
-      } else {
+      if (!mayRunHere) {
         load(needed.key);
+      } else if (!needed.isWrite
+          || coordinator.canReach(List.of(needed.key), consistency.write(), done)) {
+        updateOwnCopies();
       }
       return;
     } catch (RuntimeException e) {
@@ -215,12 +217,12 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   }
 
   private void runHere() {
-    if (coordinator.canReach(keys, consistency.write(), done)) {
-      local.applyAll(keys, work, Authority.WITHOUT_LEASE, Completions.then(done, this::replicate));
-    }
+    coordinator.doubt(keys);
+    local.applyAll(keys, work, Authority.WITHOUT_LEASE, Completions.then(done, this::replicate));
   }
 
   private void replicate(AppliedTransaction<T> applied) {
+    coordinator.doubt(applied.written().keySet());
     Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
     applied
         .written()
@@ -240,10 +242,12 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     private static final long serialVersionUID = 1L;
 
     private final transient Key key;
+    private final boolean isWrite;
 
-    NeedsElements(Key key) {
+    NeedsElements(Key key, boolean isWrite) {
       super("the work needs the elements of a key", null, false, false);
       this.key = key;
+      this.isWrite = isWrite;
     }
   }
 
@@ -251,14 +255,14 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     private final boolean mayRunHere;
 
     View(boolean mayRunHere) {
-      super(local, stored);
+      super(local, local.store().actor(), stored);
       this.mayRunHere = mayRunHere;
     }
 
     @Override
     public @Nullable Entry read(Key key) {
       if (isUnloaded(stored(key))) {
-        throw new NeedsElements(key);
+        throw new NeedsElements(key, false);
       }
       return super.read(key);
     }
@@ -267,7 +271,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     public <R extends @Nullable Object> R update(Key key, Update<R> update) {
       if ((update.needsElements() || update.otherAttempt() != null)
           && (mayRunHere || isUnloaded(stored(key)))) {
-        throw new NeedsElements(key);
+        throw new NeedsElements(key, true);
       }
       return super.update(key, update);
     }

@@ -42,7 +42,7 @@ final class OfferedCopy implements CopyOffer.RangeReading {
   OfferedCopy(Replica local, CopyOffer.RangeReading original, Entry version) {
     this.local = local;
     this.original = original;
-    long actor = local.store().actor();
+    long actor = local.copyingActor();
     this.ranges =
         new CopiedRanges(
             version.type(),

@@ -42,8 +42,9 @@ public record Member(
    * PROTOCOL.md} and {@code FORWARD.md}. 1: also {@code Clock}, and the request <i>subscribers</i>.
    * 2: also the requests <i>users</i>, <i>missed users</i> and <i>for a user</i>. 3: also {@code
    * ClientWrite} and {@code LeaseRequest}, and the level SERIAL. 4: also {@code ReadChanges} and
-   * strings in parts. 5: also the request <i>repeated</i>. 6: also offers and {@code ReadRanges}. A
-   * message is sent only to members of its level.
+   * strings in parts. 5: also the request <i>repeated</i>. 6: also offers and {@code ReadRanges}.
+   * 7: also copies, and the requests <i>long read</i> and <i>next part</i>. A message is sent only
+   * to members of its level.
    */
   public static final int MESSAGE_LEVEL = 7;
 

@@ -14,6 +14,7 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -279,14 +280,14 @@ public final class Replica implements Keyspace {
 
   private <T extends @Nullable Object> VersionedUpdate<T> versioned(
       Key key, Update<T> update, long nowMillis, boolean observed, Authority authority) {
-    OtherAttempt other = update.otherAttempt();
     return versioned(
-        key,
-        update,
-        nowMillis,
-        observed,
-        authority,
-        other != null && other.mayHaveRun(nowMillis, authority) ? other : null);
+        key, update, nowMillis, observed, authority, otherAttemptOf(update, nowMillis, authority));
+  }
+
+  private static @Nullable OtherAttempt otherAttemptOf(
+      Update<?> update, long nowMillis, Authority authority) {
+    OtherAttempt other = update.otherAttempt();
+    return other != null && other.mayHaveRun(nowMillis, authority) ? other : null;
   }
 
   <T extends @Nullable Object> VersionedUpdate<T> versioned(
@@ -533,21 +534,39 @@ public final class Replica implements Keyspace {
    * Applies an update to an entry that was read from other nodes, and returns the new version;
    * stores nothing.
    *
+   * @param actor this node's, or its {@link #copyingActor}
    * @param recorder see {@link #recorder}; null to record nothing
    */
   public <T extends @Nullable Object> RowWrite<T> version(
+      long actor,
       Key key,
       @Nullable Entry stored,
       Update<T> update,
       long nowMillis,
       @Nullable RecordedEvents recorder) {
     VersionedUpdate<T> versioned =
-        versioned(key, update, nowMillis, recorder != null, Authority.WITHOUT_LEASE);
+        new VersionedUpdate<>(
+            versioning.as(actor),
+            update,
+            nowMillis,
+            recorder != null,
+            false,
+            Authority.WITHOUT_LEASE,
+            otherAttemptOf(update, nowMillis, Authority.WITHOUT_LEASE));
     versioned.apply(stored);
     if (recorder != null) {
       versioned.publish(key, recorder);
     }
     return versioned;
+  }
+
+  /**
+   * The name in vector clocks under which this node copies large collections. A copy is stored long
+   * after it got its version, or only on other nodes. A write of this node meanwhile must not count
+   * as having seen it.
+   */
+  public long copyingActor() {
+    return SplitMix.mix(versioning.actor()) | 1;
   }
 
   /** A recorder for the events of a transaction; null when no listener wants events. */

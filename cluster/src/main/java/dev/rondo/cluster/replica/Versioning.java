@@ -45,4 +45,9 @@ record Versioning(
     long number = Math.max(seen.counterOf(actor) + 1, hybridTime);
     return pruning.prune(seen.advance(actor, number), nowMillis);
   }
+
+  /** The same under another name. */
+  Versioning as(long otherActor) {
+    return new Versioning(otherActor, clock, deletions, pruning, dividesStrings, sendsRanges);
+  }
 }

@@ -217,6 +217,32 @@ final class CopySimulationTest {
   }
 
   @Test
+  void writeOfTheRenamingNodeThatHasNotSeenTheCopyDoesNotReplaceIt() {
+    scenes(
+        3,
+        scene -> {
+          SimMember node = scene.cluster.member(0);
+          CompletableFuture<Boolean> renamed = rename(node, SOURCE, TARGET);
+          scene.awaitPartOfCopy();
+          Update<Boolean> create = Update.ofVersion(pushing(List.of("other")));
+          scene.await(
+              begin(
+                  done ->
+                      node.node()
+                          .keyspace()
+                          .transact(
+                              BOTH,
+                              Consistency.QUORUM,
+                              view -> view.update(TARGET, create),
+                              done)));
+          scene.await(renamed);
+
+          MapElements list = (MapElements) Objects.requireNonNull(node.applied(TARGET)).elements();
+          assertThat(list.dottedValues()).isEqualTo(ITEMS + 1);
+        });
+  }
+
+  @Test
   void oldNameStaysWhenNoMajorityHasTheCopy() {
     scenes(
         3,

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.server.command.ErrorReplies;
@@ -35,6 +36,12 @@ final class LongForwardedRead implements Completion<byte[]> {
         isConnected -> {
           if (isConnected) {
             forwarder.forwardLong(from, ForwardCodec.encode(next), this);
+          } else if (next instanceof ForwardRequest.NextPart open) {
+            // if this request is lost, the reply expires
+            forwarder.forward(
+                from,
+                ForwardCodec.encode(new ForwardRequest.NextPart(-open.number())),
+                Completions.of(ended -> {}, cause -> {}));
           }
         });
   }

@@ -46,12 +46,15 @@ final class LongReplies {
     return new Target(encoder, done);
   }
 
-  /** Continues a reply. */
+  /** Continues a reply, or ends it if its number is negated. */
   void next(long number, Completion<byte[]> done) {
-    Waiting reply = waiting.remove(number);
+    Waiting reply = waiting.remove(Math.abs(number));
     if (reply == null) {
       done.failure(
           new ClusterException(ClusterException.Kind.UNAVAILABLE, "the reply was abandoned"));
+    } else if (number < 0) {
+      reply.next().accept(false);
+      done.success(new byte[0]);
     } else {
       reply.target().done = done;
       reply.next().accept(true);

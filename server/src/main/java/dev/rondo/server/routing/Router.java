@@ -107,7 +107,8 @@ public final class Router {
 
   /** Whether any replica but a slow one could answer a read. */
   boolean hasOtherSource(CommandSpec spec, byte[][] arguments, Level level, NodeId slow) {
-    return !otherReplicas(slotOf(spec.keyPositions(arguments), arguments), level, slow).isEmpty();
+    int slot = slotOf(spec.keyPositions(arguments), arguments);
+    return slot < 0 || !otherReplicas(slot, level, slow).isEmpty();
   }
 
   private List<NodeId> otherReplicas(int slot, Level level, NodeId slow) {
@@ -119,7 +120,8 @@ public final class Router {
   /** Whether a long reply is fetched from a node in parts, because this one has no copy to read. */
   boolean fetchesLongReply(CommandSpec spec, byte[][] arguments, NodeId from) {
     int slot = slotOf(spec.keyPositions(arguments), arguments);
-    return !state.replicas(slot).contains(state.self())
+    return slot >= 0
+        && !state.replicas(slot).contains(state.self())
         && state.messageLevelOf(from) >= ForwardRequest.LongRead.LEVEL;
   }
 

@@ -255,7 +255,8 @@ final class ScratchView implements Transaction.View, AutoCloseable {
   public <T extends @Nullable Object> T update(Key key, Update<T> update) {
     ScratchKey copy = copy(outside(key));
     Observed<T> observed = new Observed<>(update);
-    var applied = versions.version(key, copy.entry(), observed, nowMillis, events);
+    var applied =
+        versions.version(versions.store().actor(), key, copy.entry(), observed, nowMillis, events);
     Change.Effect effect = observed.effect;
     if (effect != null && !(effect instanceof Change.Keep)) {
       changed = true;

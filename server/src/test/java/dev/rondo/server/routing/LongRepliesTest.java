@@ -38,6 +38,15 @@ class LongRepliesTest {
   }
 
   @Test
+  void replyOfADisconnectedClientEndsAtOnce() {
+    begin();
+    replies.next(-1, done);
+
+    assertThat(continued).containsExactly(false);
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
   void repliesAreLimited() {
     for (int i = 0; i <= LongReplies.MAX_WAITING; i++) {
       begin();
