@@ -108,8 +108,7 @@ final class CopyTransaction<T extends @Nullable Object> {
         Completions.<@Nullable Entry>then(
             done,
             entry -> {
-              if (entry == null
-                  || (entry.isLoaded() && !(entry.elements() instanceof TreeElements))) {
+              if (entry == null || !entry.mayBeTree()) {
                 keep(key, entry);
               } else {
                 open(key, entry.clock(), state.readers(state.replicas(key.slot())).iterator());

@@ -249,7 +249,7 @@ final class History {
             && seen.compare(before) != VectorClock.Order.EQUAL;
     if (lacksRead || !earlier.dots.stream().allMatch(seen::includes)) {
       throw new AssertionError(
-          "a reader went back in time: %s saw %s, which lacks something of %s (%s, %s)"
+          "a reader went back in time: %s saw %s, which misses something of %s (%s, %s)"
               .formatted(later, seen, earlier, before, earlier.dots));
     }
   }
@@ -264,7 +264,7 @@ final class History {
         (base, earlier, later) -> {
           if (!earlier.dots.stream().allMatch(base::includes)) {
             throw new AssertionError(
-                "%s was made from %s, which lacks %s of %s"
+                "%s was made from %s, which misses %s of %s"
                     .formatted(later, base, earlier.dots, earlier));
           }
         });

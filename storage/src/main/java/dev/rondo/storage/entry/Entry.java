@@ -123,6 +123,11 @@ public record Entry(
     return !(elements instanceof UnloadedElements);
   }
 
+  /** Whether the contents are a tree, or are not loaded, as those of a tree on another node. */
+  public boolean mayBeTree() {
+    return !isLoaded() || elements instanceof TreeElements;
+  }
+
   /**
    * Whether the contents can be used only until the call that passed this entry returns: they are
    * read from pages that are deleted when the collection changes.

@@ -61,7 +61,7 @@ public final class RangeDifference {
     this.theirs = theirs;
     this.limits = limits;
     this.replaces = theirs.clock().covers(mine.clock());
-    this.type = isTree(theirs) ? theirs.type() : mine.type();
+    this.type = theirs.mayBeTree() ? theirs.type() : mine.type();
     this.tree = TreeElements.asTree(type, mine.elementsOf(type));
     this.local =
         theirs.isLoaded()
@@ -78,11 +78,7 @@ public final class RangeDifference {
 
   /** Whether merging two copies needs the elements of a tree; if not, use {@link Entry#merge}. */
   public static boolean isNeeded(Entry mine, Entry theirs) {
-    return isTree(theirs) || (isTree(mine) && !theirs.clock().covers(mine.clock()));
-  }
-
-  private static boolean isTree(Entry entry) {
-    return !entry.isLoaded() || entry.elements() instanceof TreeElements;
+    return theirs.mayBeTree() || (mine.mayBeTree() && !theirs.clock().covers(mine.clock()));
   }
 
   private Elements mergeInMemory(DataType other) {

@@ -11,7 +11,6 @@ import dev.rondo.server.command.streams.StreamDump;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +48,7 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
     Entry entry = view.peek(source);
     boolean isSlow =
         entry != null
-            && isTree(entry)
+            && entry.mayBeTree()
             && (!entry.isLoaded() || entry.elements().weightBytes() > MAX_ATOMIC_BYTES);
     return isSlow ? Optional.empty() : Optional.of(run(view, null));
   }
@@ -57,11 +56,7 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
   /** As {@link #run}, in a transaction whose replicas copy the source in steps. */
   boolean runOnSnapshots(Transaction.View view) {
     Entry entry = view.peek(source);
-    return run(view, entry != null && isTree(entry) ? entry : null);
-  }
-
-  private static boolean isTree(Entry entry) {
-    return !entry.isLoaded() || entry.elements() instanceof TreeElements;
+    return run(view, entry != null && entry.mayBeTree() ? entry : null);
   }
 
   /**
