@@ -179,7 +179,11 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   /** Continues after a wait. */
   private void resume() {
-    if (decoding || heldBack || !flow.mayRunMore()) {
+    if (decoding || heldBack) {
+      return;
+    }
+    if (!flow.mayRunMore()) {
+      readOn(); // the requests may wait for the client by now, and the client for this node to read
       return;
     }
     byte[][] request = waiting;
@@ -192,6 +196,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
     if (waiting == null && flow.mayRunMore()) {
       decode();
+    } else {
+      readOn();
     }
   }
 

@@ -290,6 +290,19 @@ final class ConnectionTest {
     assertThat(client.isOpen()).isTrue();
   }
 
+  /** In a cluster, and for rows on disk, the replies pile up after reading has stopped. */
+  @Test
+  void readingContinuesWhenLateRepliesWaitForTheClient() {
+    NetFixture.Client client = net.connect();
+    client.send("LATER a", "LATER a");
+    assertThat(client.channel.config().isAutoRead()).isFalse();
+
+    net.unanswered.remove().reply(out -> out.bulk(new byte[(int) FlowControl.MAX_UNSENT_BYTES]));
+
+    assertThat(net.unanswered).isEmpty();
+    assertThat(client.channel.config().isAutoRead()).isTrue();
+  }
+
   @Test
   void requestsThatWaitForOthersAreLeftInTheSocket() {
     NetFixture.Client client = net.connect();
