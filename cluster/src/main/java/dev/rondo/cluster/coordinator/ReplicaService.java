@@ -215,8 +215,19 @@ public final class ReplicaService {
     }
     List<Key> keys = List.of(write.key());
     if (begin(sender, keys, replyTo)) {
-      merge(from, row, copy, ended(sender, keys, replyTo));
+      merge(from, row, copy, throttled(write.key(), ended(sender, keys, replyTo)));
     }
+  }
+
+  /**
+   * Slows down the sender if the store asks for that. Only the reply waits, because deltas must be
+   * merged in their order.
+   */
+  private Completion<Boolean> throttled(Key key, Completion<Boolean> done) {
+    long pauseMillis = local.store().pauseMillis(key);
+    return pauseMillis == 0
+        ? done
+        : Completions.then(done, merged -> requests.later(pauseMillis, () -> done.success(merged)));
   }
 
   /** Carries out what a transaction of another node has written, all of it or nothing. */

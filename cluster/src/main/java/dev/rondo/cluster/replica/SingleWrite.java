@@ -62,6 +62,11 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
   }
 
   @Override
+  public boolean mayPause() {
+    return kind != Kind.MERGED;
+  }
+
+  @Override
   public Outcome<T> apply(@Nullable Entry stored) {
     Outcome<T> outcome = write.apply(stored);
     if (kind != Kind.MERGED && write.changes()) {

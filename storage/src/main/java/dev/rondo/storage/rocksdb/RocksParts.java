@@ -50,6 +50,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
   private final LogSyncer syncer;
   private final TableWriter table;
   private final Backpressure backpressure;
+  private final GrowthThrottle throttle;
   private final RowLookup lookup;
   private final RowPublisher publisher;
   private final DiskGuard guard;
@@ -96,6 +97,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     commits = new CommitQueue(open, sink, settings.fsync(), this);
     syncer = new LogSyncer(sink, clock);
     backpressure = new Backpressure(() -> open.isFull() || table().isBehind(), threads);
+    throttle = new GrowthThrottle(clock, () -> limits.roomBytes(changed));
     table = new TableWriter(this, limits, backpressure);
     publisher = new RowPublisher(locks, open, changed, cache, databases, unreadable);
     guard = new DiskGuard(settings.minFreeDiskBytes(), () -> freeBytes(directory.path()), reserve);
@@ -173,6 +175,8 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
         if (operation instanceof BatchOperation.MapDatabases mapped) {
           loggedMap = mapped.map();
         }
+      } else if (operation instanceof RowChange change) {
+        throttle.grown(change.key(), change.treeGrowthBytes());
       }
     }
     batch.counts().forEach(loggedCounts::set);
@@ -327,6 +331,10 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
 
   Backpressure backpressure() {
     return backpressure;
+  }
+
+  GrowthThrottle throttle() {
+    return throttle;
   }
 
   RowLookup lookup() {

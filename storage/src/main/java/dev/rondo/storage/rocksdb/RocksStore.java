@@ -107,8 +107,19 @@ public final class RocksStore implements Store {
   @Override
   public <T extends @Nullable Object> void mutate(
       Key key, Mutation<T> mutation, Completion<T> done) {
-    change(
-        done, () -> rows.mutateInMemory(key, mutation), () -> rows.mutateAnywhere(key, mutation));
+    Work<T> anywhere = () -> rows.mutateAnywhere(key, mutation);
+    long pauseMillis = mutation.mayPause() ? pauseMillis(key) : 0;
+    if (pauseMillis > 0) {
+      threads.executeAfter(pauseMillis, changeOnThread(done, anywhere));
+    } else {
+      change(done, () -> rows.mutateInMemory(key, mutation), anywhere);
+    }
+  }
+
+  @Override
+  public long pauseMillis(Key key) {
+    GrowthThrottle throttle = parts.throttle();
+    return throttle.isActive() ? throttle.pauseMillis(parts.databases().physical(key)) : 0;
   }
 
   @Override

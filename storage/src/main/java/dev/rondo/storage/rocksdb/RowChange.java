@@ -242,4 +242,11 @@ final class RowChange implements BatchOperation {
       case ATTACH, REMOVE, REINDEX -> bytes;
     };
   }
+
+  /** How much more memory a large collection takes after the change; 0 for other entries. */
+  long treeGrowthBytes() {
+    return after().entry().elements() instanceof TreeElements
+        ? after().entry().weightBytes() - before().entry().weightBytes()
+        : 0;
+  }
 }

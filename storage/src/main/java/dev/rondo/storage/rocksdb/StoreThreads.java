@@ -1,6 +1,7 @@
 package dev.rondo.storage.rocksdb;
 
 import dev.rondo.storage.StoreException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -63,6 +64,13 @@ final class StoreThreads implements AutoCloseable {
               ? StoreException.closed()
               : StoreException.overloaded("too many operations wait for the disk"));
     }
+  }
+
+  /** As {@link #execute}, after a pause. */
+  void executeAfter(long millis, Task task) {
+    // not on the timers, which may all wait for the disk, and drop their tasks when they close
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> execute(task));
   }
 
   /** Runs a task regularly, with a pause between two runs; a failure does not end it. */

@@ -58,4 +58,9 @@ record TableLimits(long rowBytes, long maxBytes) {
   boolean isFull(ChangedRows rows) {
     return rows.weightBytes() >= maxBytes;
   }
+
+  /** About how many bytes may be added before changes have to wait for memory or for the table. */
+  long roomBytes(ChangedRows rows) {
+    return Math.min(maxBytes - rows.weightBytes(), MAX_REPLAY_COST - rows.current().replayCost());
+  }
 }

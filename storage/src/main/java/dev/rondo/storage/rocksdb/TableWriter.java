@@ -53,6 +53,7 @@ final class TableWriter implements AutoCloseable {
   private final TableBatch batch;
   private final TableLimits limits;
   private final Backpressure backpressure;
+  private final GrowthThrottle throttle;
   private final Thread thread = new Thread(this::run, "rondo-table");
 
   /** Held while a generation is written, or what is in the table is copied or deleted. */
@@ -90,6 +91,7 @@ final class TableWriter implements AutoCloseable {
     this.batch = new TableBatch(files, parts.pages());
     this.limits = limits;
     this.backpressure = backpressure;
+    this.throttle = parts.throttle();
     this.wasRead = !changed.current().isEmpty();
   }
 
@@ -231,6 +233,7 @@ final class TableWriter implements AutoCloseable {
       if (generation == null) {
         generation = end();
       }
+      throttle.begin();
       // in this order: the table must have nothing that the log could lose
       commits.commitAndWait();
       log.force();
@@ -239,8 +242,10 @@ final class TableWriter implements AutoCloseable {
       files.flush();
       keepInCache(generation);
       changed.written();
+      backpressure.release(); // deleting files may take a second
       log.removeBefore(end.position());
     } finally {
+      throttle.end();
       tableLock.unlock();
     }
     wasRead = false;

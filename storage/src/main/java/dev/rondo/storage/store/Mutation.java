@@ -55,4 +55,9 @@ public interface Mutation<T extends @Nullable Object> {
   default boolean needsVersion() {
     return true;
   }
+
+  /** Whether it waits for {@link Store#pauseMillis}. Later changes may overtake it then. */
+  default boolean mayPause() {
+    return false;
+  }
 }

@@ -167,6 +167,14 @@ public interface Store extends MerkleStore, AutoCloseable {
   void setIdleMillis(Key key, long idleMillis);
 
   /**
+   * How long the writers of a key should pause, because its collection grows faster than the disk
+   * takes it. Nearly always 0.
+   */
+  default long pauseMillis(Key key) {
+    return 0;
+  }
+
+  /**
    * Writes a consistent copy of all committed data to a new directory. A store that is opened on
    * the copy gets its own actor, because two nodes must never write with the same one.
    */
