@@ -66,6 +66,9 @@ final class Rebalance {
   private List<Move> moves = new ArrayList<>();
   private long random;
 
+  /** Reused by {@link #arcsToTakeFrom}, which runs for each move. */
+  private final int[] arcs = new int[Slots.COUNT];
+
   private Rebalance(List<RingNode> nodes, int replicas, int[] owners, int[][] holders, long seed) {
     unowned = nodes.size();
     int[] owned = new int[nodes.size() + 1];
@@ -147,9 +150,9 @@ final class Rebalance {
 
   private void refine() {
     long mostSteps = ring.steps() + MAX_STEPS_OF_TRIES;
+    ArcRing.Snapshot ringBefore = ring.snapshot();
     for (int i = 0; i < MAX_TRIES && canBeBetter() && ring.steps() < mostSteps; i++) {
       double before = distance(1);
-      ArcRing.Snapshot ringBefore = ring.snapshot();
       int[] surplusBefore = surplus.clone();
       List<Move> movesBefore = List.copyOf(moves);
       takeBackSome();
@@ -158,6 +161,8 @@ final class Rebalance {
         ring.restore(ringBefore);
         System.arraycopy(surplusBefore, 0, surplus, 0, surplus.length);
         moves = new ArrayList<>(movesBefore);
+      } else {
+        ringBefore = ring.snapshot();
       }
     }
   }
@@ -207,7 +212,6 @@ final class Rebalance {
   }
 
   private int[] arcsToTakeFrom() {
-    int[] arcs = new int[Slots.COUNT];
     int count = 0;
     int arc = 0;
     do {

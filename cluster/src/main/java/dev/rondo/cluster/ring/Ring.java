@@ -4,9 +4,9 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -103,14 +103,14 @@ public final class Ring {
       Integer before = places.put(sorted.get(i).id(), i);
       require(before == null, "a node appears twice");
     }
+    int[] placeOf = given.stream().mapToInt(node -> places.getOrDefault(node.id(), 0)).toArray();
     short[] result = new short[owners.length];
-    Set<Integer> owning = new HashSet<>();
+    BitSet owning = new BitSet();
     for (int slot = 0; slot < result.length; slot++) {
-      int place = places.getOrDefault(given.get(owners[slot]).id(), 0);
-      owning.add(place);
-      result[slot] = (short) place;
+      result[slot] = (short) placeOf[owners[slot]];
+      owning.set(result[slot]);
     }
-    require(owning.size() == sorted.size(), "a node owns no slot");
+    require(owning.cardinality() == sorted.size(), "a node owns no slot");
     return result;
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.cluster.ring;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -142,13 +143,11 @@ public final class TokenAllocator {
   private static int[][] holders(Ring ring, List<RingNode> nodes) {
     Map<NodeId, Integer> places = new HashMap<>();
     nodes.forEach(node -> places.put(node.id(), places.size()));
-    Map<List<NodeId>, int[]> known = new HashMap<>();
     int[][] holders = new int[Slots.COUNT][];
-    for (int slot = 0; slot < holders.length; slot++) {
-      holders[slot] =
-          known.computeIfAbsent(
-              ring.preferenceList(slot),
-              list -> list.stream().filter(places::containsKey).mapToInt(places::get).toArray());
+    for (Ring.SlotRange range : ring.ranges()) {
+      int[] ofRange =
+          range.replicas().stream().filter(places::containsKey).mapToInt(places::get).toArray();
+      Arrays.fill(holders, range.first(), range.last() + 1, ofRange);
     }
     return holders;
   }

@@ -32,6 +32,12 @@ public final class PageTree {
     boolean covers(int place) {
       return place >= from && place - from < leaf.size();
     }
+
+    boolean covers(byte[] key) {
+      return leaf.size() > 0
+          && Arrays.compareUnsigned(leaf.keys()[0], key) <= 0
+          && Arrays.compareUnsigned(key, leaf.keys()[leaf.size() - 1]) <= 0;
+    }
   }
 
   /** An element. */
@@ -110,6 +116,16 @@ public final class PageTree {
 
   /** The index of a key, or, when it is missing, {@code -(its index if it were added) - 1}. */
   public int indexOf(byte[] key) {
+    Spot spot = last;
+    if (spot == null || !spot.covers(key)) {
+      spot = spotOfKey(key);
+      last = spot;
+    }
+    int index = spot.leaf().indexOf(key);
+    return index >= 0 ? spot.from() + index : index - spot.from();
+  }
+
+  private Spot spotOfKey(byte[] key) {
     int before = 0;
     Page page = root.page(source);
     while (page instanceof Inner inner) {
@@ -119,10 +135,7 @@ public final class PageTree {
       }
       page = inner.children()[child].page(source);
     }
-    Leaf leaf = (Leaf) page;
-    last = new Spot(leaf, before);
-    int index = leaf.indexOf(key);
-    return index >= 0 ? before + index : index - before;
+    return new Spot((Leaf) page, before);
   }
 
   /** The element at a place, from 0 on in ascending order of the keys. */
