@@ -14,8 +14,8 @@ import java.util.function.IntFunction;
  * before it since the previous one, and its length, as {@link Varint}s.
  */
 final class SlotRuns {
-  /** A gap and a length take 3 bytes each at most, and there are no more runs than this. */
-  private static final int MAX_BYTES = 6 * (Slots.COUNT / 2);
+  /** A gap and a length take 3 bytes each at most. */
+  private static final int MAX_RUN_BYTES = 6;
 
   private SlotRuns() {}
 
@@ -30,7 +30,13 @@ final class SlotRuns {
   }
 
   static byte[] encode(BitSet slots) {
-    ByteBuffer into = ByteBuffer.allocate(MAX_BYTES);
+    int runs = 0;
+    for (int first = slots.nextSetBit(0);
+        first >= 0;
+        first = slots.nextSetBit(slots.nextClearBit(first))) {
+      runs++;
+    }
+    ByteBuffer into = ByteBuffer.allocate(runs * MAX_RUN_BYTES);
     int end = 0;
     for (int first = slots.nextSetBit(0); first >= 0; first = slots.nextSetBit(end)) {
       Varint.write(first - end, into);

@@ -49,9 +49,15 @@ public final class Simulation {
   private record Invariant(String name, BooleanSupplier holds) {}
 
   private static final Comparator<Event> ORDER =
-      Comparator.<Event>comparingLong(event -> event.atNanos)
-          .thenComparingInt(event -> event.tieOrder)
-          .thenComparingLong(event -> event.number);
+      (one, other) -> {
+        // by hand, because chained comparators take a twentieth of a simulation's time
+        if (one.atNanos != other.atNanos) {
+          return Long.compare(one.atNanos, other.atNanos);
+        }
+        return one.tieOrder != other.tieOrder
+            ? Integer.compare(one.tieOrder, other.tieOrder)
+            : Long.compare(one.number, other.number);
+      };
 
   private final long seed;
   private final SplittableRandom random;
