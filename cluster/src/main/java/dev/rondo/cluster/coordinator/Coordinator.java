@@ -20,19 +20,16 @@ import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +43,6 @@ public final class Coordinator implements Keyspace {
   private final Replica local;
   private final Requests requests;
   private final ReplicaClient client;
-  private final Hints hints;
-  private final boolean sloppy;
   private final int replicas;
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
@@ -56,7 +51,8 @@ public final class Coordinator implements Keyspace {
   private final Reads reads;
   private final Writes writes;
   private final CopyDelivery copyDelivery;
-  private final PendingWrites deliveries = new PendingWrites();
+  private final Replication replication;
+  private final DetachedActors actors;
 
   /** One that works without leases; see the other constructor. */
   public Coordinator(
@@ -94,10 +90,8 @@ public final class Coordinator implements Keyspace {
     this.local = local;
     this.requests = requests;
     this.client = new ReplicaClient(state, local, requests);
-    this.hints = hints;
-    this.sloppy = settings.sloppy();
     this.replicas = replicas;
-    this.availability = new ReplicaAvailability(state, requests, sloppy);
+    this.availability = new ReplicaAvailability(state, requests, settings.sloppy());
     this.leases = leases;
     this.unconfirmed = unconfirmed;
     this.copyDelivery = new CopyDelivery(state, requests, client, unconfirmed);
@@ -121,6 +115,18 @@ public final class Coordinator implements Keyspace {
             leases,
             new CoordinatorTakeover(state, local, leases, client, reads::read),
             waitPolicy);
+    this.replication =
+        new Replication(
+            state,
+            requests,
+            client,
+            hints,
+            settings.sloppy(),
+            availability,
+            leases,
+            unconfirmed,
+            writes);
+    this.actors = new DetachedActors(local.copyingActor());
   }
 
   @Override
@@ -131,6 +137,14 @@ public final class Coordinator implements Keyspace {
   /** The deadline of a request that begins now. */
   long deadline() {
     return waitPolicy.deadline();
+  }
+
+  Replication replication() {
+    return replication;
+  }
+
+  DetachedActors actors() {
+    return actors;
   }
 
   // Reads.
@@ -177,10 +191,10 @@ public final class Coordinator implements Keyspace {
               return;
             }
             open.applied(written.clock());
-            replicate(
+            replication.replicate(
                 client,
                 key,
-                encoded(key, written, applied.delta()),
+                replication.encoded(key, written, applied.delta()),
                 request,
                 lease,
                 open,
@@ -345,13 +359,15 @@ public final class Coordinator implements Keyspace {
     Map<Key, EncodedEntry> written = new LinkedHashMap<>();
     applied
         .written()
-        .forEach((key, entry) -> written.put(key, encoded(key, entry, applied.deltas().get(key))));
+        .forEach(
+            (key, entry) ->
+                written.put(key, replication.encoded(key, entry, applied.deltas().get(key))));
     List<NodeId> flushing = applied.flushed().isEmpty() ? List.of() : otherReplicas(request);
     TransactionWriter writer = new TransactionWriter(client, state, applied.flushed(), written);
     AllOf<T> all = new AllOf<>(written.size() + flushing.size() + 1, applied.result(), done);
     written.forEach(
         (key, entry) ->
-            replicate(
+            replication.replicate(
                 writer,
                 key,
                 entry,
@@ -442,123 +458,6 @@ public final class Coordinator implements Keyspace {
     };
   }
 
-  /** What the other replicas receive of a write to this node's copy. */
-  EncodedEntry encoded(Key key, Entry written, @Nullable EntryDelta delta) {
-    if (delta == null) {
-      return EncodedEntry.whole(written, local);
-    }
-    local.recent().add(key, delta, written.elements().weightBytes());
-    return EncodedEntry.of(written, delta);
-  }
-
-  /** Sends an entry to the replicas of its key; completes when it has reached the level. */
-  private void replicate(
-      RowWriter writer,
-      Key key,
-      EncodedEntry entry,
-      Writes.Request request,
-      @Nullable Lease lease,
-      UnconfirmedKeys.OpenWrite open,
-      @Nullable NodeId alreadyAt,
-      Completion<Boolean> done) {
-    PendingWrites.PendingWrite delivery = deliveries.begin(state.epoch());
-    Placement placement = state.placement(key.slot());
-    Requirement requirement = availability.requirement(request.level(), placement);
-    new WriteOperation(
-            writer,
-            state,
-            requests,
-            leases,
-            hints,
-            sloppy && request.level() != Level.Named.SERIAL,
-            new WriteOperation.Request(
-                key, entry, placement, lease, !request.level().isLocal(), request.deadlineNanos()),
-            requirement,
-            done,
-            open,
-            delivery)
-        .start(alreadyAt);
-  }
-
-  /**
-   * Sends the rows of a transaction without a lease to their replicas. Keys that lose contents are
-   * written last: if something fails in between, what was moved exists twice and is not lost.
-   *
-   * @param before the entries that the rows replace
-   * @param areStoredHere whether this node has stored the rows already; then all are sent, or
-   *     become hints, after a failure, too
-   */
-  void writeAll(
-      Map<Key, EncodedEntry> rows,
-      Map<Key, @Nullable Entry> before,
-      boolean areStoredHere,
-      Level level,
-      long deadlineNanos,
-      Completion<Boolean> done) {
-    NodeId alreadyAt = areStoredHere ? state.self() : null;
-    Map<Key, EncodedEntry> first = new LinkedHashMap<>();
-    Map<Key, EncodedEntry> last = new LinkedHashMap<>();
-    rows.forEach(
-        (key, row) -> (losesContents(before.get(key), row.entry()) ? last : first).put(key, row));
-    Consumer<Completion<Boolean>> writeLast =
-        then -> writeAll(last, alreadyAt, level, deadlineNanos, then);
-    Consumer<Throwable> failed =
-        areStoredHere
-            ? cause -> writeLast.accept(Completions.then(done, written -> done.failure(cause)))
-            : done::failure;
-    writeAll(
-        first,
-        alreadyAt,
-        level,
-        deadlineNanos,
-        Completions.of(written -> writeLast.accept(done), failed));
-  }
-
-  private void writeAll(
-      Map<Key, EncodedEntry> rows,
-      @Nullable NodeId alreadyAt,
-      Level level,
-      long deadlineNanos,
-      Completion<Boolean> done) {
-    AllOf<Boolean> all = new AllOf<>(rows.size(), true, writes.counted(done));
-    rows.forEach(
-        (key, row) ->
-            replicate(
-                client,
-                key,
-                row,
-                new Writes.Request(List.of(key), null, level, deadlineNanos),
-                null,
-                UnconfirmedKeys.UNTRACKED,
-                alreadyAt,
-                all));
-  }
-
-  private static boolean losesContents(@Nullable Entry before, Entry after) {
-    return before != null
-        && after.isLoaded()
-        && (after.isTombstone()
-            || after.elements().weightBytes() < before.elements().weightBytes());
-  }
-
-  /**
-   * This node's copies of some keys change without a lease, so it must not answer reads from them
-   * alone.
-   */
-  void doubt(Collection<Key> keys) {
-    keys.forEach(unconfirmed::merged);
-  }
-
-  /** Whether this node is a replica of a key. */
-  boolean isReplicaOf(Key key) {
-    return state.replicas(key.slot()).contains(state.self());
-  }
-
-  /** The replicas that a write of a key needs. */
-  Requirement requirement(Key key, Level level) {
-    return availability.requirement(level, state.placement(key.slot()));
-  }
-
   @Override
   public boolean worksInSteps(Consistency consistency) {
     return local.usesCopyOffers() && consistency.write() != Level.Named.SERIAL;
@@ -590,18 +489,6 @@ public final class Coordinator implements Keyspace {
     return copyDelivery;
   }
 
-  /** Whether enough nodes can be reached to begin a write; if not, the write fails. */
-  boolean canReach(Collection<Key> keys, Level level, Completion<?> done) {
-    for (Key key : keys) {
-      ClusterException refusal = availability.writers(key.slot(), level);
-      if (refusal != null) {
-        done.failure(refusal);
-        return false;
-      }
-    }
-    return true;
-  }
-
   /** Whether all writes that this node coordinates and that began before an epoch have ended. */
   public boolean isDoneBefore(long epoch) {
     return writes.areDoneBefore(epoch);
@@ -612,7 +499,7 @@ public final class Coordinator implements Keyspace {
    * or have become hints.
    */
   public boolean isDeliveredBefore(long epoch) {
-    return deliveries.isDoneBefore(epoch);
+    return replication.isDeliveredBefore(epoch);
   }
 
   // The rest.

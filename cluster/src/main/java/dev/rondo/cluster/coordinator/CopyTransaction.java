@@ -54,6 +54,7 @@ final class CopyTransaction<T extends @Nullable Object> {
   private static final long NANOS_PER_BYTE = 1000;
 
   private final Coordinator coordinator;
+  private final Replication replication;
   private final ClusterState state;
   private final ReplicaClient client;
   private final Replica local;
@@ -77,6 +78,7 @@ final class CopyTransaction<T extends @Nullable Object> {
       Transaction<T> work,
       Completion<T> done) {
     this.coordinator = coordinator;
+    this.replication = coordinator.replication();
     this.state = state;
     this.client = client;
     this.local = client.local();
@@ -162,7 +164,7 @@ final class CopyTransaction<T extends @Nullable Object> {
       done.failure(e);
       return;
     }
-    if (coordinator.canReach(view.written().keySet(), consistency.write(), done)) {
+    if (replication.canReach(view.written().keySet(), consistency.write(), done)) {
       copy(view, result);
     }
   }
@@ -187,7 +189,7 @@ final class CopyTransaction<T extends @Nullable Object> {
                 target.getKey(),
                 target.getValue(),
                 rangesOf(original),
-                coordinator.requirement(target.getKey(), consistency.write()),
+                replication.requirement(target.getKey(), consistency.write()),
                 coordinator.deadline() + moreNanos),
             Completions.then(done, delivered -> write(view, moreNanos, result)));
   }
@@ -221,7 +223,7 @@ final class CopyTransaction<T extends @Nullable Object> {
                     entry.isLoaded()
                         ? client.encode(entry)
                         : EncodedEntry.of(entry, EntryDelta.confirming(entry))));
-    coordinator.writeAll(
+    replication.writeAll(
         rows,
         stored,
         false,

@@ -16,9 +16,11 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,11 +43,13 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   private static final long MAX_MORE_NANOS = 10_000_000_000L;
 
   private final Coordinator coordinator;
+  private final Replication replication;
   private final Replica local;
   private final List<Key> keys;
   private final Consistency consistency;
   private final Transaction<T> work;
   private final @Nullable MovedException readOnly;
+  private final DetachedActors.Loan actors;
   private final Completion<T> done;
   private final long deadlineNanos;
 
@@ -69,13 +73,15 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       long deadlineNanos,
       Completion<T> done) {
     this.coordinator = coordinator;
+    this.replication = coordinator.replication();
     this.local = local;
     this.keys = keys;
 
     this.consistency = consistency;
     this.work = work;
     this.readOnly = readOnly;
-    this.done = done;
+    this.actors = coordinator.actors().begin();
+    this.done = Completions.after(actors::close, done);
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -154,7 +160,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   private void runDetached() {
     boolean mayRunHere =
-        readOnly == null && !work.isIsolated() && keys.stream().allMatch(coordinator::isReplicaOf);
+        readOnly == null && !work.isIsolated() && keys.stream().allMatch(replication::isReplicaOf);
     View view;
     T result;
     try {
@@ -165,7 +171,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       if (!mayRunHere) {
         load(needed.key);
       } else if (!needed.isWrite
-          || coordinator.canReach(List.of(needed.key), consistency.write(), done)) {
+          || replication.canReach(List.of(needed.key), consistency.write(), done)) {
         updateOwnCopies();
       }
       return;
@@ -175,7 +181,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     }
     if (readOnly != null && !view.written().isEmpty()) {
       done.failure(readOnly);
-    } else if (coordinator.canReach(view.written().keySet(), consistency.write(), done)) {
+    } else if (replication.canReach(view.written().keySet(), consistency.write(), done)) {
       Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
       view.written().forEach((key, entry) -> rows.put(key, EncodedEntry.whole(entry, local)));
       write(rows, false, Completions.map(view.notifying(done), written -> result));
@@ -217,24 +223,24 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   }
 
   private void runHere() {
-    coordinator.doubt(keys);
+    replication.doubt(keys);
     local.applyAll(keys, work, Authority.WITHOUT_LEASE, Completions.then(done, this::replicate));
   }
 
   private void replicate(AppliedTransaction<T> applied) {
-    coordinator.doubt(applied.written().keySet());
+    replication.doubt(applied.written().keySet());
     Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
     applied
         .written()
         .forEach(
             (key, entry) ->
-                rows.put(key, coordinator.encoded(key, entry, applied.deltas().get(key))));
+                rows.put(key, replication.encoded(key, entry, applied.deltas().get(key))));
     write(rows, true, Completions.map(done, written -> applied.result()));
   }
 
   private void write(
       Map<Key, EncodedEntry> rows, boolean areStoredHere, Completion<Boolean> written) {
-    coordinator.writeAll(rows, stored, areStoredHere, consistency.write(), deadline(), written);
+    replication.writeAll(rows, stored, areStoredHere, consistency.write(), deadline(), written);
   }
 
   /** Ends a run of the work that cannot use the elements of a key in memory. */
@@ -253,6 +259,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   private final class View extends DetachedView {
     private final boolean mayRunHere;
+    private final Set<Key> wereRead = new HashSet<>();
 
     View(boolean mayRunHere) {
       super(local, local.store().actor(), stored);
@@ -264,6 +271,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       if (isUnloaded(stored(key))) {
         throw new NeedsElements(key, false);
       }
+      wereRead.add(key);
       return super.read(key);
     }
 
@@ -273,7 +281,10 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
           && (mayRunHere || isUnloaded(stored(key)))) {
         throw new NeedsElements(key, true);
       }
-      return super.update(key, update);
+      // a write that does not depend on the old contents may replace what it has not seen
+      return update.needsElements() || wereRead.contains(key)
+          ? updateAs(actors.actorOf(key), key, update)
+          : super.update(key, update);
     }
   }
 }

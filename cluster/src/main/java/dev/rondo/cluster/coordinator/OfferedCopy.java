@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The copy of a large collection that no node stores yet. Each range is made from the original when
@@ -22,6 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Thread-safe.
  */
 final class OfferedCopy implements CopyOffer.RangeReading {
+
+  private static final Logger LOG = LoggerFactory.getLogger(OfferedCopy.class);
 
   private final Replica local;
   private final CopyOffer.RangeReading original;
@@ -56,14 +60,21 @@ final class OfferedCopy implements CopyOffer.RangeReading {
     CompletableFuture<List<ElementRange>> own = new CompletableFuture<>();
     CompletableFuture<List<ElementRange>> answer = share(question, own);
     var unused =
-        answer.whenComplete(
-            (answered, cause) -> {
-              if (cause == null) {
-                done.success(answered);
-              } else {
-                done.failure(cause);
-              }
-            });
+        answer
+            .handle(
+                (answered, cause) -> {
+                  if (cause == null) {
+                    done.success(answered);
+                  } else {
+                    done.failure(cause);
+                  }
+                  return true;
+                })
+            .exceptionally(
+                bug -> {
+                  LOG.error("a range of a copy could not be delivered", bug);
+                  return false;
+                });
     if (answer == own) {
       make(
           asked,

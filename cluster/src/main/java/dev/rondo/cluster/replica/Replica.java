@@ -534,7 +534,7 @@ public final class Replica implements Keyspace {
    * Applies an update to an entry that was read from other nodes, and returns the new version;
    * stores nothing.
    *
-   * @param actor this node's, or its {@link #copyingActor}
+   * @param actor one of this node's names in vector clocks
    * @param recorder see {@link #recorder}; null to record nothing
    */
   public <T extends @Nullable Object> RowWrite<T> version(

@@ -3,12 +3,19 @@ package dev.rondo.cluster.coordinator;
 import static dev.rondo.cluster.coordinator.TestPeers.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +34,20 @@ class MultiSlotTransactionTest {
 
   @TempDir Path directory;
   private TestPeers peers;
+  private Coordinator coordinator;
   private final List<String> answers = new ArrayList<>();
 
   @BeforeEach
   void open() {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    coordinator =
+        new Coordinator(
+            peers,
+            peers.replica,
+            peers.requests,
+            (target, key, row) -> true,
+            new CoordinatorSettings(2000, false, 0, 0, InFlightLimits.DEFAULT),
+            3);
   }
 
   @AfterEach
@@ -44,14 +60,6 @@ class MultiSlotTransactionTest {
   }
 
   private void rename(String stored) {
-    Coordinator coordinator =
-        new Coordinator(
-            peers,
-            peers.replica,
-            peers.requests,
-            (target, key, row) -> true,
-            new CoordinatorSettings(2000, false, 0, 0, InFlightLimits.DEFAULT),
-            3);
     coordinator.transact(
         List.of(OLD_NAME, NEW_NAME),
         Consistency.QUORUM,
@@ -113,5 +121,52 @@ class MultiSlotTransactionTest {
     assertThat(peers.takeSent()).isEmpty();
     assertThat(answers).hasSize(1);
     assertThat(answers.get(0)).contains("more replicas had to have the write");
+  }
+
+  /** Adds a member to a set that no replica has, as SMOVE does; returns the writes. */
+  private List<Sent> add(String member) {
+    ElementEdits edits =
+        new ElementEdits().put(member.getBytes(StandardCharsets.UTF_8), new byte[0]);
+    coordinator.transact(
+        List.of(OLD_NAME, NEW_NAME),
+        Consistency.QUORUM,
+        view -> view.update(NEW_NAME, (current, now) -> Change.edit(member, DataType.SET, edits)),
+        Completions.<String>of(answers::add, cause -> answers.add(cause.toString())));
+    peers.takeSent().forEach(read -> peers.answerRead(read, null));
+    return peers.takeSent();
+  }
+
+  private static Entry entryOf(List<Sent> writes) {
+    return EntryCodec.decodeRowOrOffer(((Message.Write) writes.get(0).message()).row());
+  }
+
+  @Test
+  void overlappingChangesOfOneKeyBothStay() {
+    Entry merged = entryOf(add("one")).merge(entryOf(add("other")));
+
+    assertThat(((MapElements) merged.elements()).size()).isEqualTo(2);
+  }
+
+  @Test
+  void changeDoesNotReplaceWritesThatThisNodeCoordinates() {
+    assertThat(entryOf(add("one")).clock().counterOf(peers.replica.store().actor())).isZero();
+  }
+
+  @Test
+  void changesOneAfterAnotherKeepTheVectorClockShort() {
+    List<Sent> first = add("one");
+    first.forEach(write -> peers.answerWrite(write, Message.Status.OK));
+
+    assertThat(entryOf(first).clock().merge(entryOf(add("other")).clock()).size()).isEqualTo(1);
+  }
+
+  @Test
+  void tooManyOverlappingChangesAreRefused() {
+    for (int i = 0; i < DetachedActors.MAX_ACTORS; i++) {
+      assertThat(add("member " + i)).isNotEmpty();
+    }
+
+    assertThat(add("last")).isEmpty();
+    assertThat(answers).singleElement().asString().contains("too many commands");
   }
 }
