@@ -94,7 +94,8 @@
             <id>default-test</id>
             <phase>integration-test</phase>
             <configuration>
-              <groups>!shared-servers &amp; !reused-cluster</groups>
+              <!-- first, because they wait most, and the checks of scripts/test use that time -->
+              <groups>reused-cluster</groups>
             </configuration>
           </execution>
           <execution>
@@ -109,13 +110,13 @@
             </configuration>
           </execution>
           <execution>
-            <id>reused-cluster</id>
+            <id>own-servers</id>
             <phase>integration-test</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
-              <groups>reused-cluster</groups>
+              <groups>!shared-servers &amp; !reused-cluster</groups>
             </configuration>
           </execution>
         </executions>

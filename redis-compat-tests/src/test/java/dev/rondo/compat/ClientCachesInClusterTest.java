@@ -3,6 +3,8 @@ package dev.rondo.compat;
 import dev.rondo.compat.support.CachingClient;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.time.Duration;
@@ -10,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients with caches, in clusters whose nodes come and go and do not hold every key. */
+@ReusesCluster
 class ClientCachesInClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final List<String> KEYS =
@@ -21,11 +25,23 @@ class ClientCachesInClusterTest {
 
   /** With four nodes and three copies each node misses some of the keys; with one copy most. */
   @ParameterizedTest(name = "{0} nodes, {1} copies of each key")
-  @CsvSource({"3, 1", "3, 3", "4, 3"})
+  @CsvSource({"3, 1", "4, 3"})
   void noCacheStaysStale(int nodes, String copies) {
     RondoProcess.requirePackaged();
-    List<CachingClient> caches = new ArrayList<>();
     try (RondoCluster cluster = RondoCluster.start(nodes, "--cluster-replicas", copies)) {
+      assertNoCacheStaysStale(cluster, copies);
+    }
+  }
+
+  @Test
+  void noCacheStaysStaleIfAllNodesHaveAllKeys() {
+    assertNoCacheStaysStale(ReusedCluster.take(), "3");
+  }
+
+  private static void assertNoCacheStaysStale(RondoCluster cluster, String copies) {
+    int nodes = cluster.nodes().size();
+    List<CachingClient> caches = new ArrayList<>();
+    try {
       for (RondoProcess node : cluster.nodes().subList(0, 2)) {
         caches.add(CachingClient.jedis(node.address()));
         caches.add(CachingClient.lettuce(node.address()));

@@ -29,6 +29,7 @@ final class ClusterScriptTest {
         new ArrayList<>(
             List.of(
                 "env",
+                "RONDO_JAVA_OPTS=-XX:TieredStopAtLevel=1",
                 "RONDO_LIB=" + RondoProcess.libDirectory(),
                 Path.of("..", "scripts", "cluster").toString()));
     line.addAll(List.of(words));

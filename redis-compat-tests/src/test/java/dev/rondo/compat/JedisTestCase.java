@@ -73,9 +73,4 @@ abstract class JedisTestCase extends AgainstEachServer {
     new SplittableRandom(length).nextBytes(bytes);
     return bytes;
   }
-
-  @Override
-  protected boolean sharesServers() {
-    return true;
-  }
 }

@@ -9,7 +9,6 @@ import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ServerKind;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +23,7 @@ class LargeValueTest {
   @ParameterizedTest
   @EnumSource(value = ServerKind.class, mode = EnumSource.Mode.EXCLUDE, names = "CLUSTER")
   void valueOf64Megabytes(ServerKind kind) {
-    try (RedisUnderTest server = start(kind, "-Xmx1g")) {
+    try (RedisUnderTest server = start(kind, "1g")) {
       assertComesBack(server, 64);
       assertThat(server.residentBytes()).as("VmRSS").isLessThan(2_000L * MEGABYTE);
     }
@@ -34,14 +33,14 @@ class LargeValueTest {
   @ParameterizedTest
   @EnumSource(value = ServerKind.class, mode = EnumSource.Mode.EXCLUDE, names = "CLUSTER")
   void valueOf512Megabytes(ServerKind kind) {
-    try (RedisUnderTest server = start(kind, "-Xmx5g")) {
+    try (RedisUnderTest server = start(kind, "5g")) {
       assertComesBack(server, 512);
     }
   }
 
   private static RedisUnderTest start(ServerKind kind, String heap) {
     if (kind == ServerKind.RONDO && RondoProcess.isPackaged()) {
-      return RondoProcess.start(List.of(heap));
+      return RondoProcess.start(RondoProcess.jvmOptions(heap));
     }
     return kind.start();
   }

@@ -134,9 +134,4 @@ abstract class LettuceTestCase extends AgainstEachServer {
   final Link<byte[], byte[]> binary() {
     return connect(ByteArrayCodec.INSTANCE);
   }
-
-  @Override
-  protected boolean sharesServers() {
-    return true;
-  }
 }

@@ -111,4 +111,9 @@ class MaxMemoryTest extends AgainstEachServer {
       assertThat(call(client, "OBJECT FREQ nope")).isEqualTo("$-1");
     }
   }
+
+  @Override
+  protected boolean sharesServers() {
+    return false;
+  }
 }

@@ -214,4 +214,9 @@ class RobustnessTest extends AgainstEachServer {
       return client.call("CLIENT", "LIST").string().lines().toList();
     }
   }
+
+  @Override
+  protected boolean sharesServers() {
+    return false;
+  }
 }

@@ -326,4 +326,9 @@ class SeenByOthersTest extends AgainstEachServer {
     assertThat(control.call("CONFIG", "SET", "requirepass", password).encode())
         .isEqualTo("+OK\r\n");
   }
+
+  @Override
+  protected boolean sharesServers() {
+    return false;
+  }
 }

@@ -360,4 +360,9 @@ class UsersTest extends AgainstEachServer {
                     .doesNotContain("very-secret"));
     reply(admin, "CONFIG SET slowlog-log-slower-than 10000");
   }
+
+  @Override
+  protected boolean sharesServers() {
+    return false;
+  }
 }

@@ -25,8 +25,8 @@ import org.opentest4j.TestAbortedException;
 
 /**
  * A test class that runs once against a node of Rondo, once against a cluster and once against
- * Redis, each time with a server that starts empty for every test. Servers are the class's own,
- * except for the cluster, which the classes share unless they have options. With {@link
+ * Redis, each time with a server that starts empty for every test. The classes share their servers
+ * unless they have options, and must leave the settings as they were. With {@link
  * ClusterClientsToo} it runs against the cluster once more.
  */
 @ParameterizedClass(name = "{0}")
@@ -47,9 +47,9 @@ public abstract class AgainstEachServer {
     return new String[0];
   }
 
-  /** Whether the tests change only data, so that single servers can be shared, too. */
+  /** Whether single servers are shared; the cluster always is. */
   protected boolean sharesServers() {
-    return false;
+    return true;
   }
 
   /** Why the whole class is not for a cluster; empty when it is. */

@@ -39,7 +39,12 @@ final class QuickStart {
     }
     return List.of(
         QUICK_COMPILER,
-        "-XX:CompileThresholdScaling=0.3",
+        "-XX:CompileThresholdScaling=0.5",
+        // otherwise compiling takes a quarter of a short life
+        "-XX:C1MaxInlineSize=12",
+        "-XX:C1MaxInlineLevel=2",
+        "-XX:-RangeCheckElimination",
+        "-Dio.netty.jfr.enabled=false",
         "-XX:-UsePerfData",
         "-XX:SharedArchiveFile=" + ARCHIVE,
         "-Djava.library.path=" + DIRECTORY);

@@ -45,6 +45,8 @@ final class JvmOptions {
     }
     // Netty would record the stacks of sampled buffers
     options.add("-Dio.netty.leakDetection.level=disabled");
+    // the first client would wait while Netty starts the flight recorder
+    options.add("-Dio.netty.jfr.enabled=false");
     // the JVM writes its counters to a mapped file, also in pauses that all threads wait for, and
     // such a write waits while the system writes that page to a busy disk
     options.add("-XX:+PerfDisableSharedMem");

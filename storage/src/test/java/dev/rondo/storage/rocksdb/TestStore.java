@@ -59,7 +59,7 @@ final class TestStore implements AutoCloseable {
   }
 
   static StoreSettings settings(Path directory, Fsync fsync, long cacheBytes) {
-    return new StoreSettings(directory, 16, fsync, cacheBytes, 32 * MB, 0, 2);
+    return new StoreSettings(directory, 16, fsync, cacheBytes, 32 * MB, 0, 3);
   }
 
   static TestStore open(Path directory) {
