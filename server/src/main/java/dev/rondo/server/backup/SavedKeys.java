@@ -1,6 +1,8 @@
 package dev.rondo.server.backup;
 
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.RangeDifference;
+import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rocksdb.CheckpointReader;
 import dev.rondo.storage.store.ScanPage;
@@ -12,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Iterates over the keys of several nodes' checkpoints together, in ring order. Each key's versions
@@ -96,7 +99,22 @@ public final class SavedKeys implements AutoCloseable {
 
   private static Entry merge(Entry one, Entry other) {
     boolean concurrent = one.clock().compare(other.clock()) == VectorClock.Order.CONCURRENT;
-    return concurrent ? one.inMemory().merge(other.inMemory()) : one.merge(other);
+    if (!concurrent || !RangeDifference.isNeeded(one, other)) {
+      return one.merge(other);
+    }
+    return one.elements().weightBytes() >= other.elements().weightBytes()
+        ? mergeInRanges(one, other)
+        : mergeInRanges(other, one);
+  }
+
+  /** Only the pages of the larger copy that change are held in memory. */
+  private static Entry mergeInRanges(Entry larger, Entry smaller) {
+    RangeDifference difference = new RangeDifference(larger, smaller, RangeLimits.DEFAULT);
+    while (!difference.isComplete()) {
+      difference.compareLocally();
+      difference.flush(UnaryOperator.identity());
+    }
+    return difference.result();
   }
 
   @Override

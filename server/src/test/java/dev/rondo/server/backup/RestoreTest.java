@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -186,6 +187,37 @@ final class RestoreTest {
     restore(one, other);
     MapElements merged = (MapElements) Objects.requireNonNull(restoredIn(0).get("s")).elements();
     assertThat(merged.size()).isEqualTo(3);
+  }
+
+  @Test
+  void concurrentLargeCollectionsStayOnTheDisk() throws Exception {
+    Entry common =
+        set(
+            seen(A, 1),
+            A,
+            10,
+            IntStream.range(0, 10_000).mapToObj(i -> "m" + i).toArray(String[]::new));
+    Path one = checkpoint(node -> node.put(0, "s", replacing(common, A, "m1", "mine")));
+    Path other = checkpoint(node -> node.put(0, "s", replacing(common, B, "m2", "theirs")));
+
+    try (SavedKeys keys = SavedKeys.open(List.of(one, other), directory)) {
+      Elements merged = keys.next().orElseThrow().getValue().elements();
+      assertThat(merged.memoryBytes()).isLessThan(merged.weightBytes() / 10);
+    }
+    restore(one, other);
+
+    MapElements members = (MapElements) Objects.requireNonNull(restoredIn(0).get("s")).elements();
+    assertThat(members.size()).isEqualTo(10_000);
+    assertThat(List.of("m0", "m1", "m2", "mine", "theirs"))
+        .filteredOn(member -> members.contains(member.getBytes(UTF_8)))
+        .containsExactly("m0", "mine", "theirs");
+  }
+
+  private static Entry replacing(Entry set, long actor, String removed, String added) {
+    ElementEdits edits =
+        new ElementEdits().remove(removed.getBytes(UTF_8)).put(added.getBytes(UTF_8), new byte[0]);
+    Elements members = ((MapElements) set.elements()).edit(edits, new Dot(actor, 2, 20));
+    return new Entry(DataType.SET, set.clock().advance(actor, 2), Entry.NO_EXPIRY, 0, members);
   }
 
   @Test
