@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksParts.class);
 
-  /** The part of the cache's memory that is for pages of large collections. */
+  /** The part of the cache's memory that is always for pages of large collections. */
   private static final int PAGES_SHARE = 8;
 
   /** Room on the disk for deletions when it is full: some hundred thousand of them. */
@@ -57,6 +57,8 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
   private final RowOperations rows;
   private final HintLog hints;
   private final TreePages pages;
+  private final PageCache pageCache;
+  private final long minPageBytes;
   private final UnreadableRows unreadable;
   private final InstantSource clock;
 
@@ -74,15 +76,16 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     this.files = files;
     this.clock = clock;
     threads = new StoreThreads(settings.readThreads());
-    long pageBytes = settings.cacheBytes() / PAGES_SHARE;
-    limits = TableLimits.of(settings.cacheBytes() - pageBytes);
+    minPageBytes = settings.cacheBytes() / PAGES_SHARE;
+    limits = TableLimits.of(settings.cacheBytes() - minPageBytes);
+    pageCache = new PageCache(minPageBytes);
     cache = new EntryCache(limits.rowBytes(), clock);
     changed = new ChangedRows(clock);
     meta = new MetaChanges(files);
     databases = new PhysicalDatabases(MetaRows.readDatabases(files, settings.databases()));
     unreadable = new UnreadableRows(databases, new QuarantineFile(directory.path(), clock));
     long opens = prepare();
-    pages = new TreePages(files, unreadable, pageBytes, opens);
+    pages = new TreePages(files, unreadable, pageCache, opens);
     lookup = new RowLookup(cache, changed, files, locks, databases, pages, unreadable);
     long logEnd = LogReplay.run(directory.log(), this);
     databases.use(databases.current().resized(settings.databases()));
@@ -234,9 +237,14 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     }
   }
 
-  /** Gives the cache the memory that changed rows do not need. */
+  /**
+   * Gives the cache the memory that changed rows do not need, and pages the memory that no rows
+   * need.
+   */
   void shareMemory() {
     cache.resize(limits.cacheBytes(changed));
+    long unusedBytes = limits.rowBytes() - changed.uncachedBytes() - cache.weightBytes();
+    pageCache.resize(minPageBytes + Math.max(0, unusedBytes));
   }
 
   /** Forces the log to disk, unless the disk has failed. */

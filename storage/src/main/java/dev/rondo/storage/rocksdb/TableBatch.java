@@ -198,10 +198,9 @@ final class TableBatch implements AutoCloseable {
 
     @Override
     public long store(Page page) {
-      long id = pages.add(page);
-      add(
-          () ->
-              into.put(files.pages(), TreePages.key(key, collection, id), PageCodec.encode(page)));
+      byte[] encoded = PageCodec.encode(page);
+      long id = pages.add(page, encoded);
+      add(() -> into.put(files.pages(), TreePages.key(key, collection, id), encoded));
       return id;
     }
 

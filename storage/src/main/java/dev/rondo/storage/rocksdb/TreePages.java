@@ -23,8 +23,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
 /**
- * The pages of all large collections: assigns their ids, reads them, and keeps some in a limited
- * cache. A page never changes, and an id is never used twice, so the cache is never out of date.
+ * The pages of all large collections: assigns their ids, reads them, and keeps some in a {@link
+ * PageCache}.
  *
  * <p>Pages that were created since the row was written to the table are held by the row itself.
  * They get their ids when the row is written, and pages that it does not use any more are deleted
@@ -32,7 +32,7 @@ import org.rocksdb.Snapshot;
  * first.
  */
 final class TreePages {
-  private static final int OVERHEAD_BYTES = 120;
+
   private static final int COUNTER_BITS = 40;
 
   /** Is set in the ids of collections whose pages are not stored under their row's position. */
@@ -40,35 +40,24 @@ final class TreePages {
 
   private final RocksFiles files;
   private final UnreadableRows unreadable;
-  private final ClockMap<Long, Cached> cache = new ClockMap<>();
-  private final long maxBytes;
+  private final PageCache cache;
   private final AtomicLong lastId;
   private final Map<Long, TreeDraft> drafts = new ConcurrentHashMap<>();
 
   /**
-   * @param maxBytes what the cache may weigh
    * @param opens how often the store was opened, this time included
    */
-  TreePages(RocksFiles files, UnreadableRows unreadable, long maxBytes, long opens) {
+  TreePages(RocksFiles files, UnreadableRows unreadable, PageCache cache, long opens) {
     this.files = files;
     this.unreadable = unreadable;
     this.lastId = new AtomicLong(opens << COUNTER_BITS);
-    this.maxBytes = maxBytes;
-  }
-
-  private static final class Cached extends ClockMap.Value {
-    final Page page;
-
-    Cached(Page page) {
-      super(OVERHEAD_BYTES + page.weightBytes());
-      this.page = page;
-    }
+    this.cache = cache;
   }
 
   /** A page is about to be written to the table; returns its id. */
-  long add(Page page) {
+  long add(Page page, byte[] encoded) {
     long id = lastId.incrementAndGet();
-    cache.put(id, new Cached(page.alone()), maxBytes);
+    cache.put(id, page, encoded);
     return id;
   }
 
@@ -268,16 +257,11 @@ final class TreePages {
       if (closed) {
         throw new IllegalStateException("a page is read after the row was given back");
       }
-      Cached cached = cache.get(id);
+      Page cached = cache.get(id);
       if (!mayWait && (pagesLeft-- == 0 || (cached == null && readsLeft-- == 0))) {
         throw new NotInMemory();
       }
-      if (cached != null) {
-        return cached.page;
-      }
-      Page page = read(id);
-      cache.put(id, new Cached(page), maxBytes);
-      return page;
+      return cached != null ? cached : read(id);
     }
 
     @Override
@@ -291,7 +275,9 @@ final class TreePages {
       try {
         bytes = files.getPage(key(prefix, id), asOf);
         if (bytes != null) {
-          return PageCodec.decode(bytes);
+          Page page = PageCodec.decode(bytes);
+          cache.put(id, page, bytes);
+          return page;
         }
       } catch (StoreException e) {
         if (e.kind() != StoreException.Kind.CORRUPT) {

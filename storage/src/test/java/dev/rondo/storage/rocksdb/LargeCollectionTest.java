@@ -20,6 +20,7 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.Page;
+import dev.rondo.storage.tree.PageCodec;
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
@@ -338,6 +339,23 @@ class LargeCollectionTest {
     }
   }
 
+  @Test
+  void pagesUseTheMemoryThatRowsDoNotNeed() {
+    RocksParts parts = store.store.parts();
+    put(KEY, 0, MEMBERS);
+    parts.table().writeAll();
+    parts.shareMemory();
+    assertThat(contents(KEY).size()).isEqualTo(MEMBERS);
+    assertThat(parts.pages().weightBytes()).isGreaterThan(settings.cacheBytes() / 2);
+
+    for (int i = 0; i < 200; i++) {
+      store.set(key("session" + i), "x".repeat(1000));
+    }
+    parts.shareMemory();
+
+    assertThat(parts.pages().weightBytes()).isLessThanOrEqualTo(settings.cacheBytes() / 8);
+  }
+
   /** A cached page must not keep all pages below it in memory, which the cache does not count. */
   @Test
   void cachedPagesHoldNoOthers() {
@@ -354,7 +372,7 @@ class LargeCollectionTest {
             new PageTree.PageStore() {
               @Override
               public long store(Page page) {
-                ids.add(pages.add(page));
+                ids.add(pages.add(page, PageCodec.encode(page)));
                 return ids.get(ids.size() - 1);
               }
 
