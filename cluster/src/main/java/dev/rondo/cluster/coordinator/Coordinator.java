@@ -52,7 +52,7 @@ public final class Coordinator implements Keyspace {
   private final Writes writes;
   private final CopyDelivery copyDelivery;
   private final Replication replication;
-  private final DetachedActors actors;
+  private final KeyQueue detachedWrites = new KeyQueue();
 
   /** One that works without leases; see the other constructor. */
   public Coordinator(
@@ -126,7 +126,6 @@ public final class Coordinator implements Keyspace {
             leases,
             unconfirmed,
             writes);
-    this.actors = new DetachedActors(local.copyingActor());
   }
 
   @Override
@@ -143,8 +142,9 @@ public final class Coordinator implements Keyspace {
     return replication;
   }
 
-  DetachedActors actors() {
-    return actors;
+  /** The order of the {@link MultiSlotTransaction}s that change what they have read. */
+  KeyQueue detachedWrites() {
+    return detachedWrites;
   }
 
   // Reads.

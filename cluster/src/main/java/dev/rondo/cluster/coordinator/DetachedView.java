@@ -97,12 +97,7 @@ class DetachedView implements Transaction.View {
 
   @Override
   public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-    return updateAs(actor, key, update);
-  }
-
-  /** As {@link #update}, under another name in vector clocks. */
-  final <R extends @Nullable Object> R updateAs(long writer, Key key, Update<R> update) {
-    RowWrite<R> write = local.version(writer, key, stored(key), update, nowMillis, recorder);
+    RowWrite<R> write = local.version(actor, key, stored(key), update, nowMillis, recorder);
     Entry after = write.written();
     if (after != null) {
       entries.put(key, after);

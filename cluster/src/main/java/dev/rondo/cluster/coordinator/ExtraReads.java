@@ -7,13 +7,13 @@ package dev.rondo.cluster.coordinator;
  * @param retries because a replica failed
  */
 record ExtraReads(RetryBudget hedges, RetryBudget retries) {
-  private static final int HEDGES_AT_ONCE = 50;
-  private static final int RETRIES_AT_ONCE = 1000;
+  private static final int HEDGE_BURST = 50;
+  private static final int RETRY_BURST = 1000;
 
   static ExtraReads of(CoordinatorSettings settings) {
     return new ExtraReads(
-        new RetryBudget(settings.hedgePercent(), HEDGES_AT_ONCE),
-        new RetryBudget(settings.retryPercent(), RETRIES_AT_ONCE));
+        new RetryBudget(settings.hedgePercent(), HEDGE_BURST),
+        new RetryBudget(settings.retryPercent(), RETRY_BURST));
   }
 
   /** Counts an ordinary read. */

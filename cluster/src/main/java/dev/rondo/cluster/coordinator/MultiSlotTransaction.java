@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * again on this node's copies. So it touches only the parts concerned, and sees the writes that
  * this node has coordinated since the read. Any other node copies the large collections into
  * memory.
+ *
+ * <p>Work that does not run on the own copies, and changes what it has read, waits for its turn, so
+ * that it sees the earlier work of that kind. It writes under another name in vector clocks,
+ * because it may have missed a write that this node has coordinated.
  */
 final class MultiSlotTransaction<T extends @Nullable Object> {
   /** The extra time for each byte of a large value in memory: a second for 8 MB. */
@@ -49,13 +54,14 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   private final Consistency consistency;
   private final Transaction<T> work;
   private final @Nullable MovedException readOnly;
-  private final DetachedActors.Loan actors;
+  private final long turnsEndedAtStart;
   private final Completion<T> done;
   private final long deadlineNanos;
 
   /** What was read; unloaded for a large collection that was not needed yet. */
   private final Map<Key, @Nullable Entry> stored = Collections.synchronizedMap(new HashMap<>());
 
+  private final AtomicReference<KeyQueue.@Nullable Turn> turn = new AtomicReference<>();
   private boolean hasLoaded;
 
   /**
@@ -80,8 +86,8 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     this.consistency = consistency;
     this.work = work;
     this.readOnly = readOnly;
-    this.actors = coordinator.actors().begin();
-    this.done = Completions.after(actors::close, done);
+    this.turnsEndedAtStart = coordinator.detachedWrites().ended();
+    this.done = Completions.after(this::endTurn, done);
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -167,6 +173,9 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       stored.replaceAll((key, entry) -> entry == null ? null : entry.inMemory());
       view = new View(mayRunHere);
       result = work.run(view);
+    } catch (NeedsTurn needed) {
+      coordinator.detachedWrites().join(keys, Completions.then(done, this::runInTurn));
+      return;
     } catch (NeedsElements needed) {
       if (!mayRunHere) {
         load(needed.key);
@@ -185,6 +194,22 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
       view.written().forEach((key, entry) -> rows.put(key, EncodedEntry.whole(entry, local)));
       write(rows, false, Completions.map(view.notifying(done), written -> result));
+    }
+  }
+
+  private void runInTurn(KeyQueue.Turn granted) {
+    turn.set(granted);
+    if (coordinator.detachedWrites().ended() == turnsEndedAtStart) {
+      runSoon();
+    } else {
+      read(keys, hasLoaded);
+    }
+  }
+
+  private void endTurn() {
+    KeyQueue.Turn held = turn.getAndSet(null);
+    if (held != null) {
+      held.close();
     }
   }
 
@@ -257,12 +282,21 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     }
   }
 
+  /** Ends a run of the work that changes what it has read, and has not waited for its turn. */
+  private static final class NeedsTurn extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NeedsTurn() {
+      super("the work has to wait for its turn", null, false, false);
+    }
+  }
+
   private final class View extends DetachedView {
     private final boolean mayRunHere;
     private final Set<Key> wereRead = new HashSet<>();
 
     View(boolean mayRunHere) {
-      super(local, local.store().actor(), stored);
+      super(local, turn.get() == null ? local.store().actor() : local.detachedActor(), stored);
       this.mayRunHere = mayRunHere;
     }
 
@@ -281,10 +315,11 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
           && (mayRunHere || isUnloaded(stored(key)))) {
         throw new NeedsElements(key, true);
       }
-      // a write that does not depend on the old contents may replace what it has not seen
-      return update.needsElements() || wereRead.contains(key)
-          ? updateAs(actors.actorOf(key), key, update)
-          : super.update(key, update);
+      boolean dependsOnRead = update.needsElements() || wereRead.contains(key);
+      if (dependsOnRead && turn.get() == null && readOnly == null && !work.isIsolated()) {
+        throw new NeedsTurn();
+      }
+      return super.update(key, update);
     }
   }
 }

@@ -215,7 +215,7 @@ public final class ReplicaService {
     }
     List<Key> keys = List.of(write.key());
     if (begin(sender, keys, replyTo)) {
-      merge(from, row, copy, throttled(write.key(), ended(sender, keys, replyTo)));
+      merge(from, row, copy, ended(sender, keys, throttled(write.key(), replyTo)));
     }
   }
 
@@ -223,11 +223,18 @@ public final class ReplicaService {
    * Slows down the sender if the store asks for that. Only the reply waits, because deltas must be
    * merged in their order.
    */
-  private Completion<Boolean> throttled(Key key, Completion<Boolean> done) {
+  private ReplyTo throttled(Key key, ReplyTo replyTo) {
     long pauseMillis = local.store().pauseMillis(key);
-    return pauseMillis == 0
-        ? done
-        : Completions.then(done, merged -> requests.later(pauseMillis, () -> done.success(merged)));
+    if (pauseMillis == 0) {
+      return replyTo;
+    }
+    return reply -> {
+      if (reply instanceof Message.WriteReply write && write.status() == Status.NEEDS_ENTRY) {
+        replyTo.send(reply);
+      } else {
+        requests.later(pauseMillis, () -> replyTo.send(reply));
+      }
+    };
   }
 
   /** Carries out what a transaction of another node has written, all of it or nothing. */

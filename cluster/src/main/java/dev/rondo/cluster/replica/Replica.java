@@ -569,6 +569,11 @@ public final class Replica implements Keyspace {
     return SplitMix.mix(versioning.actor()) | 1;
   }
 
+  /** As {@link #copyingActor}, for changes of entries that were read from other replicas. */
+  public long detachedActor() {
+    return SplitMix.mix(copyingActor()) | 1;
+  }
+
   /** A recorder for the events of a transaction; null when no listener wants events. */
   public @Nullable RecordedEvents recorder() {
     return events.isListening() ? new RecordedEvents() : null;

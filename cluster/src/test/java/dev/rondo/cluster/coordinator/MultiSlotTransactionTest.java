@@ -141,10 +141,16 @@ class MultiSlotTransactionTest {
   }
 
   @Test
-  void overlappingChangesOfOneKeyBothStay() {
-    Entry merged = entryOf(add("one")).merge(entryOf(add("other")));
+  void changeWaitsForAnEarlierOneAndReadsAgain() {
+    List<Sent> first = add("one");
+    assertThat(add("other")).isEmpty();
 
-    assertThat(((MapElements) merged.elements()).size()).isEqualTo(2);
+    first.forEach(write -> peers.answerWrite(write, Message.Status.OK));
+    peers.takeSent().forEach(read -> peers.answerRead(read, entryOf(first)));
+
+    Entry second = entryOf(peers.takeSent());
+    assertThat(((MapElements) second.elements()).size()).isEqualTo(2);
+    assertThat(second.clock().size()).isEqualTo(1);
   }
 
   @Test
@@ -153,20 +159,9 @@ class MultiSlotTransactionTest {
   }
 
   @Test
-  void changesOneAfterAnotherKeepTheVectorClockShort() {
-    List<Sent> first = add("one");
-    first.forEach(write -> peers.answerWrite(write, Message.Status.OK));
+  void failedChangeEndsItsTurn() {
+    add("one").forEach(write -> peers.answerWrite(write, Message.Status.FAILED));
 
-    assertThat(entryOf(first).clock().merge(entryOf(add("other")).clock()).size()).isEqualTo(1);
-  }
-
-  @Test
-  void tooManyOverlappingChangesAreRefused() {
-    for (int i = 0; i < DetachedActors.MAX_ACTORS; i++) {
-      assertThat(add("member " + i)).isNotEmpty();
-    }
-
-    assertThat(add("last")).isEmpty();
-    assertThat(answers).singleElement().asString().contains("too many commands");
+    assertThat(add("other")).isNotEmpty();
   }
 }
