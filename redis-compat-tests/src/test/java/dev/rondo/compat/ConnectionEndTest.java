@@ -173,4 +173,9 @@ class ConnectionEndTest extends AgainstEachServer {
     }
     throw new AssertionError("no such connection: " + ports);
   }
+
+  @Override
+  protected boolean sharesServers() {
+    return false;
+  }
 }

@@ -218,4 +218,9 @@ class TrackingTest extends AgainstEachServer {
       assertThat(reader.read().encode()).isEqualTo(">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\nk\r\n");
     }
   }
+
+  @Override
+  protected boolean sharesServers() {
+    return false;
+  }
 }

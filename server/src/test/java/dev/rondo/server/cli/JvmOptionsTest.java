@@ -40,6 +40,7 @@ class JvmOptionsTest {
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=50",
             "-Dio.netty.leakDetection.level=disabled",
+            "-Dio.netty.jfr.enabled=false",
             "-XX:+PerfDisableSharedMem",
             "-XX:+ExitOnOutOfMemoryError",
             "-Dsun.net.httpserver.maxReqTime=10",
