@@ -6,27 +6,28 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the bandwidth of repair with a token bucket: traffic is subtracted afterwards, and new
- * requests wait until the balance is positive. It holds the amount of one second. Thread-safe.
+ * requests wait until the balance is positive. The bucket holds at most one second's allowance.
+ * Thread-safe.
  */
 final class Bandwidth {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** How often a limit of 0 is checked for changes. */
-  private static final long CLOSED_MILLIS = 1000;
+  /** The longest wait before the limit is checked again. */
+  private static final long RECHECK_MILLIS = 1000;
 
   private final LongSupplier bytesPerSecond;
   private final LongSupplier nanoClock;
   private final Scheduler scheduler;
   private double bytes;
-  private long filledNanos;
+  private long lastRefillNanos;
   private long spentBytes;
 
   Bandwidth(LongSupplier bytesPerSecond, LongSupplier nanoClock, Scheduler scheduler) {
     this.bytesPerSecond = bytesPerSecond;
     this.nanoClock = nanoClock;
     this.scheduler = scheduler;
-    this.filledNanos = nanoClock.getAsLong();
+    this.lastRefillNanos = nanoClock.getAsLong();
   }
 
   /** Counts bytes that were sent or received. */
@@ -44,9 +45,9 @@ final class Bandwidth {
   private void fill() {
     long now = nanoClock.getAsLong();
     long rate = bytesPerSecond.getAsLong();
-    double more = (double) (now - filledNanos) * rate / NANOS_PER_SECOND;
+    double more = (double) (now - lastRefillNanos) * rate / NANOS_PER_SECOND;
     bytes = Math.min((double) rate, bytes + more);
-    filledNanos = now;
+    lastRefillNanos = now;
   }
 
   /** How long to wait before the next request; 0 for not at all. */
@@ -54,7 +55,7 @@ final class Bandwidth {
     fill();
     long rate = bytesPerSecond.getAsLong();
     if (rate <= 0) {
-      return CLOSED_MILLIS;
+      return RECHECK_MILLIS;
     }
     return bytes >= 0 ? 0 : 1 + (long) (-bytes * NANOS_PER_SECOND / rate / NANOS_PER_MILLI);
   }
@@ -71,7 +72,7 @@ final class Bandwidth {
       task.run();
     } else {
       var unused =
-          scheduler.schedule(Math.min(wait, CLOSED_MILLIS), () -> whenFree(task, isUrgent));
+          scheduler.schedule(Math.min(wait, RECHECK_MILLIS), () -> whenFree(task, isUrgent));
     }
   }
 }

@@ -55,10 +55,10 @@ public final class KeyspaceNotifications implements KeyEventListener {
     }
   }
 
-  /** Publishes an expiry, whichever node is the coordinator. */
+  /** Publishes an expiry, without checking that this node coordinates the slot. */
   public void ended(Key key, Entry ended) {
     if (ended.endMillis() < ended.expireAtMillis()) {
-      // a hash whose last field expired was emptied by that (Redis 7.4)
+      // the hash's last field expired, which deletes the key (Redis 7.4)
       happened(key, KeyEvent.FIELDS_EXPIRED);
       happened(key, KeyEvent.DELETED);
     } else {

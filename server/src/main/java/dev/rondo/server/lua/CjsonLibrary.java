@@ -31,7 +31,7 @@ final class CjsonLibrary {
     reset();
   }
 
-  /** Sets everything back to how a script finds it. */
+  /** Restores the default settings. */
   void reset() {
     convertSparse = false;
     sparseRatio = 2;

@@ -6,7 +6,7 @@ import java.math.RoundingMode;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers and their texts as Lua 5.1, which leaves both to C. */
+/** Formats and parses numbers like Lua 5.1, which uses C's sprintf and strtod. */
 public final class LuaNumbers {
   /** How many digits Lua's {@code tostring} writes at most. */
   public static final int LUA_PRECISION = 14;
@@ -18,7 +18,7 @@ public final class LuaNumbers {
 
   private LuaNumbers() {}
 
-  /** A number without its fraction; what no long can hold becomes the least, as on x86. */
+  /** Truncates toward zero; NaN and values out of range become Long.MIN_VALUE, as on x86. */
   public static long toLong(double value) {
     boolean fits = value >= -0x1p63 && value < 0x1p63;
     return fits ? (long) value : Long.MIN_VALUE;

@@ -8,8 +8,8 @@ import dev.rondo.server.lua.LuaData.Table;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Writes values as MessagePack (MessagePack specification), as {@code cmsgpack.pack} does: numbers
- * without fraction as integers, tables that are lists as arrays, others as maps.
+ * Writes values as MessagePack , as {@code cmsgpack.pack} does: numbers without fraction as
+ * integers, tables that are lists as arrays, others as maps.
  */
 final class MessagePackWriter {
   /** Tables deeper than this are written as nil. */
@@ -95,7 +95,7 @@ final class MessagePackWriter {
     return max == table.fields().size();
   }
 
-  /** Writes a length as briefly as can be; a code below 0 is not there. */
+  /** Writes the shortest header for a length; a code is -1 if the type does not have that form. */
   private void length(int length, int fixed, int maxFixed, int one, int two, int four) {
     if (length <= maxFixed) {
       out.write(fixed | length);

@@ -8,10 +8,11 @@ import java.util.Arrays;
  * Positions of a list's elements, as element keys: byte strings in the order of the list.
  *
  * <p>A position begins with a counter: a signed number of 8 bytes, big-endian, with its sign bit
- * flipped. The first element of a list has counter 0, and each end continues counting. After that
- * comes a fraction, one digit of base 256 in each byte, for elements that were inserted between two
- * others. It never ends with a zero, so there is always another position between two. One write
- * never gives the same position to two elements, but two nodes may do so at once.
+ * flipped. The first element of a list has counter 0, and a push to the left decrements it, a push
+ * to the right increments it. After that comes a fraction, one digit of base 256 in each byte, for
+ * elements that were inserted between two others. The fraction never ends with a zero byte, so
+ * there is always another position between two. One write never gives the same position to two
+ * elements, but two nodes may do so at once.
  */
 public final class ListPositions {
   private static final int COUNTER_BYTES = Long.BYTES;
@@ -25,12 +26,12 @@ public final class ListPositions {
     return of(0);
   }
 
-  /** The next position before one that begins a list. */
+  /** The position for a new head, given that of the current head. */
   public static byte[] before(byte[] position) {
     return of(Math.decrementExact(counter(position)));
   }
 
-  /** The next position after one that ends a list. */
+  /** The position for a new tail, given that of the current tail. */
   public static byte[] after(byte[] position) {
     return of(Math.incrementExact(counter(position)));
   }
@@ -85,7 +86,7 @@ public final class ListPositions {
     if (highDigit - lowDigit > 1) {
       return withDigit(low, same, (lowDigit + highDigit) / 2);
     }
-    // equal digits so far: keep the lower position, and go above the rest of it
+    // adjacent digits: keep the lower one, and exceed the digits after it
     return fractionAbove(low, same + 1);
   }
 
@@ -93,7 +94,7 @@ public final class ListPositions {
     return fractionAbove(low, 0);
   }
 
-  /** The middle between a fraction and the next one that differs from it before a digit. */
+  /** A fraction above {@code low} with the same first {@code from} digits. */
   private static byte[] fractionAbove(byte[] low, int from) {
     int at = from;
     while (digit(low, at) == BASE - 1) {

@@ -8,7 +8,7 @@ import dev.rondo.server.text.Numbers;
 
 /**
  * Counting and finding bits: BITCOUNT, BITPOS. Both look at the key before they read the range, so
- * that a missing key is answered even to a wrong range.
+ * that an invalid range is not an error if the key is missing.
  */
 final class BitRangeCommands {
   private BitRangeCommands() {}
@@ -37,7 +37,7 @@ final class BitRangeCommands {
   }
 
   private static long bitCount(Invocation call, BitString value, long start, long end) {
-    // As in Redis, such a range is answered before the last argument is looked at.
+    // As in Redis, a reversed negative range returns 0 before BYTE or BIT is checked.
     boolean backwards = start < 0 && end < start;
     return backwards ? 0 : value.count(start, end, unit(call, 4));
   }
@@ -60,7 +60,7 @@ final class BitRangeCommands {
       case 4 -> value.position(bit, Numbers.parseLong(call.argument(3)));
       case 5, 6 -> {
         long start = Numbers.parseLong(call.argument(3));
-        // As in Redis, the last argument is looked at before the end.
+        // As in Redis, BYTE or BIT is checked before the end offset.
         Unit unit = unit(call, 5);
         yield value.position(bit, start, Numbers.parseLong(call.argument(4)), unit);
       }
@@ -68,7 +68,7 @@ final class BitRangeCommands {
     };
   }
 
-  /** What the range counts, if it is said at all. */
+  /** The unit of the range; BYTE if it is omitted. */
   private static Unit unit(Invocation call, int i) {
     if (i >= call.argumentCount() || call.argumentIs(i, "BYTE")) {
       return Unit.BYTE;
