@@ -1,8 +1,8 @@
 package dev.rondo.resp;
 
 /**
- * Is notified of the arrays on the heap that replies occupy while they wait to be sent. Many
- * replies may refer to the same array, for example when many clients read one value.
+ * Tracks the heap arrays that replies occupy while they wait to be sent. Many replies may refer to
+ * the same array, for example when many clients read one value.
  */
 public interface HeapUse {
   /** For replies whose memory is not counted. */
@@ -21,7 +21,7 @@ public interface HeapUse {
   /**
    * Called before a reply takes more of the heap.
    *
-   * @throws ReplyMemoryException when it must not
+   * @throws ReplyMemoryException if the memory for replies is exhausted
    */
   void requireRoom();
 

@@ -31,7 +31,7 @@ public final class ReplyBuffer {
   /** Payloads of at least this length are referenced, not copied. */
   static final int LARGE_BYTES = 32 << 10;
 
-  /** How many bytes may lie outside the heap. */
+  /** The maximum number of off-heap bytes. */
   static final int MAX_DIRECT_BYTES = 1 << 20;
 
   /** The longest piece {@link #poll} returns. */
@@ -101,7 +101,7 @@ public final class ReplyBuffer {
     return sealedBytes - sealedHeapBytes + inTail;
   }
 
-  /** The length of the arrays that are occupied, even if a part of one was polled. */
+  /** The total length of the retained arrays; a partly polled array counts in full. */
   public long arrayBytes() {
     return arrayBytes;
   }
@@ -169,8 +169,8 @@ public final class ReplyBuffer {
   }
 
   /**
-   * As {@link #takeBytes}, for one short reply after another: the next one uses the same memory.
-   * {@link #release} is to be called after the last one.
+   * As {@link #takeBytes}, but reuses the buffer for the next short reply. Call {@link #release}
+   * after the last one.
    */
   public byte[] takeReply() {
     ByteBuf onlySegment = tail;

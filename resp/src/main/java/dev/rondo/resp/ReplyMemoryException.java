@@ -1,6 +1,6 @@
 package dev.rondo.resp;
 
-/** A reply does not fit into the memory that there is for replies. */
+/** A reply exceeds the memory available for replies. */
 public final class ReplyMemoryException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -44,7 +44,7 @@ public final class RequestDecoder implements AutoCloseable {
   /** A request may take this much without a reservation, and reserves in steps of this size. */
   static final int UNRESERVED_BYTES = 8 << 10;
 
-  /** The array's header and its place in the arguments, on a 64-bit JVM. */
+  /** The array header plus its reference in the argument list, on a 64-bit JVM. */
   private static final int ARGUMENT_OVERHEAD_BYTES = 24;
 
   private static final int INITIAL_ARGUMENTS = 16;
@@ -114,7 +114,7 @@ public final class RequestDecoder implements AutoCloseable {
 
   /**
    * Sets whether the client may send more than 10 arguments and more than 16 KiB per argument, from
-   * the next header on. It may when it has authenticated or need not.
+   * the next header on. This is allowed once it has authenticated, or if no password is required.
    */
   public void authenticated(boolean authenticated) {
     this.authenticated = authenticated;
@@ -340,7 +340,7 @@ public final class RequestDecoder implements AutoCloseable {
     state = receivedArguments == expectedArguments ? State.COMPLETE : State.LENGTH;
   }
 
-  /** Makes room for the first {@code arrived} bytes, and for more in proportion to them. */
+  /** Grows the array to hold the first {@code arrived} bytes, plus proportional spare capacity. */
   private void growLargeBulk(int arrived) {
     if (arrived > largeBulk.length) {
       int capacity = (int) Math.min(bulkBytes, (long) GROWTH * arrived);

@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  * version changes. Thread-safe.
  */
 public final class AwaitedKeys implements PutListener {
-  /** The answer when the time is over, and the previous answer in the first question. */
+  /** The answer on timeout; also passed as the previous answer in the first poll. */
   public static final long NOTHING = 0;
 
-  /** The answer when the key holds something; for a stream, that there is none. */
+  /** The answer when the key has a value. For a stream it means that the stream does not exist. */
   private static final long SOMETHING = 1;
 
   /** Answers about streams are at least this. */
   private static final long FIRST_VERSION = 2;
 
-  /** The most open questions. */
+  /** The maximum number of pending polls. */
   static final int MAX_QUESTIONS = 10_000;
 
   private final Scheduler scheduler;
@@ -49,7 +49,7 @@ public final class AwaitedKeys implements PutListener {
     this.replica = replica;
   }
 
-  /** One question; answered by a change, by the present entry, or by the timer. */
+  /** One poll; answered by a change, by the present entry, or by the timer. */
   private static final class Question {
     final long seen;
     final Completion<Long> done;
@@ -63,7 +63,7 @@ public final class AwaitedKeys implements PutListener {
 
   /**
    * Answers as soon as the key holds something, or after a time with {@link #NOTHING}. Fails with
-   * OVERLOADED when there are too many questions.
+   * OVERLOADED when there are too many polls.
    *
    * @param seen the previous answer, or {@link #NOTHING}
    */
@@ -88,7 +88,7 @@ public final class AwaitedKeys implements PutListener {
     }
   }
 
-  /** Finds entries from before the question was registered. */
+  /** Checks for an entry that was written before the poll was registered. */
   private void checkStored(WaitTarget waitTarget, Question question) {
     replica.stored(
         waitTarget.key(),

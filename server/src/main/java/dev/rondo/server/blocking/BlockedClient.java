@@ -48,7 +48,7 @@ final class BlockedClient {
   /** How the wait ends if the present attempt finds nothing. */
   @Nullable End end;
 
-  /** When its time is over, measured from the start; {@link Long#MAX_VALUE} for never. */
+  /** The timeout, measured from the start; {@link Long#MAX_VALUE} for never. */
   long timeoutNanos = Long.MAX_VALUE;
 
   Scheduler.@Nullable Timer timer;

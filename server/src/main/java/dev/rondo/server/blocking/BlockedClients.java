@@ -40,7 +40,7 @@ public final class BlockedClients implements Blocking, PutListener {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** The type whose loss ends the wait of its clients. */
+  /** Deleting a key of this type unblocks its clients. */
   private static final DataType LOSABLE = DataType.STREAM;
 
   /** How often clients of such a key check it, because an expired key causes no notification. */
@@ -67,8 +67,8 @@ public final class BlockedClients implements Blocking, PutListener {
   }
 
   /**
-   * Sets a listener for each target that a client begins to wait for; {@link #isAwaited} shows the
-   * end.
+   * Sets the listener that is called when a client starts waiting for a target. Use {@link
+   * #isAwaited} to detect the end of the wait.
    */
   public void whenAwaited(Consumer<WaitTarget> listener) {
     whenAwaited = listener;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientQueue {
   private final Set<BlockedClient> clients = new LinkedHashSet<>();
 
-  /** Some may have tried meanwhile. */
+  /** Newly added clients; some may already have made their first attempt. */
   private final Set<BlockedClient> newClients = new LinkedHashSet<>();
 
   void join(BlockedClient client) {

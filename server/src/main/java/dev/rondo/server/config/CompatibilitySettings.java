@@ -13,7 +13,7 @@ import static dev.rondo.server.config.ValueTypes.yesNo;
 import java.util.List;
 
 /**
- * Settings of Redis that have no effect, because Rondo has nothing that they concern. They are
+ * Settings of Redis that have no effect, because Rondo does not have their features. They are
  * declared so that a redis.conf can be read and CONFIG GET answers. Those of replication are in
  * {@link ReplicationSettings}; those that would be dangerous to ignore are in {@link
  * RefusedSettings}.

@@ -152,8 +152,8 @@ public final class Config {
 
   /**
    * CONFIG GET: names and values that match any of the patterns. A pattern without wildcards is a
-   * name in any case, and is given back as it was written first, as Redis does; names that Redis
-   * has two of appear under both.
+   * name in any case, and is returned as first spelled, as in Redis. A setting with an alias
+   * appears under both names.
    */
   public Map<String, String> find(List<String> patterns) {
     SettingValues now = values;

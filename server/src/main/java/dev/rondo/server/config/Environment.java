@@ -38,7 +38,7 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
     assignments = List.copyOf(assignments);
   }
 
-  /** Takes what is meant for this program out of all variables. */
+  /** Extracts Rondo's settings from the environment variables. */
   static Environment parse(Map<String, String> variables) {
     String file = variables.get(CONFIG);
     List<Assignment> assignments =

@@ -104,7 +104,7 @@ final class Includes {
     if (!Files.isDirectory(parent)) {
       return List.of();
     }
-    // braces mean nothing to Redis
+    // braces are literal characters in Redis
     String glob = part.replace("{", "\\{").replace("}", "\\}");
     List<Path> matches = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent, glob)) {

@@ -1,8 +1,7 @@
 package dev.rondo.server.config;
 
 /**
- * A text that does not stand for a value of its setting; the message says why, in Redis's words
- * where it has them.
+ * An invalid value for a setting. The message gives the reason, in Redis's wording if it has one.
  */
 public final class InvalidSettingException extends Exception {
   private static final long serialVersionUID = 1L;

@@ -69,7 +69,7 @@ public record KeyspaceEvents(Set<EventClass> classes) {
           boolean all = value.classes().containsAll(ALL);
           StringBuilder text = new StringBuilder(all ? "A" : "");
           for (EventClass eventClass : EventClass.values()) {
-            // Redis leaves n out behind A as well
+            // Redis also omits n after A
             boolean coveredByAll = all && eventClass.compareTo(EventClass.NEW) <= 0;
             if (value.classes().contains(eventClass) && !coveredByAll) {
               text.append(eventClass.letter);

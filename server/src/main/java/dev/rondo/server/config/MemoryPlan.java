@@ -89,7 +89,7 @@ public record MemoryPlan(
   }
 
   /**
-   * The plan for so much memory in all.
+   * The plan for the given total memory.
    *
    * @throws IllegalArgumentException below {@link #MIN_NODE_BYTES}
    */
@@ -122,12 +122,12 @@ public record MemoryPlan(
     return nodeBytes < 2 * GB ? FEW_SCRIPT_THREADS : MANY_SCRIPT_THREADS;
   }
 
-  /** What one interpreter may take. */
+  /** The memory limit of one interpreter. */
   public long interpreterBytes() {
     return scriptBytes / scriptThreads();
   }
 
-  /** The bound of what waits for all clients; part of the heap. */
+  /** The limit on unsent replies and queued requests of all clients; part of the heap. */
   public long waitingBytes() {
     return payloadBytes;
   }

@@ -31,7 +31,7 @@ public record OutputBufferLimits(Map<ClientClass, Limit> byClass) {
    * When a connection is closed. 0 is no limit.
    *
    * @param hardBytes more than this: at once
-   * @param softBytes more than this for {@code softSeconds} on end
+   * @param softBytes more than this for {@code softSeconds} continuously
    * @param softSeconds see {@code softBytes}
    */
   public record Limit(long hardBytes, long softBytes, long softSeconds) {}

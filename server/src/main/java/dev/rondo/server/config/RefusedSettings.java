@@ -7,9 +7,8 @@ import static dev.rondo.server.config.ValueTypes.only;
 import java.util.List;
 
 /**
- * Settings of Redis that ask for what this server does not do, and that would do harm if they were
- * ignored: a client could not log in, or would send in the clear what it meant to encrypt. They are
- * accepted with their defaults alone.
+ * Redis settings for unsupported features that would be harmful to ignore: a client could not log
+ * in, or would send unencrypted data that it meant to encrypt. Only their defaults are accepted.
  */
 final class RefusedSettings {
   private static final String NO_REPLICAS = "nodes do not replicate as Redis does";

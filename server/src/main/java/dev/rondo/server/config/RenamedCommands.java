@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Redis's {@code rename-command}: {@code name new-name}, one line each. The value has the new name,
- * empty where the command is gone, by the old one, in the order of the lines.
+ * Redis's {@code rename-command}: {@code name new-name}, one line each. The value maps old names to
+ * new ones, in line order. An empty new name disables the command.
  */
 final class RenamedCommands implements ValueType<Map<String, String>> {
   static final RenamedCommands TYPE = new RenamedCommands();

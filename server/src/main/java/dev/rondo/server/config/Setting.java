@@ -62,7 +62,7 @@ public final class Setting<T> {
         name, List.of(), type, defaultValue, true, false, false, "No effect: " + why + ".", why);
   }
 
-  /** This declaration with one more name that means the same. */
+  /** A copy of this declaration with an alias. */
   Setting<T> alias(String alias) {
     List<String> all = new ArrayList<>(aliases);
     all.add(alias);
@@ -75,7 +75,7 @@ public final class Setting<T> {
     return new Setting<>(name, aliases, type, defaultValue, false, secret, fileOnly, help, ignored);
   }
 
-  /** This declaration without CONFIG GET and CONFIG SET, to which it is unknown as in Redis. */
+  /** A copy of this declaration that is hidden from CONFIG GET and CONFIG SET, as in Redis. */
   Setting<T> fileOnly() {
     return new Setting<>(name, aliases, type, defaultValue, false, secret, true, help, ignored);
   }

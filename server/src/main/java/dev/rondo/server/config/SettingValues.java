@@ -22,7 +22,7 @@ final class SettingValues {
     return value == null ? setting.defaultValue() : (T) value;
   }
 
-  /** These values with another one for a setting. */
+  /** A copy with one setting changed. */
   <T> SettingValues with(Setting<T> setting, T value) {
     Map<Setting<?>, Object> changed = new HashMap<>(values);
     if (value.equals(setting.defaultValue())) {
@@ -34,7 +34,7 @@ final class SettingValues {
   }
 
   /**
-   * These values after reading words for a setting.
+   * A copy with one setting parsed from the given words.
    *
    * @param again whether the same source had words for this setting before
    */

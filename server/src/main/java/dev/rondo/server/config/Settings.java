@@ -37,7 +37,7 @@ public final class Settings {
     return ALL;
   }
 
-  /** Those of Redis that take no value but their default: they ask for what is not supported. */
+  /** Redis settings for unsupported features, which accept only their defaults. */
   public static List<Setting<?>> refused() {
     return RefusedSettings.ALL;
   }

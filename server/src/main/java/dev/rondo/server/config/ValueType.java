@@ -9,7 +9,7 @@ import java.util.List;
  */
 public interface ValueType<T> {
   /**
-   * The value that words stand for.
+   * Parses a value from words.
    *
    * @param words what followed the setting's name; exactly one unless {@link #takesManyWords}
    * @param current the value it has now, for types whose text may name a part of the value
@@ -22,7 +22,7 @@ public interface ValueType<T> {
    * take the last one.
    *
    * @param words what followed the setting's name
-   * @param previous what the earlier lines came to
+   * @param previous the value after the earlier lines
    */
   default T parseAgain(List<String> words, T previous) throws InvalidSettingException {
     return parse(words, previous);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class ValueTypes {
   private ValueTypes() {}
 
-  /** The one-word types: reading a word and writing a value is all there is to them. */
+  /** A one-word type, defined by its parser and formatters. */
   private record Scalar<T>(
       Parser<T> parser,
       Function<T, String> formatter,
@@ -68,7 +68,7 @@ final class ValueTypes {
     return new Scalar<>(word -> (int) parseLong(word, min, max), String::valueOf, min + ".." + max);
   }
 
-  /** A number that is cut to a range, as Redis does with a few. */
+  /** A number that is clamped to a range, as Redis does for a few settings. */
   static ValueType<Integer> clamped(int min, int max) {
     return new Scalar<>(
         word -> (int) Math.max(min, Math.min(max, parseLong(word, 0, Integer.MAX_VALUE))),
@@ -154,10 +154,7 @@ final class ValueTypes {
     return new Scalar<>(word -> word, Function.identity(), "any text");
   }
 
-  /**
-   * Only this text, which is the default: other values of Redis ask for what this server does not
-   * do.
-   */
+  /** Accepts only the default, because Redis's other values require unsupported features. */
   static ValueType<String> only(String value, String otherwise) {
     return new Scalar<>(
         word -> {
@@ -170,7 +167,7 @@ final class ValueTypes {
         value.isEmpty() ? "\"\" only" : value + " only");
   }
 
-  /** No words at all: any would ask for what this server does not do. */
+  /** Accepts only an empty value, because any other requires an unsupported feature. */
   static ValueType<List<String>> none(String otherwise) {
     return new WordList(0, "\"\" only", otherwise);
   }
@@ -211,7 +208,7 @@ final class ValueTypes {
         names + " | 1.." + Level.Count.MAX);
   }
 
-  /** A list of at most so many words; {@code ""} stands for none. */
+  /** A list of words with a maximum length; {@code ""} is the empty list. */
   static ValueType<List<String>> words(int maxWords, String allowed) {
     return new WordList(maxWords, allowed, "wrong number of arguments");
   }

@@ -34,7 +34,9 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
   /** How long published expiries are remembered at least, unless there are too many. */
   static final long MEMORY_MILLIS = 60_000;
 
-  /** The most remembered expiries of other coordinators, and half the number of published ones. */
+  /**
+   * The limit on remembered expiries of other coordinators. Twice as many published ones are kept.
+   */
   static final int MAX_REMEMBERED = 100_000;
 
   private static final long NOT_OURS = Long.MAX_VALUE;

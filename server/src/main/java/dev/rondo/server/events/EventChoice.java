@@ -27,7 +27,7 @@ record EventChoice(boolean onKeyChannel, boolean onEventChannel, Set<KeyEvent.Ki
         case NEW -> kinds.add(KeyEvent.Kind.NEW);
         case KEY_MISS -> kinds.add(KeyEvent.Kind.MISS);
         case MODULE, KEYSPACE, KEYEVENT -> {
-          // there are no modules; the others are no classes of events
+          // there are no modules; the others are not event classes
         }
       }
     }

@@ -38,10 +38,10 @@ import org.slf4j.LoggerFactory;
 final class Evictor {
   private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
 
-  /** How many keys of a first page are evicted if all of them may be. */
+  /** How many keys of the first page are evicted if all its keys are evictable. */
   private static final int CHOSEN_OF_PAGE = 32;
 
-  /** How long chosen keys that were not needed at once may still be evicted without a search. */
+  /** How long leftover candidates may still be evicted without a new search. */
   private static final long CHOICE_MILLIS = 1000;
 
   /** The size of further pages, for data of which few keys may be evicted. */
@@ -53,7 +53,7 @@ final class Evictor {
   /** How often a scope without evictable keys is searched again. */
   private static final long RETRY_MILLIS = 1000;
 
-  /** Writes are delayed when a limit is exceeded by this share of it, or by this much. */
+  /** Writes are delayed when a limit is exceeded by this fraction, or by this many bytes. */
   private static final int SLACK_SHARE = 16;
 
   private static final long MAX_SLACK_BYTES = 4L << 20;

@@ -85,12 +85,12 @@ public final class Limits {
     return Math.max(0, (scope == ALL_DATABASES ? bytes(store) : store.bytes(scope)) - limit);
   }
 
-  /** What all databases hold. */
+  /** The total size of all databases, in bytes. */
   long bytes(Store store) {
     return bytes(store, maxBytesOf.length);
   }
 
-  /** What the first databases of a store hold together. */
+  /** The total size of a store's first {@code databases} databases, in bytes. */
   public static long bytes(Store store, int databases) {
     long bytes = 0;
     for (int database = 0; database < databases; database++) {

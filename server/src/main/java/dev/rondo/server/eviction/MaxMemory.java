@@ -34,7 +34,7 @@ public final class MaxMemory implements DataLimit {
     /** A key was evicted. */
     void evicted();
 
-    /** Commands that add data must wait from now on, or not any more; see {@link #holdsBack}. */
+    /** Starts or stops delaying commands that add data; see {@link #holdsBack}. */
     void holdsBack(boolean anything);
   }
 

@@ -85,8 +85,9 @@ final class Search {
   }
 
   /**
-   * The keys to evict: of each order the first of so many. So an evicted key was ranked first among
-   * so many on average, as in Redis, and one page is enough for several evictions.
+   * The keys to evict: the top {@code 1/samples} of the candidates of each eviction order. On
+   * average an evicted key is thus the best of {@code samples} keys, as in Redis, and one page is
+   * enough for several evictions.
    *
    * @param samples the setting {@code maxmemory-samples}
    */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * library's; the earlier library keeps its others.
  */
 public final class Catalog {
-  /** More deletions than this are not remembered one by one; the oldest are forgotten. */
+  /** The maximum number of tombstones; the oldest are dropped. */
   static final int MAX_TOMBSTONES = 10_000;
 
   static final Catalog EMPTY = new Catalog(Stamp.NEVER, new TreeMap<>());
@@ -33,7 +33,7 @@ public final class Catalog {
    */
   record Held(Stamp stamp, @Nullable Library library) {}
 
-  /** A function and where it is from. */
+  /** A function and its library. */
   public record Found(Library library, Library.Function function) {}
 
   private final Stamp flushed;
@@ -86,7 +86,7 @@ public final class Catalog {
     return flushed;
   }
 
-  /** Everything held, by name in ascending order. */
+  /** All libraries and tombstones, by name in ascending order. */
   SortedMap<String, Held> all() {
     return byName;
   }

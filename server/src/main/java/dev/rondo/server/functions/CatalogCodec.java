@@ -27,7 +27,7 @@ final class CatalogCodec {
   private static final int PRESENT = 1;
   private static final int NO_DESCRIPTION = -1;
 
-  /** Their places are their bits; new ones go to the end. */
+  /** A flag's index is its bit number, so new flags must be appended. */
   private static final List<Script.Flag> FLAGS =
       List.of(
           Script.Flag.NO_WRITES,

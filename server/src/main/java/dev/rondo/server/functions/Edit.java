@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** A change of the libraries that can be made, or only tried; see {@link Libraries}. */
+/** A change to the libraries that can be committed or applied to a draft; see {@link Libraries}. */
 public final class Edit {
-  /** How many bytes all texts together may have. */
+  /** The maximum total size of all library sources, in bytes. */
   static final long MAX_BYTES = 16L << 20;
 
   static final int MAX_LIBRARIES = 1000;
@@ -20,7 +20,7 @@ public final class Edit {
   public enum Policy {
     /** They are deleted. */
     FLUSH,
-    /** They stay, and none of the new ones may have the name of one. */
+    /** They stay; a new library with an existing name is an error. */
     APPEND,
     /** They stay, unless a new one has the same name. */
     REPLACE
@@ -49,7 +49,7 @@ public final class Edit {
   /**
    * Adds a library.
    *
-   * @param replace whether in place of one with its name
+   * @param replace whether it may replace a library of the same name
    */
   public static Edit load(Library library, boolean replace) {
     return new Edit(

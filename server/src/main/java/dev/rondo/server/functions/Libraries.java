@@ -20,7 +20,7 @@ public final class Libraries implements SharedCatalog {
   private volatile Saved saved;
   private long lastTime = Long.MIN_VALUE;
 
-  /** What is known, the catalog's bytes, and their SHA-1 in hexadecimal digits. */
+  /** The local catalog, its encoding, and the SHA-1 of the encoding in hexadecimal digits. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Saved(LocalCatalog known, byte[] bytes, String digest) {
     static Saved of(LocalCatalog known) {
@@ -50,7 +50,7 @@ public final class Libraries implements SharedCatalog {
     return catalog().libraries();
   }
 
-  /** What is known now. */
+  /** The current catalog. */
   public Catalog catalog() {
     return saved.known().catalog();
   }
@@ -91,7 +91,7 @@ public final class Libraries implements SharedCatalog {
     return saved.bytes();
   }
 
-  /** Later than all that is known here, and never given twice. */
+  /** A unique stamp that is later than all stamps known to this node. */
   private synchronized Stamp nextStamp() {
     long latest = Math.max(catalog().latest().time(), lastTime);
     lastTime = Math.max(nextTime.getAsLong(), latest + 1);

@@ -36,7 +36,7 @@ public record Library(String name, String sha, byte[] body, List<Function> funct
     functions = List.copyOf(functions);
   }
 
-  /** What the library is called in an interpreter: another text has another name. */
+  /** The library's id in an interpreter; it changes when the source changes. */
   public String id() {
     return name + ":" + sha;
   }

@@ -12,8 +12,7 @@ import java.util.regex.Pattern;
  * The text of a library, with what its first line says (Redis documentation, "Functions").
  *
  * @param body the whole text
- * @param code the text without the words of the first line, whose end stays so that lines keep
- *     their numbers
+ * @param code the text with its first line emptied, which preserves line numbers
  */
 @SuppressWarnings("ArrayRecordComponent") // not to be changed, and never compared
 public record LibrarySource(String name, byte[] body, byte[] code) {

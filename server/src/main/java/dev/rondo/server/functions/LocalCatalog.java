@@ -23,7 +23,7 @@ record LocalCatalog(Catalog catalog, long node, Set<String> fromOthers) {
     fromOthers = Set.copyOf(fromOthers);
   }
 
-  /** What is known after a change, be it made here or by another node. */
+  /** The state after a local or remote change. */
   LocalCatalog with(Catalog next) {
     Set<String> names = new HashSet<>();
     next.all()

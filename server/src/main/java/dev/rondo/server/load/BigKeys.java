@@ -32,7 +32,7 @@ public final class BigKeys implements PutListener {
   /**
    * A large value.
    *
-   * @param bytes about what it takes in memory
+   * @param bytes its approximate size in memory
    * @param elements how many it has; 1 for a string
    */
   public record BigKey(Key key, DataType type, long bytes, int elements) {}
@@ -90,7 +90,7 @@ public final class BigKeys implements PutListener {
   }
 
   /**
-   * The largest, the largest first. Some may have expired.
+   * The largest values, in descending order of size. Some may have expired.
    *
    * @param count how many at most
    */

@@ -1,7 +1,7 @@
 package dev.rondo.server.load;
 
 /**
- * How much of a node is used, each from 0 to 1.
+ * A node's utilization of each resource, from 0 to 1.
  *
  * @param disk the share of the space for data, without {@code min-free-disk}
  * @param memory the share of the Java heap after a garbage collection, without caches
@@ -9,7 +9,7 @@ package dev.rondo.server.load;
  *     processors' time
  */
 public record Capacity(double disk, double memory, double operations) {
-  /** What a rounding error may add. */
+  /** The tolerance for rounding errors. */
   private static final double EPSILON = 1e-9;
 
   /** The highest of the three. */

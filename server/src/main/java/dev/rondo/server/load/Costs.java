@@ -27,9 +27,8 @@ record Costs(
   private static final int MESSAGE_BYTES = 150;
 
   /**
-   * The costs for a machine on which reads and writes take so long on one node. The others were
-   * measured with values of 2 KB: the section "The costs behind rondo plan" of docs/PERFORMANCE.md
-   * has the runs.
+   * The costs for a machine with the given single-node read and write times. The other costs were
+   * measured with 2 KB values; see "The costs behind rondo plan" in docs/PERFORMANCE.md.
    */
   static Costs of(double readMicros, double writeMicros) {
     return new Costs(

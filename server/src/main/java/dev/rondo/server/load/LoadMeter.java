@@ -51,15 +51,15 @@ public final class LoadMeter {
   /**
    * The load of a slot.
    *
-   * @param operations a second
-   * @param bytes of requests and replies, a second
+   * @param operations per second
+   * @param bytes of requests and replies, per second
    */
   public record SlotLoad(int slot, double operations, double bytes) {}
 
   /**
    * The load of a key.
    *
-   * @param operations a second, at most
+   * @param operations per second; an upper bound
    * @param error by how much that may be too high
    */
   public record KeyLoad(Key key, double operations, double error) {}
@@ -67,8 +67,8 @@ public final class LoadMeter {
   /**
    * The load of this node.
    *
-   * @param operations on keys, a second; of a command with several keys each counts
-   * @param bytes of their requests and replies, a second
+   * @param operations on keys, per second; each key of a command counts
+   * @param bytes of their requests and replies, per second
    * @param slots the busiest, the busiest first
    * @param keys the hottest, the hottest first
    */

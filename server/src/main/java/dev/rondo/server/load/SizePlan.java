@@ -35,7 +35,7 @@ public record SizePlan(
   private static final long MAX_MEMORY_BYTES = 64 * GB;
 
   /**
-   * What a cluster is to carry.
+   * The workload that a cluster must handle.
    *
    * @param sessions how many there are at once
    * @param sessionBytes the size of each
@@ -65,7 +65,7 @@ public record SizePlan(
   }
 
   /**
-   * The smallest cluster that carries a load, also while as many nodes are down as may fail.
+   * The smallest cluster that handles a load even with the allowed number of nodes down.
    *
    * @param readMicros processor time of a read on one node, in microseconds
    * @param writeMicros processor time of a write on one node
@@ -86,12 +86,12 @@ public record SizePlan(
         MAX_NODES + " nodes of " + load.coresOfNode() + " processors are too few for this load");
   }
 
-  /** What a load costs on so many nodes, when each client uses any node. */
+  /** The cost of a load on the given number of nodes, when clients pick nodes at random. */
   static SizePlan withNodes(int nodes, Load load, Costs costs) {
-    // requests go to the node that coordinates the key, which a client hits once in so many times
+    // requests go to the key's coordinator, which a client picks with probability 1 / nodes
     double forwarded = 1 - 1.0 / nodes;
     double read = costs.readMicros() * (1 + forwarded * costs.forward());
-    // it sends writes to the other replicas
+    // the coordinator sends writes to the other replicas
     double sent = forwarded + load.copies() - 1;
     double write = costs.writeMicros() * (1 + sent * costs.send());
 

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of a call, read as functions of Lua's library read theirs: numbers are taken for
- * strings and strings that look like numbers for numbers.
+ * The arguments of a call, converted as in Lua's standard library: numbers are accepted as strings,
+ * and numeric strings as numbers.
  *
  * @param function its name, for messages
  */
@@ -26,7 +26,7 @@ public record Arguments(String function, List<LuaData> values) {
     return i < values.size() ? values.get(i) : LuaData.NIL;
   }
 
-  /** Whether an argument exists and not nil. */
+  /** Whether an argument is present and not nil. */
   public boolean has(int i) {
     return at(i) != LuaData.NIL;
   }
@@ -46,7 +46,7 @@ public record Arguments(String function, List<LuaData> values) {
     throw wrongType(i, "number");
   }
 
-  /** A number without its fraction. */
+  /** A number, truncated toward zero. */
   public long integer(int i) {
     return LuaNumbers.toLong(number(i));
   }
@@ -81,7 +81,7 @@ public record Arguments(String function, List<LuaData> values) {
     return bad(i, "%s expected, got %s".formatted(expected, got));
   }
 
-  /** The error of an argument that cannot be used. */
+  /** Creates the error for an invalid argument. */
   LuaFailure bad(int i, String why) {
     return LuaFailure.badArgument(i + 1, function, why);
   }

@@ -38,10 +38,10 @@ final class CmsgpackLibrary {
   }
 
   /**
-   * The values from an offset on, and before them, unless everything was asked for, where the next
-   * one begins, -1 when there is none.
+   * Unpacks values starting at an offset. Unless all values were requested, the result begins with
+   * the next offset, or -1 at the end of the input.
    *
-   * @param limit how many; with neither limit nor offset, all
+   * @param limit the maximum number of values; all values if both limit and offset are 0
    */
   private static List<LuaData> values(byte[] packed, long offset, long limit) {
     if (offset < 0 || limit < 0) {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * the same errors. Used once.
  */
 final class JsonDecoder {
-  /** What was found, under the names that errors show. */
+  /** Token types, named as in error messages. */
   private enum Kind {
     T_OBJ_BEGIN,
     T_OBJ_END,
@@ -57,7 +57,7 @@ final class JsonDecoder {
   private long depth;
 
   /**
-   * @param invalidNumbers whether numbers are taken that JSON does not know
+   * @param invalidNumbers whether to accept numbers that are not valid JSON
    */
   JsonDecoder(byte[] json, long maxDepth, boolean invalidNumbers) {
     this.json = json;

@@ -27,8 +27,8 @@ final class JsonEncoder {
 
   /**
    * @param convertSparse whether lists with too many holes become objects; else they are refused
-   * @param sparseRatio how many times as long as it has values a list may be; 0 for any
-   * @param sparseSafe a list that is not longer may have any holes
+   * @param sparseRatio the maximum ratio of a list's length to its value count; 0 for no limit
+   * @param sparseSafe lists up to this length may have any number of holes
    */
   JsonEncoder(
       boolean convertSparse,
@@ -78,7 +78,7 @@ final class JsonEncoder {
     }
   }
 
-  /** How long a table is as a list, or that it is none. */
+  /** The length of a table as a list, or {@code NOT_A_LIST}. */
   private int listLength(Table table) {
     double max = 0;
     for (Field field : table.fields()) {

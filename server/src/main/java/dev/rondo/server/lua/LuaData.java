@@ -7,15 +7,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A value of Lua as it crosses between Lua and Java: a copy, tables with all they contain. */
+/** A Lua value passed between Lua and Java. Tables are deep copies. */
 public sealed interface LuaData {
-  /** Nothing. */
+  /** Lua's nil. */
   LuaData NIL = new Nil();
 
-  /** The light userdata without an address that cjson takes for JSON's null. */
+  /** The null light userdata that cjson uses for JSON's null. */
   LuaData NULL = new Null();
 
-  /** Stands for a table deeper than was to be read. */
+  /** A placeholder for a table nested beyond the depth limit. */
   LuaData TOO_DEEP = new TooDeep();
 
   LuaData TRUE = new Bool(true);
@@ -63,7 +63,7 @@ public sealed interface LuaData {
   }
 
   /** A string of Lua: bytes, not to be changed. */
-  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode go by the contents
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the contents
   record Str(byte[] bytes) implements LuaData {
     @Override
     public String typeName() {

@@ -13,22 +13,22 @@ public final class LuaFailure extends RuntimeException {
     this.ofCommand = ofCommand;
   }
 
-  /** A message, before which the script's line is put, as Lua's own functions do. */
+  /** An error whose message is prefixed with the script's position, as in Lua's own functions. */
   public static LuaFailure of(String message) {
     return new LuaFailure(message, false, false);
   }
 
-  /** An error as a command answers it, code first: a table with the field {@code err}. */
+  /** An error reply that starts with its code; raised as a table with the field {@code err}. */
   public static LuaFailure reply(String error) {
     return new LuaFailure(error, true, false);
   }
 
-  /** As {@link #reply}, of a command that the script called: the statistics know the error. */
+  /** As {@link #reply}, for a failed command whose error is already counted in the statistics. */
   public static LuaFailure ofCommand(String error) {
     return new LuaFailure(error, true, true);
   }
 
-  /** What Lua's functions say of an argument; positions count from 1. */
+  /** Lua's standard "bad argument" error; positions count from 1. */
   static LuaFailure badArgument(int position, String function, String why) {
     return of("bad argument #%d to '%s' (%s)".formatted(position, function, why));
   }
@@ -38,7 +38,7 @@ public final class LuaFailure extends RuntimeException {
     return ofCommand;
   }
 
-  /** Whether it has a code. */
+  /** Whether this is an error reply, which starts with an error code. */
   boolean isReply() {
     return isReply;
   }

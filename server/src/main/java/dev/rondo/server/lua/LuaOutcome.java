@@ -10,10 +10,10 @@ public sealed interface LuaOutcome {
   /**
    * It failed.
    *
-   * @param error code first
-   * @param source the chunk in which, null when it was in none
+   * @param error the message, starting with its error code
+   * @param source the chunk that failed; null if the error occurred outside any chunk
    * @param line the line of that chunk
-   * @param ofCommand whether a command answered the error, and the script let it pass
+   * @param ofCommand whether this is a command's error that the script did not catch
    */
   record Failed(String error, @Nullable String source, int line, boolean ofCommand)
       implements LuaOutcome {}

@@ -14,11 +14,11 @@ import party.iroiro.luajava.Lua;
 import party.iroiro.luajava.LuaNatives;
 
 /**
- * The stack of a thread of Lua: how values get in and out. Strings are bytes here, which the
- * binding's own strings are not. Never runs a metamethod.
+ * Reads and writes the stack of a Lua thread. Strings are binary-safe here, unlike those of the
+ * binding. Never runs a metamethod.
  */
 final class LuaStack {
-  /** How many values one reading may take in, so that tables that repeat themselves end. */
+  /** The maximum number of values per read, so that reading self-referencing tables terminates. */
   private static final int MAX_VALUES = 4_000_000;
 
   private static final int NIL = 0;
@@ -29,7 +29,7 @@ final class LuaStack {
   private static final int TABLE = 5;
   private static final String[] OTHERS = {"function", "userdata", "thread"};
 
-  /** What one level of a table needs: the table, a key, a value, and one to work with. */
+  /** Stack slots per nesting level: the table, a key, a value, and one temporary. */
   private static final int SLOTS_A_LEVEL = 5;
 
   private final LuaNatives natives;
@@ -97,7 +97,7 @@ final class LuaStack {
     return bytes;
   }
 
-  /** A number without the sign that a Lua zero may have. */
+  /** Formats a number; negative zero becomes "0". */
   private static byte[] text(double number) {
     String text = number == 0 ? "0" : RealFormat.format(number);
     return text.getBytes(StandardCharsets.US_ASCII);
@@ -186,7 +186,7 @@ final class LuaStack {
     }
   }
 
-  /** What the binding's own strings carry without a change. */
+  /** Whether the bytes are ASCII without NUL, which the binding's strings pass unchanged. */
   private static boolean isPlain(byte[] bytes) {
     for (byte each : bytes) {
       if (each <= 0) {
@@ -206,7 +206,7 @@ final class LuaStack {
     }
   }
 
-  /** Where the function stands that called the running one: {@code chunk:line: }, or nothing. */
+  /** The source position of the running function's caller: {@code chunk:line: }, or empty. */
   String callersPosition() {
     room(1);
     natives.luaL_where(thread, 1);

@@ -31,7 +31,7 @@ import party.iroiro.luajava.LuaNatives;
  * error in the script after Java has returned, so a Lua error never unwinds a Java frame.
  */
 public final class LuaState implements AutoCloseable {
-  /** The field by which Redis marks the error of a command, which the statistics know already. */
+  /** The field with which Redis marks a command error as already counted in the statistics. */
   public static final String COUNTED = "ignore_error_stats_update";
 
   private static final String PRELUDE = "prelude.lua";
@@ -40,7 +40,7 @@ public final class LuaState implements AutoCloseable {
   /** Deep enough for what cjson writes, and for any reply. */
   private static final int MAX_DEPTH = 1002;
 
-  /** What a function answers to the binding to raise what is on top of the stack. */
+  /** The return value that makes the binding raise the top of the stack as an error. */
   private static final int RAISE = -1;
 
   private static final int BYTES_PER_KILOBYTE = 1024;
@@ -204,7 +204,7 @@ public final class LuaState implements AutoCloseable {
             });
     natives.luaL_unref(thread, registry, code);
     if (outcome instanceof LuaOutcome.Returned) {
-      // The prelude forgets them at the same number.
+      // The prelude clears its libraries at the same limit.
       if (libraries.size() >= MAX_COMPILED && !libraries.contains(id)) {
         libraries.clear();
       }
@@ -230,7 +230,7 @@ public final class LuaState implements AutoCloseable {
         });
   }
 
-  /** Calls a function of the prelude with what is pushed. */
+  /** Calls a prelude function with the values that {@code arguments} pushes. */
   private LuaOutcome call(int function, ScriptHost scriptHost, Consumer<LuaStack> arguments) {
     cjson.reset();
     host = scriptHost;

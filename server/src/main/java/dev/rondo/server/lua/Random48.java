@@ -1,8 +1,8 @@
 package dev.rondo.server.lua;
 
 /**
- * The linear congruence of C's {@code lrand48} (POSIX, drand48), which scripts' random numbers come
- * from, so that they are the same everywhere.
+ * The linear congruential generator of C's {@code lrand48} (POSIX, drand48). Scripts use it so that
+ * their random numbers are the same everywhere.
  */
 final class Random48 {
   private static final long MULTIPLIER = 0x5DEECE66DL;

@@ -2,7 +2,7 @@ package dev.rondo.server.lua;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a script may ask of the server. Called on the thread that runs the script. */
+/** The server operations available to a script. Called on the thread that runs the script. */
 public interface ScriptHost {
   /**
    * Runs a command.

@@ -1,6 +1,6 @@
 package dev.rondo.server.lua;
 
-/** A format of the library {@code struct}, gone through option by option. */
+/** Iterates over the options in a format string of the {@code struct} library. */
 final class StructFormat {
   private static final int MAX_INTEGER_BYTES = 32;
   private static final int NATIVE_INT_BYTES = 4;
@@ -48,12 +48,12 @@ final class StructFormat {
     return size;
   }
 
-  /** Whether numbers stand with their highest byte first. */
+  /** Whether numbers are big-endian. */
   boolean isBig() {
     return big;
   }
 
-  /** How many bytes are left out before the option's value. */
+  /** The number of padding bytes before the option's value. */
   int padding(int position) {
     if (size == 0 || option == 'c') {
       return 0;
@@ -62,7 +62,7 @@ final class StructFormat {
     return (unit - (position & (unit - 1))) & (unit - 1);
   }
 
-  /** Does what an option says that stands for no value. */
+  /** Applies an option that has no value: byte order, alignment or a space. */
   void control() {
     switch (option) {
       case ' ' -> {}

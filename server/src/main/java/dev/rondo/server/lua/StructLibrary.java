@@ -65,7 +65,9 @@ final class StructLibrary {
     return List.of(LuaData.of(out.toByteArray()));
   }
 
-  /** A missing number is called nil: the library's own buffer stands there. */
+  /**
+   * A missing number is reported as nil, because the C library keeps its buffer in that position.
+   */
   private static double number(Arguments arguments, int i) {
     if (i >= arguments.size()) {
       throw arguments.bad(i, "number expected, got nil");

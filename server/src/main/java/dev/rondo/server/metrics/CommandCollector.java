@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Gives Prometheus the figures of commands and errors: a true histogram a command, with a bucket
- * for each power of two from 8 microseconds to a second, read from what the node counts anyway.
+ * Exports command and error statistics to Prometheus from the node's existing counters. Each
+ * command has a histogram with a bucket per power of two from 8 microseconds to a second.
  */
 final class CommandCollector implements MultiCollector {
   private static final int FIRST_EXPONENT = 13;

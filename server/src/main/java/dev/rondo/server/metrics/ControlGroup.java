@@ -41,7 +41,7 @@ final class ControlGroup {
     return limit;
   }
 
-  /** In a container the path may be the host's, and only the mount point be there. */
+  /** In a container the path may be the host's, so that only the mount point exists. */
   private static long lowest(Path mount, String path, String file) {
     long limit = NO_LIMIT;
     Path group = mount.resolve(path.substring(1)).normalize();
@@ -59,7 +59,7 @@ final class ControlGroup {
     try {
       return Files.isReadable(file) ? Files.readAllLines(file) : List.of();
     } catch (IOException e) {
-      return List.of(); // as where there are no control groups
+      return List.of(); // treated like a system without control groups
     }
   }
 }

@@ -14,7 +14,7 @@ public final class ErrorStatistics {
   static final int MAX_PREFIXES = 128;
   static final String OVERFLOW = "ERRORSTATS_OVERFLOW";
 
-  /** Redis looks for the end of the first word only so far. */
+  /** Redis searches only this many characters for the end of the first word. */
   private static final int MAX_PREFIX_CHARS = 31;
 
   private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();

@@ -183,7 +183,7 @@ final class InfoSections {
         .add("mem_fragmentation_bytes", resident - used);
   }
 
-  /** Memory held from the machine for what is in use: the heap in full. */
+  /** Committed memory: the heap including its unused part, direct buffers, and RocksDB. */
   private static long activeBytes(NodeFigures figures) {
     return figures.process().heapCommittedBytes()
         + figures.process().directBytes()

@@ -74,8 +74,7 @@ public final class LatencyDistribution {
   }
 
   /**
-   * A duration that so many percent do not exceed, rounded up to the end of its bucket; 0 when
-   * nothing was recorded.
+   * The duration at a percentile, rounded up to the end of its bucket; 0 if nothing was recorded.
    *
    * @param percentile from 0 to 100
    */

@@ -73,13 +73,13 @@ public final class LatencyMonitor {
     this.thresholdMillis = thresholdMillis;
   }
 
-  /** Keeps events that take at least so long; 0 keeps none. */
+  /** Sets the minimum duration of recorded events; 0 disables recording. */
   public void setThresholdMillis(long millis) {
     thresholdMillis = millis;
   }
 
   /**
-   * Something took so long.
+   * Records the duration of an event.
    *
    * @param event a constant of the program, such as {@code command}; there may be {@value
    *     #MAX_EVENTS} of them
@@ -107,14 +107,14 @@ public final class LatencyMonitor {
     return histories;
   }
 
-  /** Forgets all events. Says how many there were. */
+  /** Removes all events and returns their number. */
   public synchronized int reset() {
     int known = events.size();
     events.clear();
     return known;
   }
 
-  /** Forgets one event. Says whether it was known. */
+  /** Removes one event and returns whether it existed. */
   public synchronized boolean reset(String event) {
     return events.remove(event) != null;
   }

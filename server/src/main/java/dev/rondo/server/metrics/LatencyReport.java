@@ -17,7 +17,7 @@ public final class LatencyReport {
 
   private LatencyReport() {}
 
-  /** LATENCY GRAPH of one event: a column a sample, under it how long ago it was. */
+  /** LATENCY GRAPH of one event: one column per sample, with the sample's age below it. */
   public static String graph(History history, long nowSeconds) {
     List<Sample> samples = history.samples();
     long high = samples.stream().mapToLong(Sample::millis).max().orElse(0);
@@ -49,7 +49,7 @@ public final class LatencyReport {
     text.append(" ".repeat(samples.size())).append('\n');
   }
 
-  /** The ages stand upright under their columns. */
+  /** Ages are printed vertically under their columns. */
   private static void appendAges(StringBuilder text, List<Sample> samples, long nowSeconds) {
     List<String> ages =
         samples.stream().map(sample -> age(nowSeconds - sample.timeSeconds())).toList();

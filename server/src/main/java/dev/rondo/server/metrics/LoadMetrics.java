@@ -23,7 +23,7 @@ public final class LoadMetrics {
    * @param capacity how much of the node is used now
    * @param liveNodes how many nodes the cluster has that can be reached; 1 for a node alone
    * @param replicas N
-   * @param target how much of a node is to be used, 0 to 1
+   * @param target the target utilization, 0 to 1
    */
   public record Sources(
       LoadMeter load,

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node which node this is
  * @param nowMicros the time, microseconds since 1970
- * @param clients who is connected
+ * @param clients the client counts
  * @param limits settings that INFO repeats
  * @param data what is stored, and its limit
- * @param process what the process takes from the machine
+ * @param process the process's resource usage
  * @param server totals and rates
  * @param store the store's figures
  * @param saves the copies of the data that SAVE and BGSAVE wrote
@@ -90,7 +90,7 @@ public record NodeFigures(
    * @param pubsubPatterns patterns with subscribers
    * @param pubsubShardChannels shard channels with subscribers
    * @param trackedKeys keys that those clients have read
-   * @param trackedItems how often a client is remembered for a key
+   * @param trackedItems tracked (key, client) pairs
    * @param trackedPrefixes prefixes of keys that clients track
    */
   public record Clients(
@@ -111,7 +111,7 @@ public record NodeFigures(
   /**
    * What is stored, and its limit.
    *
-   * @param bytes what the keys of all databases and their contents weigh
+   * @param bytes the size of the keys and values in all databases
    * @param maxmemory the setting; 0 for no limit
    * @param maxmemoryPolicy the setting
    * @param isLimitInForce false while an older store waits for {@code maxmemory} to be confirmed

@@ -1,7 +1,7 @@
 package dev.rondo.server.metrics;
 
 /**
- * What the process takes from the machine at one moment.
+ * A snapshot of the process's resource usage.
  *
  * @param heapUsedBytes objects on the Java heap, dead ones included that were not collected yet
  * @param heapCommittedBytes heap the process holds

@@ -122,7 +122,7 @@ public final class ProcessProbe {
     try {
       return Files.readAllLines(path);
     } catch (IOException e) {
-      // the file was there and is not now: the same as a system without it
+      // the file has disappeared: treated like a system without it
       return List.of();
     }
   }

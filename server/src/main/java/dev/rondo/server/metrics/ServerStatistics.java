@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A node's counters. Event loops write them; any thread may call any method but {@link
- * #sampleRates}, which belongs to one.
+ * #sampleRates}, which only one thread may call.
  */
 public final class ServerStatistics {
   /** How often {@link #sampleRates} is to be called. */
@@ -84,13 +84,13 @@ public final class ServerStatistics {
     errors.increment();
   }
 
-  /** One read from a socket brought so many bytes. */
+  /** Records one socket read and its size. */
   public void received(long bytes) {
     reads.increment();
     inputBytes.add(bytes);
   }
 
-  /** One write to a socket took so many bytes. */
+  /** Records one socket write and its size. */
   public void sent(long bytes) {
     writes.increment();
     outputBytes.add(bytes);

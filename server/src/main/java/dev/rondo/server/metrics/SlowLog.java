@@ -48,17 +48,17 @@ public final class SlowLog {
     this.maxEntries = maxEntries;
   }
 
-  /** Logs commands that take at least so long; 0 logs all, a negative number none. */
+  /** Sets the minimum duration of logged commands; 0 logs all, a negative number none. */
   public void setThresholdMicros(long micros) {
     thresholdMicros = micros;
   }
 
-  /** Keeps so many entries from now on. */
+  /** Sets the maximum number of entries. */
   public void setMaxEntries(int entries) {
     maxEntries = entries;
   }
 
-  /** Whether a command that took so long belongs into the log. */
+  /** Whether a command of this duration should be logged. */
   public boolean isSlow(long elapsedNanos) {
     long threshold = thresholdMicros;
     return threshold >= 0 && maxEntries > 0 && elapsedNanos / 1000 >= threshold;
@@ -79,7 +79,7 @@ public final class SlowLog {
     }
   }
 
-  /** The newest entries, at most so many; all of them for -1. */
+  /** The newest entries, up to the given count; all of them for -1. */
   public synchronized List<Entry> latest(long count) {
     return entries.stream().limit(count < 0 ? Long.MAX_VALUE : count).toList();
   }

@@ -7,7 +7,7 @@ interface ChangeFeed extends Closeable {
   /** Starts the feed. Marks all keys as changed once later changes are certain to be noticed. */
   void start();
 
-  /** Why the server does not allow this; empty while it does. */
+  /** Why the server refuses the feed; empty if it does not. */
   String refusal();
 
   /** Whether no change is ever missed. */

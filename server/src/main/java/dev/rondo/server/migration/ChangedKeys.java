@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * More of them than fit the memory are remembered as "everything". Thread-safe.
  */
 final class ChangedKeys {
-  /** What a key takes in memory besides its bytes. */
+  /** The memory overhead per key. */
   private static final int KEY_OVERHEAD_BYTES = 120;
 
   private final long maxBytes;
@@ -83,7 +83,7 @@ final class ChangedKeys {
     }
   }
 
-  /** Whether everything has changed; forgets that. */
+  /** Returns and clears the flag that any key may have changed. */
   boolean takeEverything() {
     lock.lock();
     try {
@@ -95,7 +95,7 @@ final class ChangedKeys {
     }
   }
 
-  /** Whether the libraries of functions have changed; forgets that. */
+  /** Returns and clears the flag that the function libraries have changed. */
   boolean takeFunctions() {
     lock.lock();
     try {
@@ -108,7 +108,8 @@ final class ChangedKeys {
   }
 
   /**
-   * The first keys, which are forgotten. Copy them after this call: a later change is added anew.
+   * Removes and returns the oldest keys. Copy them after this call, so that a later change adds
+   * them again.
    */
   List<Key> take(int most) {
     lock.lock();
@@ -157,7 +158,7 @@ final class ChangedKeys {
     }
   }
 
-  /** Whether the keys take half of the memory that they may take. */
+  /** Whether the keys use half of the memory limit. */
   boolean isHalfFull() {
     lock.lock();
     try {

@@ -21,9 +21,9 @@ record ClusterMaster(ServerAddress address, BitSet slots) {
   }
 
   /**
-   * Asks one of them for all.
+   * Queries one node for all masters of its cluster.
    *
-   * @param asked the one that the connection leads to
+   * @param asked the address of the connected node
    * @throws IOException when slots have no master
    */
   static List<ClusterMaster> all(RespConnection connection, ServerAddress asked)

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys in a command of a server, by what its COMMAND says: so commands of newer versions,
- * of modules, and renamed ones are known, too. Not thread-safe.
+ * Finds a command's keys using the server's COMMAND reply, which also covers newer, renamed and
+ * module commands. Not thread-safe.
  */
 final class CommandKeys implements Closeable {
   private final Map<String, Row> rows = new HashMap<>();
@@ -59,7 +59,7 @@ final class CommandKeys implements Closeable {
             (int) parts.get(5).number(),
             flags.contains("write"),
             flags.contains("movablekeys")));
-    // since Redis 7.0: the commands that this one is made of, named "xgroup|create"
+    // since Redis 7.0: subcommands, with names like "xgroup|create"
     if (parts.size() > 9) {
       for (Reply part : parts.get(9).items()) {
         add(part.items());

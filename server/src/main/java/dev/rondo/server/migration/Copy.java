@@ -17,7 +17,7 @@ interface Copy {
    */
   List<Key> run() throws IOException, InterruptedException;
 
-  /** Lets it end as soon as the target has everything. */
+  /** Ends the copy once the target has caught up. */
   void finish();
 
   /** The current progress. */

@@ -16,7 +16,7 @@ final class Counts {
     this.phase = phase;
   }
 
-  /** Begins a phase that has to deal with so much. */
+  /** Begins a phase with the given amount of work. */
   void begin(Phase next, long size) {
     phase = next;
     done.set(0);
@@ -27,7 +27,7 @@ final class Counts {
     return phase;
   }
 
-  /** The present phase has dealt with more. */
+  /** Records progress in the current phase. */
   void done(long more) {
     done.addAndGet(more);
   }

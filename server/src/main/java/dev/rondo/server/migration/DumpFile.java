@@ -45,12 +45,12 @@ final class DumpFile {
   /** Since this version a checksum follows the last byte. */
   private static final int FIRST_WITH_CHECKSUM = 5;
 
-  /** That of Redis 7.4 to 8.4. */
+  /** The RDB version of Redis 7.4 to 8.4. */
   private static final int NEWEST_REDIS_VERSION = 12;
 
   private static final int VALKEY_9_VERSION = 80;
 
-  /** The type of hashes with fields that expire there. */
+  /** Valkey's type byte for hashes with expiring fields. */
   private static final int HASH_OF_VALKEY = 22;
 
   private static final int END = 0xff;
@@ -217,7 +217,7 @@ final class DumpFile {
     };
   }
 
-  /** Makes payloads, also of what Valkey 9 writes and the library does not know. */
+  /** Creates payloads, including for Valkey 9 types that the library does not support. */
   private final class Visitor extends DumpRdbVisitor {
     Visitor(RedisRdbReplicator reader) {
       super(reader);
@@ -233,7 +233,7 @@ final class DumpFile {
       return DumpFile.this.version;
     }
 
-    /** Reads hashes with expiring fields by the method for Redis's. */
+    /** Reads Valkey's hashes with expiring fields through the method for Redis's type. */
     @Override
     public int applyType(RedisInputStream in) throws IOException {
       int type = super.applyType(in);

@@ -57,7 +57,7 @@ final class EventFeed implements ChangeFeed {
     try {
       setting = connection.call("CONFIG", "GET", "notify-keyspace-events").items();
     } catch (ServerErrorException managed) {
-      // the service may send them all the same
+      // the service may still send events
       return;
     }
     String kinds = setting.size() < 2 ? "" : setting.get(1).toString();
@@ -92,7 +92,7 @@ final class EventFeed implements ChangeFeed {
     return false;
   }
 
-  /** Not known; so everything is compared at the end. */
+  /** Events cannot confirm this, so all keys are compared at the end. */
   @Override
   public boolean hasReached(ServerInfo then) {
     return true;

@@ -61,7 +61,7 @@ final class FileCopy implements Copy {
         batch.clear();
         batchBytes = 0;
         retries.afterFailure(e, counts);
-        // what was written by now is compared, and not written again
+        // keys written so far are compared instead of written again
         writesAll = false;
       }
     }
@@ -146,7 +146,7 @@ final class FileCopy implements Copy {
         .toList();
   }
 
-  /** A file ends by itself. */
+  /** Does nothing: the copy ends at the end of the file. */
   @Override
   public void finish() {}
 

@@ -13,7 +13,7 @@ final class Functions {
   /**
    * Copies all libraries.
    *
-   * @param keepsOthers whether libraries stay that the source does not have
+   * @param keepsOthers whether to keep libraries that the source does not have
    */
   static void copy(Server source, Server target, boolean keepsOthers, Problems problems)
       throws IOException {

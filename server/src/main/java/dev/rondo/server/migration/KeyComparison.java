@@ -26,14 +26,14 @@ final class KeyComparison {
   private final long toleranceMillis;
 
   /**
-   * What is compared of a key.
+   * The properties of a key that are compared.
    *
    * @param digest of its value
    */
   record Seen(long digest, long expireAtMillis) {}
 
   /**
-   * @param rdbVersion the lower one of both servers; what it does not have is not compared
+   * @param rdbVersion the lower of the two servers' versions; newer features are not compared
    * @param isExact whether both sides report expiries exactly
    */
   KeyComparison(Server target, int rdbVersion, boolean isExact) {
@@ -43,7 +43,7 @@ final class KeyComparison {
     this.toleranceMillis = isExact ? 0 : INEXACT_MILLIS;
   }
 
-  /** What is compared of a value; null for a key that does not exist. */
+  /** The digest and expiry to compare; null for a key that does not exist. */
   @Nullable Seen see(byte @Nullable [] payload, long expireAtMillis) {
     return payload == null ? null : new Seen(digest(payload), expireAtMillis);
   }
@@ -54,7 +54,7 @@ final class KeyComparison {
       boolean isSame = common == payloads || value instanceof RestoredValue.StringValue;
       return ValueDigest.of(isSame ? value : payloads.restore(common.dump(value)));
     } catch (BadPayloadException | UnsupportedRdbTypeException e) {
-      // only equal to itself
+      // matches only a byte-identical payload
       return Arrays.hashCode(payload);
     }
   }

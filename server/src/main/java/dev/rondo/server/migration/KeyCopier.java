@@ -46,9 +46,9 @@ final class KeyCopier {
   }
 
   /**
-   * Gives keys the values and expiries in the target that they have in the source, or deletes them.
+   * Copies values and expiries to the target, and deletes keys that the source does not have.
    *
-   * @return those that the target does not take just now; {@link #delay} says why
+   * @return keys that the target temporarily rejects; {@link #delay} says why
    */
   List<Key> copy(List<Key> keys) throws IOException, InterruptedException {
     long read = reader.read(keys, writer::write);

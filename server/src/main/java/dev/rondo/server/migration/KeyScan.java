@@ -26,7 +26,7 @@ final class KeyScan {
     this.databases = databases;
   }
 
-  /** Whether all keys were given. */
+  /** Whether the scan is complete. */
   boolean isDone(Server server) {
     return databases.isEmpty() || connection == server.connections().size();
   }
@@ -46,9 +46,9 @@ final class KeyScan {
   }
 
   /**
-   * Some keys.
+   * A page of keys.
    *
-   * @param next the cursor behind them
+   * @param next the cursor of the next page
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Page(List<Key> keys, byte[] next) {}

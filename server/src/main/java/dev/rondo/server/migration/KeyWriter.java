@@ -138,7 +138,7 @@ final class KeyWriter {
   /**
    * Waits until everything that was sent is answered.
    *
-   * @return keys that the target does not take just now
+   * @return keys that the target temporarily rejects
    */
   List<Key> settle() throws IOException {
     receive();
@@ -165,7 +165,7 @@ final class KeyWriter {
     unanswered.clear();
   }
 
-  /** Why the target does not take keys just now. */
+  /** Why the target temporarily rejects keys. */
   ServerErrorException delay() {
     return new ServerErrorException(delay);
   }

@@ -25,13 +25,13 @@ final class LiveCopy implements Copy {
   private static final int MAX_CHANGED_KEYS = 1_000;
   private static final long IDLE_MILLIS = 100;
 
-  /** How often a key may end the connection before it is left out. */
+  /** How often a key may break the connection before it is skipped. */
   private static final int MAX_FAILURES = 3;
 
   /** How often keys that differ are copied again before they count as different. */
   private static final int MAX_ROUNDS = 10;
 
-  /** What changed keys may take in memory, once while they wait and once until the end. */
+  /** The memory limit for each set of changed keys: those to copy, and those to compare. */
   private static final long MAX_CHANGED_BYTES = 32 << 20;
 
   private final Job job;
@@ -50,7 +50,7 @@ final class LiveCopy implements Copy {
 
   private int failuresOfSuspect;
 
-  /** Keys that ended the connection each time. They are left out until they change. */
+  /** Keys that broke the connection on every attempt. They are skipped until they change. */
   private final Set<Key> leftOut = new HashSet<>();
 
   private String runId = "";
@@ -70,7 +70,7 @@ final class LiveCopy implements Copy {
    *
    * @param target any node of it
    * @param databases the only ones to copy; empty for all
-   * @param keepsForeignKeys whether keys stay that the source does not have
+   * @param keepsForeignKeys whether to keep keys that the source does not have
    * @param targetIsEmpty whether the target had no keys at the beginning
    * @param copiesFunctions whether this part copies the libraries of functions
    * @param retryLimitMillis how long an unreachable server is waited for
@@ -86,7 +86,7 @@ final class LiveCopy implements Copy {
       Problems problems,
       InstantSource clock) {}
 
-  /** Where the walk over all keys is: first those of the source, then those of the target. */
+  /** The position of the full scan: first the source's keys, then the target's. */
   private static final class Walk {
     @Nullable KeyScan ofSource;
     @Nullable KeyScan ofTarget;
@@ -197,7 +197,7 @@ final class LiveCopy implements Copy {
     }
     runId = now;
     String target = to.info().runId();
-    // a first copy is compared as a whole in any case
+    // the initial copy is always followed by a full comparison
     if (!runIdOfTarget.isEmpty()
         && !runIdOfTarget.equals(target)
         && counts.phase() != Phase.COPYING) {
@@ -243,7 +243,7 @@ final class LiveCopy implements Copy {
     }
   }
 
-  /** Begins to go through all keys. */
+  /** Starts a full scan. */
   private void begin(KeyCopier copier) throws IOException {
     List<Integer> databases = databasesOf(copier.source());
     walk.compares = !targetIsEmpty;
@@ -383,10 +383,10 @@ final class LiveCopy implements Copy {
   }
 
   /**
-   * Leaves few keys to compare at the end, when the application waits. Those that differ have
-   * changed again meanwhile, so they will be copied and are compared later.
+   * Compares keys early, so that few remain at the end, when the application is waiting. Keys that
+   * differ have changed again, so they are copied and compared later.
    *
-   * @param hasTime otherwise this waits until memory gets scarce: keys may change again
+   * @param hasTime if false, compares only when memory runs low, because keys may change again
    */
   private void compareSome(KeyCopier copier, boolean hasTime)
       throws IOException, InterruptedException {

@@ -30,12 +30,12 @@ public final class Migration {
   private final List<CompletableFuture<List<Key>>> ends = new ArrayList<>();
 
   /**
-   * What the user decides.
+   * The user's options.
    *
    * @param databases the only ones to copy; empty for all
    * @param replace whether the target may have other keys, which stay
    * @param retryLimitMillis how long an unreachable server is waited for
-   * @param pace makes the limit of the bandwidth, one for each server that is copied
+   * @param pace creates a bandwidth limiter, one for each server that is copied
    */
   public record Options(
       List<Integer> databases, boolean replace, long retryLimitMillis, Supplier<Pace> pace) {}
@@ -190,12 +190,12 @@ public final class Migration {
     }
   }
 
-  /** Lets it end as soon as the target has everything. Until then it follows the source. */
+  /** Ends the migration once the target has caught up. Until then it follows the source. */
   public void finish() {
     copies.forEach(Copy::finish);
   }
 
-  /** How far all parts are. */
+  /** The combined progress of all parts. */
   public Progress progress() {
     return copies.stream().map(Copy::progress).reduce(Progress::and).orElseThrow();
   }
@@ -213,7 +213,7 @@ public final class Migration {
   /**
    * Waits for the end.
    *
-   * @return whether it has come within this time
+   * @return whether the migration ended before the timeout
    * @throws IOException when a part has failed
    */
   public boolean await(long millis) throws IOException, InterruptedException {

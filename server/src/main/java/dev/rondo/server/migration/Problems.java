@@ -4,7 +4,7 @@ import dev.rondo.storage.key.Key;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Keys that are not in the target as they are in the source, with reasons. Thread-safe. */
+/** Keys that could not be copied exactly, with reasons. Thread-safe. */
 public final class Problems {
   /** How many are named; the others are only counted. */
   private static final int MAX_NAMED = 10_000;
@@ -13,12 +13,12 @@ public final class Problems {
   private final Map<String, String> reduced = new TreeMap<>();
   private long unnamed;
 
-  /** The target does not take a key. */
+  /** Records that the target rejected a key. */
   synchronized void refused(Key key, String reason) {
     add(refused, key.toString(), reason);
   }
 
-  /** The target took a key without a part of it. */
+  /** Records that a key was only partly copied. */
   synchronized void reduced(Key key, String missing) {
     add(reduced, key.toString(), missing);
   }
@@ -36,7 +36,7 @@ public final class Problems {
     }
   }
 
-  /** A key is copied anew, or deleted. */
+  /** Clears a key's problems when it is copied again or deleted. */
   synchronized void forget(Key key) {
     if (!refused.isEmpty() || !reduced.isEmpty()) {
       refused.remove(key.toString());
@@ -53,12 +53,12 @@ public final class Problems {
     return new TreeMap<>(refused);
   }
 
-  /** Keys that were copied without a part of them, with what is missing. */
+  /** Partly copied keys, each with the part that is missing. */
   public synchronized Map<String, String> reduced() {
     return new TreeMap<>(reduced);
   }
 
-  /** How many more there are of both kinds. */
+  /** The number of further rejected or partly copied keys that are not listed. */
   public synchronized long unnamed() {
     return unnamed;
   }

@@ -25,7 +25,7 @@ public record Progress(
     ENDED
   }
 
-  /** Both together. */
+  /** Combines the progress of two copies. */
   Progress and(Progress other) {
     return new Progress(
         phase.compareTo(other.phase) < 0 ? phase : other.phase,

@@ -68,7 +68,7 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
     Configuration configuration =
         Configuration.defaultSetting()
             .setConnectionTimeout(server.timeoutMillis())
-            .setRetries(0) // repeatedly
+            .setRetries(0) // retry indefinitely
             .setRetryTimeInterval(RETRY_MILLIS)
             .setUseDefaultExceptionListener(false)
             // since Redis 7.0: a snapshot without keys
@@ -166,7 +166,7 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
     }
   }
 
-  /** Whether a ring of bytes that begins at {@code from} is the mark. */
+  /** Whether the ring buffer, read starting at {@code from}, equals the mark. */
   private static boolean endsWith(byte[] mark, byte[] ring, int from) {
     for (int i = 0; i < mark.length; i++) {
       if (ring[(from + i) % mark.length] != mark[i]) {

@@ -44,7 +44,7 @@ sealed interface Reply {
     return this;
   }
 
-  /** The number that this is. */
+  /** This reply as an integer. */
   default long number() throws IOException {
     if (orThrow() instanceof Whole whole) {
       return whole.value();
@@ -52,7 +52,7 @@ sealed interface Reply {
     throw unexpected();
   }
 
-  /** The elements of the array that this is. */
+  /** The elements of this array reply. */
   default List<Reply> items() throws IOException {
     if (orThrow() instanceof Items items) {
       return items.values();
@@ -60,7 +60,7 @@ sealed interface Reply {
     throw unexpected();
   }
 
-  /** The bytes of the string that this is. */
+  /** The bytes of this string reply. */
   default byte[] bytes() throws IOException {
     if (orThrow() instanceof Text text) {
       return text.bytes();

@@ -79,7 +79,7 @@ final class RespConnection implements Closeable {
     }
   }
 
-  /** As the other, for words that are text. */
+  /** Queues a request whose arguments are strings, encoded in UTF-8. */
   void send(String... words) throws IOException {
     byte[][] bytes = new byte[words.length][];
     for (int i = 0; i < words.length; i++) {
@@ -198,7 +198,7 @@ final class RespConnection implements Closeable {
     return new IOException(address + ": this is not an answer in Redis's protocol");
   }
 
-  /** Waits for answers without a limit from now on. */
+  /** Disables the read timeout. */
   void waitForever() throws IOException {
     socket.setSoTimeout(0);
   }
@@ -208,7 +208,7 @@ final class RespConnection implements Closeable {
     try {
       socket.close();
     } catch (IOException e) {
-      // it is of no use any more
+      // the connection is discarded anyway
       LOG.debug("{}: {}", address, e.getMessage());
     }
   }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * connection. Any node of Rondo serves any key. Not thread-safe.
  */
 final class Server implements Closeable {
-  /** Keys are named with a byte for the database. */
+  /** A key stores its database number in one byte. */
   private static final int MAX_DATABASES = 256;
 
   private final ServerInfo info;
@@ -26,7 +26,7 @@ final class Server implements Closeable {
     this.connections = connections;
   }
 
-  /** Connects to a server alone. */
+  /** Connects to this server only, ignoring other cluster nodes. */
   static Server open(ServerAddress address) throws IOException {
     RespConnection connection = RespConnection.open(address);
     try {

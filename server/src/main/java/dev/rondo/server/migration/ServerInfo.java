@@ -10,7 +10,7 @@ import java.util.Map;
  * @param fields all lines of the default sections
  */
 record ServerInfo(Map<String, String> fields) {
-  /** More than any version: Rondo's RESTORE decides by the type of a value. */
+  /** Higher than any RDB version, because Rondo's RESTORE checks only the type of a value. */
   private static final int ANY_RDB_VERSION = Integer.MAX_VALUE;
 
   private static final int VALKEY_9_RDB_VERSION = 80;
@@ -34,7 +34,7 @@ record ServerInfo(Map<String, String> fields) {
     return fields.containsKey("rondo_version");
   }
 
-  /** Whether keys are spread over masters that each answer for their own ones only. */
+  /** Whether keys are sharded across masters that each serve only their own keys. */
   boolean isRedisCluster() {
     return !isRondo() && text("cluster_enabled").equals("1");
   }
@@ -71,7 +71,7 @@ record ServerInfo(Map<String, String> fields) {
     }
   }
 
-  /** The newest payloads that RESTORE takes there. */
+  /** The highest RDB version that the server's RESTORE accepts. */
   int rdbVersion() {
     if (isRondo()) {
       return ANY_RDB_VERSION;

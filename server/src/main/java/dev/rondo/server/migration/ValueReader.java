@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ValueReader {
   private static final int MAX_ASKED_KEYS = 250;
 
-  /** What answers to the requests on their way may take in the server's memory, about. */
+  /** The approximate limit on server memory used by replies to in-flight requests. */
   private static final long ASKED_BYTES = 16 << 20;
 
   /**

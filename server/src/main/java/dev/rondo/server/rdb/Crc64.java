@@ -22,15 +22,15 @@ public final class Crc64 {
 
   private Crc64() {}
 
-  /** The check of {@code length} bytes from {@code from} on. */
+  /** The checksum of {@code length} bytes starting at {@code from}. */
   static long of(byte[] bytes, int from, int length) {
     return continued(0, bytes, from, length);
   }
 
   /**
-   * The check of earlier bytes and these together.
+   * Continues a checksum with more bytes.
    *
-   * @param before the check of the earlier bytes, 0 for none
+   * @param before the checksum of the earlier bytes, 0 for none
    */
   public static long continued(long before, byte[] bytes, int from, int length) {
     int end = from + length;

@@ -34,7 +34,7 @@ final class Lzf {
   /** Length codes from here on are followed by a byte that adds to them. */
   private static final int LONG_COPY = 7;
 
-  /** The most bytes one compressed byte can stand for: the longest copy takes three. */
+  /** The maximum output per compressed byte: the longest copy is encoded in three bytes. */
   static final int MAX_EXPANSION = MAX_COPY / 3;
 
   /** Making a table of 256 KB for each short string would take longer than to compress it. */
@@ -54,7 +54,7 @@ final class Lzf {
   }
 
   /**
-   * Restores what was compressed.
+   * Decompresses a string.
    *
    * @param from first compressed byte
    * @param to index after the last one
@@ -106,16 +106,16 @@ final class Lzf {
     }
   }
 
-  /** By hash of three bytes, where they were seen last. Not thread-safe. */
+  /** Maps the hash of three bytes to their last position. Not thread-safe. */
   private static final class Positions {
     private final int[] lastSeen = new int[1 << HASH_BITS];
 
-    /** What is added to each position. Entries up to it are those of earlier strings. */
+    /** The offset added to each position. Entries up to this value belong to earlier strings. */
     private int base;
 
     private int length;
 
-    /** Forgets all positions, for a string of so many bytes. */
+    /** Resets the table for a string of the given length. */
     void clear(int nextLength) {
       if (base > Integer.MAX_VALUE - length - nextLength) {
         Arrays.fill(lastSeen, 0);
@@ -184,7 +184,7 @@ final class Lzf {
           && input[seen + 2] == input[at + 2];
     }
 
-    /** Writes a copy of what stands at {@code seen}; returns whether there was room. */
+    /** Writes a back-reference to position {@code seen}; returns whether there was room. */
     private boolean copy(int seen) {
       endLiterals();
       if (size + 4 >= output.length) {

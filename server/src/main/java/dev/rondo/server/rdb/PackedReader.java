@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads the strings packed into one that small collections are: listpack, ziplist, zipmap and
- * intset. The bytes are not trusted: whatever does not parse raises {@link BadPayloadException}.
- * Integers are read as the texts they stand for. For one thread.
+ * Reads the compact encodings of small collections: listpack, ziplist, zipmap and intset. The bytes
+ * are not trusted: whatever does not parse raises {@link BadPayloadException}. Integers are read as
+ * the texts they stand for. For one thread.
  *
  * <pre>
  * listpack  bytes(4) elements(2) element... ff
@@ -36,7 +36,7 @@ final class PackedReader {
   private static final int LISTPACK_HEADER_BYTES = 6;
   private static final int ZIPLIST_HEADER_BYTES = 10;
 
-  /** The number of elements of a listpack or ziplist that has more than fit the header. */
+  /** The count in a listpack or ziplist header when the real count is too large for it. */
   private static final int UNKNOWN_COUNT = 0xffff;
 
   private static final int LONG_PREVIOUS = 0xfe;
@@ -156,7 +156,7 @@ final class PackedReader {
     };
   }
 
-  /** How many bytes the length behind a listpack's element takes, by Redis's own bounds. */
+  /** The size of the length field after a listpack element, using Redis's thresholds. */
   static int backLengthBytes(int length) {
     if (length <= 127) {
       return 1;

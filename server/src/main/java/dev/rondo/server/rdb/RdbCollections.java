@@ -35,28 +35,28 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class RdbCollections {
-  /** Lengths that stand for scores which are no finite numbers, where scores are texts. */
+  /** Special lengths that encode NaN and the infinities when scores are stored as text. */
   private static final int NAN = 253;
 
   private static final int INFINITY = 254;
   private static final int NEGATIVE_INFINITY = 255;
 
-  /** A container of a list's elements that is one element, and one that is a listpack. */
+  /** The container types of a list: a single element, or a listpack. */
   private static final int PLAIN = 1;
 
   private static final int PACKED = 2;
 
-  /** About what an element takes in memory while it is read, besides its bytes. */
+  /** The approximate memory overhead per element while it is read. */
   private static final int ELEMENT_BYTES = 256;
 
   /**
-   * Payloads may be packed so that a few bytes become an element. So the number of elements is
-   * limited by the memory, in which DUMP has made the payload, too.
+   * A few payload bytes can expand to a whole element, so the element count is limited by the heap
+   * size. DUMP had to build the payload in that much memory, too.
    */
   private static final long MAX_ELEMENTS =
       Math.max(2_000_000, Runtime.getRuntime().maxMemory() / ELEMENT_BYTES);
 
-  /** Elements or containers of a part; a container has up to some thousand elements. */
+  /** Elements or containers per part; a container has up to a few thousand elements. */
   private static final int PART_ITEMS = 8;
 
   private RdbCollections() {}
@@ -74,8 +74,8 @@ final class RdbCollections {
   }
 
   /**
-   * As {@link #read}, in small collections of the same type. Elements of different ones are not
-   * compared.
+   * As {@link #read}, but yields small collections of the same type. Duplicates across parts are
+   * not detected.
    */
   static void readInParts(int type, RdbReader from, Consumer<RestoredValue> parts) {
     LongFunction<RestoredValue> next = counted(type, from);
@@ -89,8 +89,8 @@ final class RdbCollections {
   }
 
   /**
-   * For a type with a count of elements or containers: reads up to that count, and returns a reader
-   * of some of them.
+   * For a type that starts with a count of elements or containers: returns a function that reads a
+   * given number of them. Null for other types.
    */
   private static @Nullable LongFunction<RestoredValue> counted(int type, RdbReader from) {
     return switch (type) {
@@ -189,7 +189,7 @@ final class RdbCollections {
     return strings;
   }
 
-  /** A number of things, each of which takes at least a byte. */
+  /** Reads a count of items, each of which takes at least one byte. */
   private static long count(RdbReader from) {
     long count = from.readLength();
     if (count < 0 || count > from.remaining()) {

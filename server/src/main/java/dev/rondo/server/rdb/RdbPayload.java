@@ -22,7 +22,7 @@ public final class RdbPayload {
   /** The RDB version of Redis 7.4, the first with hashes whose fields expire. */
   public static final int REDIS_7_4_VERSION = 12;
 
-  /** The first versions with other forms that are written. */
+  /** The RDB versions that introduced the other encodings written here. */
   private static final int SINCE_REDIS_2_6 = 6;
 
   private static final int SINCE_REDIS_4_0 = 8;
@@ -37,7 +37,7 @@ public final class RdbPayload {
   private static final int CRC_BYTES = 8;
   private static final int FOOTER_BYTES = VERSION_BYTES + CRC_BYTES;
 
-  /** What the buffer for a collection begins with; it grows. */
+  /** The initial buffer size for a collection. */
   private static final int COLLECTION_BYTES = 256;
 
   /** Type byte and the longest length. */
@@ -48,8 +48,8 @@ public final class RdbPayload {
   private final int version;
 
   /**
-   * Writes each value in the lowest version that has its type: a server only restores versions up
-   * to its own, so the oldest ones take it, too.
+   * Writes each value in the lowest RDB version that supports its type, because a server rejects
+   * versions newer than its own.
    */
   public RdbPayload() {
     this.version = LOWEST;
@@ -144,7 +144,7 @@ public final class RdbPayload {
     return version == LOWEST || version >= formOfVersion;
   }
 
-  /** What was written, with the footer that payloads end with. */
+  /** The written bytes, followed by the payload footer. */
   static byte[] withFooter(RdbWriter writer, int version) {
     return withFooter(writer, version, 0);
   }
@@ -162,17 +162,17 @@ public final class RdbPayload {
   }
 
   /**
-   * Reads a payload of any version that a known server writes: the value's type decides whether it
-   * is supported. Bytes between the value and the footer are ignored, as Redis does. A checksum of
-   * 0, which switches the check off in RDB files, does not in payloads. Kinds of damage that Redis
-   * lets pass under a right checksum are refused: a value that runs into the footer, and a
-   * compressed string that claims to be empty; and so are small collections in which something
-   * comes twice or whose parts do not fit together, which Redis takes unless payload sanitizing is
-   * on.
+   * Reads a payload of any known RDB version; support depends only on the value's type. As in
+   * Redis, bytes between the value and the footer are ignored. Unlike in RDB files, a checksum of 0
+   * does not disable the check.
+   *
+   * <p>Some corruption that Redis accepts with a valid checksum is rejected: a value that extends
+   * into the footer, and a compressed string of length 0. Small collections with duplicates or
+   * inconsistent parts are rejected too; Redis accepts them unless payload sanitizing is on.
    *
    * @throws BadPayloadException "ERR DUMP payload version or checksum are wrong" when there is no
-   *     footer, or its checksum is not that of the payload; "ERR Bad data format" when what stands
-   *     before the footer is no value
+   *     footer, or its checksum is not that of the payload; "ERR Bad data format" when the body is
+   *     not a valid value
    * @throws UnsupportedRdbTypeException for a value of another type; its content has not been
    *     looked at
    */
@@ -196,9 +196,9 @@ public final class RdbPayload {
   }
 
   /**
-   * As {@link #restore}, for a {@linkplain #isCollection collection} of any size: passes small
-   * collections, in their order. The caller must check that there is one, and that no element
-   * occurs in two.
+   * As {@link #restore}, for a {@linkplain #isCollection collection} of any size: yields it in
+   * small parts, in order. The caller must check that there is at least one part, and that no
+   * element occurs in two parts.
    */
   public void restoreInParts(byte[] payload, Consumer<RestoredValue> parts) {
     RdbReader reader = checked(payload);
@@ -211,7 +211,7 @@ public final class RdbPayload {
   }
 
   /**
-   * What stands before a payload's footer.
+   * The body of a payload, without the footer.
    *
    * @throws BadPayloadException when the footer is not right
    */

@@ -28,10 +28,7 @@ final class RdbReader {
   private final int end;
   private int at;
 
-  /**
-   * How a string is written other than byte by byte. The integers are little-endian, and take 1 <<
-   * encoding bytes.
-   */
+  /** Special string encodings. Integers are little-endian and take {@code 1 << encoding} bytes. */
   static final class Encoding {
     static final int INT8 = 0;
     static final int INT16 = 1;
@@ -53,7 +50,9 @@ final class RdbReader {
     return bytes[at++] & 0xff;
   }
 
-  /** Reads a length. Where an encoding stands, its number is the length, as in Redis. */
+  /**
+   * Reads a length. For a special string encoding, returns the encoding's number, as Redis does.
+   */
   long readLength() {
     return readLength(readByte());
   }
@@ -115,7 +114,7 @@ final class RdbReader {
     return string;
   }
 
-  /** Reads so many bytes. */
+  /** Reads the given number of bytes. */
   byte[] readBytes(long length) {
     int checked = need(length);
     byte[] read = Arrays.copyOfRange(bytes, at, at + checked);
@@ -144,8 +143,8 @@ final class RdbReader {
   }
 
   /**
-   * Returns {@code count} as an int, known to be left. A 64-bit length may be negative here: it is
-   * too large as well.
+   * Checks that {@code count} bytes remain, and returns it as an int. A negative count is an
+   * unsigned 64-bit length that is too large.
    */
   private int need(long count) {
     if (count < 0 || count > end - at) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads streams in the RDB format of Redis 5, 7.0 and 7.2, and of 8.6, where more follows.
+ * Reads streams in the RDB format of Redis 5, 7.0 and 7.2, and of 8.6, which adds fields.
  *
  * <pre>
  * blocks, and for each: id(string of 16 bytes, big-endian) listpack(string)
@@ -36,12 +36,12 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>Numbers are lengths unless said otherwise, ids two of them; fixed bytes are little-endian
- * outside of ids. In a listpack {@code millis} and {@code sequence} are what the entry's id is
- * above the block's, flag 1 says that it was deleted, flag 2 that its fields are the block's, and
- * {@code elements} how many there are before it.
+ * outside of ids. In a listpack {@code millis} and {@code sequence} are offsets from the block's
+ * id, flag 1 marks a deleted entry, flag 2 says its fields are the block's, and {@code elements}
+ * how many there are before it.
  */
 final class RdbStreamReader {
-  /** The flag of an entry with the fields that stand at the beginning of its block. */
+  /** Marks an entry whose field names are those in its block's header. */
   static final int SAME_FIELDS = 2;
 
   private static final int IS_DELETED = 1;
@@ -55,15 +55,15 @@ final class RdbStreamReader {
   private StreamId highest = StreamId.MIN;
 
   /**
-   * @param type which of the forms it is
-   * @param from stands after the type
+   * @param type the RDB type byte
+   * @param from positioned after the type byte
    */
   RdbStreamReader(int type, RdbReader from) {
     this.type = type;
     this.from = from;
   }
 
-  /** How many elements an entry with so many fields takes in a listpack, this number left out. */
+  /** The number of listpack elements of an entry, excluding its trailing element count. */
   static int elementsOf(int fields, boolean same) {
     return same ? fields + FIXED_ELEMENTS : 2 * fields + FIXED_ELEMENTS + 1;
   }
@@ -71,15 +71,15 @@ final class RdbStreamReader {
   /**
    * Reads the stream.
    *
-   * @throws BadPayloadException for bytes that are none
+   * @throws BadPayloadException if the bytes are not a valid stream
    */
   StreamValue read() {
     return read(() -> {});
   }
 
   /**
-   * As {@link #read()}: one stream for the entries of each block, and at last one with only figures
-   * and groups.
+   * As {@link #read()}, but yields one part per block of entries, then a final part with only
+   * metadata and groups.
    */
   void readInParts(Consumer<RestoredValue> parts) {
     parts.accept(
@@ -226,7 +226,7 @@ final class RdbStreamReader {
         name, new StreamGroup(lastId, entriesRead), List.copyOf(pending.entrySet()), consumers);
   }
 
-  /** As many entries as a group has read of a stream from which nothing was deleted. */
+  /** Estimates how many entries a group has read, assuming that none were deleted. */
   private long estimate(StreamFigures figures, StreamId lastId) {
     int order = lastId.compareTo(figures.lastId());
     if (order == 0 || (length == 0 && order < 0)) {
@@ -236,7 +236,7 @@ final class RdbStreamReader {
     return order > 0 || toFirst > 0 ? StreamGroup.UNKNOWN : toFirst + 1L;
   }
 
-  /** Reads consumers, and gives them what is theirs. */
+  /** Reads the consumers and assigns their pending entries to them. */
   private List<Map.Entry<byte[], StreamConsumer>> readConsumers(
       Map<StreamId, StreamDelivery> pending) {
     TreeMap<byte[], StreamConsumer> consumers = new TreeMap<>(Arrays::compareUnsigned);
@@ -259,7 +259,7 @@ final class RdbStreamReader {
     return List.copyOf(consumers.entrySet());
   }
 
-  /** A number of things, each of which takes at least a byte. */
+  /** Reads a count of items, each of which takes at least one byte. */
   private long count() {
     long count = from.readLength();
     require(count >= 0 && count <= from.remaining());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes streams as Redis 7.0 or 5 does: entries in blocks, each a listpack under the id of its
- * first entry, then figures and groups. {@link RdbStreamReader} has the format.
+ * first entry, then metadata and groups. {@link RdbStreamReader} has the format.
  */
 final class RdbStreamWriter {
   /** Redis begins another block at these sizes unless it is configured otherwise. */
@@ -26,7 +26,7 @@ final class RdbStreamWriter {
 
   private static final int MAX_BLOCK_BYTES = 4096;
 
-  /** What the number of entries takes in a block. */
+  /** The size of a block's entry count. */
   private static final int COUNT_BYTES = 2;
 
   private RdbStreamWriter() {}
@@ -34,7 +34,7 @@ final class RdbStreamWriter {
   /**
    * The type byte and the stream.
    *
-   * @param figures whether to write it as Redis 7.0, with all figures, or as Redis 5
+   * @param figures whether to write it as Redis 7.0, with all metadata, or as Redis 5
    */
   static Stream<Piece> pieces(StreamValue stream, boolean figures) {
     Piece header =
@@ -117,7 +117,7 @@ final class RdbStreamWriter {
     return block;
   }
 
-  /** Entries in one listpack: the first one's id and fields stand for what others share. */
+  /** Entries in one listpack, encoded relative to the first entry's id and field names. */
   private static final class Block implements Piece {
     private static final int DELETED = 0;
     private static final int END_OF_MASTER = 0;

@@ -34,7 +34,7 @@ final class RdbType {
   /** A stream in listpacks; as Redis 5 writes it. */
   static final int STREAM_1 = 15;
 
-  /** As Redis 7.0 writes it: with the figures of the stream. */
+  /** As Redis 7.0 writes it: with additional stream metadata. */
   static final int STREAM_2 = 19;
 
   static final int SET_LISTPACK = 20;
@@ -50,7 +50,7 @@ final class RdbType {
 
   static final int HASH_EXPIRING_LISTPACK = 25;
 
-  /** As Redis 8.6 writes it: figures about producers follow, which only it uses. */
+  /** As Redis 8.6 writes it: followed by producer metadata that only Redis uses. */
   static final int STREAM_4 = 26;
 
   private static final int LAST_BEFORE_GAP = 7;

@@ -97,7 +97,7 @@ final class RdbWriter {
     return Arrays.copyOf(buffer, size);
   }
 
-  /** The check of earlier bytes, 0 for none, continued with those written so far. */
+  /** Continues a checksum (0 at the start) with the bytes written so far. */
   long crc(long earlier) {
     return Crc64.continued(earlier, buffer, 0, size);
   }

@@ -61,7 +61,7 @@ public sealed interface RestoredValue {
   /**
    * A stream.
    *
-   * @param entries in ascending order, each with its fields and their values by turns
+   * @param entries in ascending order, each with alternating fields and values
    */
   record StreamValue(
       List<Map.Entry<StreamId, List<byte[]>>> entries, StreamFigures figures, List<Group> groups)

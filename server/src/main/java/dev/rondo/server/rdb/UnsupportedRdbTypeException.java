@@ -1,6 +1,6 @@
 package dev.rondo.server.rdb;
 
-/** A sound payload of a type of value that is not read here. Carries no stack trace. */
+/** A valid payload with an unsupported value type. Carries no stack trace. */
 public final class UnsupportedRdbTypeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -12,18 +12,15 @@ import dev.rondo.storage.stream.StreamId;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A number of 64 bits that equal values share, however they are encoded, and different ones almost
- * never do. Pure.
- */
+/** A 64-bit hash of a value that does not depend on its encoding. Pure. */
 public final class ValueDigest {
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
   private ValueDigest() {}
 
   /**
-   * The digest of a value. The order of a set's members and of a hash's fields has no influence,
-   * nor has when a stream's consumers were last active, which Redis 7.0 does not store.
+   * The digest of a value. Ignores the order of set members and hash fields. Also ignores the last
+   * active time of stream consumers, which Redis 7.0 does not store.
    */
   public static long of(RestoredValue value) {
     if (value instanceof StringValue string) {

@@ -52,7 +52,7 @@ public final class Execution {
   private final LongPredicate mayUse;
   private final Runnable onPoll;
 
-  // Of the present attempt.
+  // State of the current attempt.
   private final List<Runnable> afterCommit = new ArrayList<>();
   private final List<Runnable> whenDone = new ArrayList<>();
   private final Map<Class<?>, Object> attached = new HashMap<>();
@@ -67,7 +67,7 @@ public final class Execution {
   private boolean applying;
 
   /**
-   * @param mayUse whether an interpreter may take so many bytes
+   * @param mayUse whether an interpreter may use the given number of bytes
    * @param onPoll runs regularly while a script runs, on its thread
    */
   Execution(LongPredicate mayUse, Runnable onPoll) {
@@ -97,7 +97,7 @@ public final class Execution {
     running = null;
   }
 
-  /** What runs; null for nothing. Any thread. */
+  /** The running script or function, or null. May be called on any thread. */
   @Nullable Running running() {
     return running;
   }
@@ -130,7 +130,7 @@ public final class Execution {
   }
 
   /**
-   * To be called before the changes are applied, and with false if they were not.
+   * Call with true before applying the changes, and with false if they were not applied.
    *
    * @throws CommandException when the transaction was cancelled
    */

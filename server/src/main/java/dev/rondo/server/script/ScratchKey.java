@@ -14,11 +14,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A script's copy of one key. All changes of the key are joined into one, so that a script pays for
- * what it changes and not for how often it does. Not thread-safe.
+ * A script's copy of one key. All changes to the key are merged into one, so the cost depends on
+ * how much is changed and not on how often. Not thread-safe.
  */
 final class ScratchKey {
-  /** What a copy takes in memory beside the entry and the key's bytes. */
+  /** The memory overhead of a copy, excluding the entry and the key's bytes. */
   private static final int BYTES = 300;
 
   private final WatchedKeys.@Nullable Version before;
@@ -27,7 +27,7 @@ final class ScratchKey {
   private @Nullable Entry entry;
   private boolean forgotten;
 
-  // The joined change, in the order in which its parts are applied.
+  // The merged change, in the order in which its parts are applied.
   private boolean deleted;
   private Change.@Nullable Effect contents;
   private Change.@Nullable Effect expiry;
@@ -46,7 +46,7 @@ final class ScratchKey {
     held.close();
   }
 
-  /** Gives up the contents of a key that was only read, to save memory. */
+  /** Releases the contents of a key that was only read, to save memory. */
   void forget() {
     if (!isChanged() && entry != null) {
       held.close();
@@ -60,7 +60,9 @@ final class ScratchKey {
     return forgotten;
   }
 
-  /** The contents again; if they are others than before, the script has to run again. */
+  /**
+   * Sets the contents after they were read again. If they have changed, the script must be retried.
+   */
   void remember(StoreTransaction.Held again) {
     held = again;
     entry = again.entry();
@@ -72,7 +74,7 @@ final class ScratchKey {
     return BYTES + (entry == null ? 0 : entry.weightBytes());
   }
 
-  /** What the key holds after the script's changes; null, a tombstone or expired for nothing. */
+  /** The entry after the script's changes; null, a tombstone or expired if the key is absent. */
   @Nullable Entry entry() {
     return entry;
   }
@@ -82,7 +84,7 @@ final class ScratchKey {
     return before != null;
   }
 
-  /** Whether the key is no longer what it was before the script. */
+  /** Whether the key's version has changed since the script read it. */
   boolean isTouched(@Nullable Entry now) {
     return !Objects.equals(before, WatchedKeys.Version.of(now));
   }
@@ -92,7 +94,7 @@ final class ScratchKey {
     return nowMillis > endMillis;
   }
 
-  /** What the changes refer to is gone: the joined change is to be all that the key holds now. */
+  /** Turns the merged change into a full replacement, because the entry it was based on is gone. */
   void replaceAll() {
     Entry last = entry;
     if (isChanged() && last != null) {
@@ -151,7 +153,8 @@ final class ScratchKey {
   }
 
   /**
-   * The contents when they are replaced. An edit of a key of another type, or of none, does that.
+   * Converts an effect into one that replaces the contents, as needed when an edit targets a
+   * missing key or a key of another type.
    */
   private static Change.Effect replacement(Change.Effect effect) {
     if (effect instanceof Change.Edit edit) {
@@ -172,7 +175,7 @@ final class ScratchKey {
     return deleted || contents != null || expiry != null;
   }
 
-  /** Applies the joined change to the key. */
+  /** Applies the merged change to the key. */
   void apply(Key key, Transaction.View view) {
     if (deleted && existed()) {
       update(key, new Change.Delete(), view);

@@ -24,9 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of keys from one moment that can be changed without other clients seeing it; {@link
- * #apply} applies all changes at once. Large collections are kept until it is closed. Further keys
- * are read when they are needed. Costs as much as what is read and written. Not thread-safe.
+ * A private, writable snapshot of keys; {@link #apply} applies all changes at once. Large
+ * collections are retained until it is closed. Further keys are read on demand. The cost is
+ * proportional to the data read and written. Not thread-safe.
  */
 final class ScratchView implements Transaction.View, AutoCloseable {
   /** Reads keys that are not in the copy yet, and waits for them. */
@@ -46,7 +46,7 @@ final class ScratchView implements Transaction.View, AutoCloseable {
 
   private static final int KEY_BYTES = 350;
 
-  /** Contents that were read before are read again if they are still needed. */
+  /** Above this limit, contents read earlier are released, and read again on demand. */
   private static final long MAX_READ_BYTES = 16L << 20;
 
   private final Replica versions;
@@ -65,7 +65,7 @@ final class ScratchView implements Transaction.View, AutoCloseable {
   /** The copies by their real keys. */
   private final Map<Key, ScratchKey> keys = new LinkedHashMap<>();
 
-  /** How many keys each real database has more than when they were read. */
+  /** The net change in the key count of each real database. */
   private final Map<Integer, Long> added = new HashMap<>();
 
   /** Copies that were only read when they were made, the oldest first. */
@@ -139,8 +139,8 @@ final class ScratchView implements Transaction.View, AutoCloseable {
   /**
    * Applies the changes, unless one of the keys has changed since; returns false then.
    *
-   * @param claimed whether clients could not change the keys since, so that one that is gone may
-   *     only have expired: for the script it still exists, as in Redis
+   * @param claimed whether the keys were protected from other writes. A missing key can then only
+   *     have expired, and still exists for the script, as in Redis
    */
   boolean apply(Transaction.View view, boolean claimed) {
     for (Map.Entry<Key, ScratchKey> each : keys.entrySet()) {

@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param sha the SHA-1 of the whole text in hexadecimal digits
  * @param body the whole text
- * @param code the text without a first line that is for the server
+ * @param code the text without its shebang line
  * @param declaresFlags whether there is such a line
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -29,7 +29,7 @@ public final class ScriptCache {
     return script == null ? evaluated.get(lower) : script;
   }
 
-  /** Keeps a script for now. */
+  /** Caches a script that may be evicted later. */
   public synchronized void evaluated(Script script) {
     if (loaded.containsKey(script.sha()) || evaluated.get(script.sha()) != null) {
       return;
@@ -63,7 +63,7 @@ public final class ScriptCache {
     }
   }
 
-  /** Forgets all. */
+  /** Removes all scripts. */
   public synchronized void clear() {
     evaluated.clear();
     loaded.clear();

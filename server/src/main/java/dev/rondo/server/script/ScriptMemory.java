@@ -3,9 +3,9 @@ package dev.rondo.server.script;
 import dev.rondo.server.command.CommandException;
 import java.util.function.LongPredicate;
 
-/** What the changes of one script take of the memory for all of them. Not thread-safe. */
+/** Accounts for one script's changes in the memory pool of all scripts. Not thread-safe. */
 final class ScriptMemory implements AutoCloseable {
-  /** So much is not counted, so that small scripts need no memory that is shared by all. */
+  /** This many bytes are not counted, so that small scripts do not use the shared pool. */
   private static final long FREE_BYTES = 16 << 10;
 
   /** Memory is taken in steps, because it is shared with other threads. */
@@ -16,15 +16,15 @@ final class ScriptMemory implements AutoCloseable {
   private long takenBytes;
 
   /**
-   * @param pool takes so many bytes more, or gives them back if they are negative; returns false,
-   *     and takes nothing, if there is no room
+   * @param pool reserves bytes, or releases them if negative; returns false, and reserves nothing,
+   *     if there is no room
    */
   ScriptMemory(LongPredicate pool) {
     this.pool = pool;
   }
 
   /**
-   * Takes more memory, or less if that is negative.
+   * Reserves memory, or releases it if the amount is negative.
    *
    * @throws CommandException when there is no room
    */
@@ -41,7 +41,7 @@ final class ScriptMemory implements AutoCloseable {
     }
   }
 
-  /** Gives everything back. */
+  /** Releases all reserved memory. */
   @Override
   public void close() {
     boolean unused = pool.test(-takenBytes);

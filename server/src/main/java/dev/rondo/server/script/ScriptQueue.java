@@ -73,7 +73,7 @@ final class ScriptQueue {
         .anyMatch(each -> next(each.getKey(), each.getValue()) != null);
   }
 
-  /** The next task, which runs from now on; null for none. The slots take turns. */
+  /** Returns the next task and marks it as running; null for none. Slots are served round-robin. */
   @Nullable Task next() {
     Task next = null;
     for (Map.Entry<Integer, Deque<Task>> each : waiting.entrySet()) {

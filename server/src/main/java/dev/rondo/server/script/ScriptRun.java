@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One transaction with scripts, with all its attempts; see {@link ScriptTransactions}. */
 final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
-  /** Only writes of other nodes and of older scripts can make an attempt fail that claims keys. */
+  /** An attempt that claims its keys can only conflict with other nodes and older scripts. */
   private static final int MAX_ATTEMPTS = 100;
 
   private static final long MAX_WAIT_SECONDS = 30;
@@ -136,7 +136,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
     }
     view.close();
     if (stop != null && !isOneScript && view.isChanged()) {
-      throw stop.failure(); // the replies of the other commands are of changes that are dropped
+      throw stop.failure(); // the other commands' replies describe changes that are discarded
     }
     succeed(result);
   }

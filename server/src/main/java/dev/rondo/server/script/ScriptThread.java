@@ -28,7 +28,9 @@ public final class ScriptThread {
     this.luaVersion = luaVersion;
   }
 
-  /** Starts a daemon thread, so that one in an endless native call does not keep the process. */
+  /**
+   * Starts a daemon thread, so that an endless native call cannot prevent the process from exiting.
+   */
   void start(ScriptThreads scriptThreads) {
     Thread started = new Thread(null, () -> run(scriptThreads), name, STACK_BYTES);
     started.setDaemon(true);
@@ -54,7 +56,7 @@ public final class ScriptThread {
     }
   }
 
-  /** Whether this thread calls. */
+  /** Whether the caller is running on this thread. */
   boolean isRunningHere() {
     return thread == Thread.currentThread();
   }
@@ -78,7 +80,7 @@ public final class ScriptThread {
     return execution;
   }
 
-  /** The memory of the interpreter when it was last looked at. */
+  /** The interpreter's last measured memory use. */
   long usedBytes() {
     return usedBytes;
   }

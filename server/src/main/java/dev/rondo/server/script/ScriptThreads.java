@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The script threads: a few, and one more for each script that takes long, up to a limit. See
- * {@link ScriptQueue} for what waits for what. Thread-safe.
+ * {@link ScriptQueue} for the scheduling rules. Thread-safe.
  */
 public final class ScriptThreads implements AutoCloseable {
   /** The reply while a script takes too long (Redis command page EVAL). */
@@ -27,7 +27,7 @@ public final class ScriptThreads implements AutoCloseable {
           + " SHUTDOWN NOSAVE command.";
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** From then on a script is slow: others do not wait for its thread. */
+  /** A script that runs longer than this is slow: other scripts do not wait for its thread. */
   private static final long SLOW_NANOS = 20 * NANOS_PER_MILLI;
 
   private static final int MAX_THREADS = 32;
@@ -49,7 +49,7 @@ public final class ScriptThreads implements AutoCloseable {
   /**
    * @param count how many threads there are while no script is slow
    * @param luaVersion Redis's version as scripts see it
-   * @param busyMillis how long a script may run before waiting ones get BUSY; 0 for any time
+   * @param busyMillis how long a script may run before waiting ones get BUSY; 0 for no limit
    */
   public ScriptThreads(
       int count, String luaVersion, LongSupplier nanoClock, LongSupplier busyMillis) {
@@ -127,9 +127,7 @@ public final class ScriptThreads implements AutoCloseable {
     }
   }
 
-  /**
-   * The next task for a thread, which waits for it; null when the thread is not needed any more.
-   */
+  /** Waits for a thread's next task; returns null when the thread is no longer needed. */
   synchronized @Nullable Task take(ScriptThread scriptThread) {
     boolean wasIdle = false;
     while (true) {
@@ -180,8 +178,8 @@ public final class ScriptThreads implements AutoCloseable {
   }
 
   /**
-   * Whether the interpreter of the calling script thread may take so much memory. If there are more
-   * threads than usual, they share what the usual ones may take.
+   * Whether the calling script thread's interpreter may use this much memory. Extra threads do not
+   * raise the total: all threads share the budget of the usual number of threads.
    */
   boolean mayUse(long usedBytes, long maxBytes) {
     ScriptThread here = current();

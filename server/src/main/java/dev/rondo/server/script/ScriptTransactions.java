@@ -27,8 +27,8 @@ public final class ScriptTransactions implements TransactionRunner {
   /**
    * @param versions gives entries their versions
    * @param maxLuaBytes how much memory an interpreter may take
-   * @param memory holds the changes of all scripts: takes so many bytes more, or gives them back if
-   *     they are negative; returns false, and takes nothing, if there is no room
+   * @param memory holds the changes of all scripts: reserves bytes, or releases them if negative;
+   *     returns false, and reserves nothing, if there is no room
    */
   public ScriptTransactions(
       ScriptThreads scriptThreads, Replica versions, long maxLuaBytes, LongPredicate memory) {

@@ -36,13 +36,13 @@ public interface ClientConnection {
   void closeAfterReplies();
 
   /**
-   * Closes once the replies written so far were sent. The request that runs or waits is given up.
+   * Closes once the replies written so far were sent. The request that runs or waits is abandoned.
    */
   default void closeUnanswered() {
     closeAfterReplies();
   }
 
-  /** Closes the connection of a client that was silent for long, unless a request of it runs. */
+  /** Closes an idle client's connection, unless one of its requests is running. */
   default void closeIdle() {
     closeNow();
   }
@@ -90,6 +90,6 @@ public interface ClientConnection {
   /** Received bytes of incomplete or waiting requests. */
   long queryBufferBytes();
 
-  /** Bytes of answers that the client has not taken yet. */
+  /** The number of reply bytes not yet sent to the client. */
   long outputBufferBytes();
 }

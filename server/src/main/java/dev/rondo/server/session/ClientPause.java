@@ -54,8 +54,8 @@ public final class ClientPause {
   }
 
   /**
-   * Begins or ends a time in which some commands wait until more was evicted. Which ones is not
-   * decided here.
+   * Starts or stops delaying commands until eviction catches up. Which commands are delayed is
+   * decided elsewhere.
    */
   public void awaitEviction(boolean begins) {
     awaitsEviction = begins;

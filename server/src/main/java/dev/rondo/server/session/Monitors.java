@@ -71,9 +71,7 @@ public final class Monitors {
         : address;
   }
 
-  /**
-   * Appends bytes as Redis shows them: in quotes, with backslashes before what is not printable.
-   */
+  /** Appends bytes as Redis shows them: in quotes, with unprintable bytes escaped. */
   static void quote(byte[] bytes, StringBuilder into) {
     into.append('"');
     for (char c : new String(bytes, StandardCharsets.ISO_8859_1).toCharArray()) {

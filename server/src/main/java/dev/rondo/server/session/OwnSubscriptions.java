@@ -64,7 +64,7 @@ public final class OwnSubscriptions {
     return shardChannels;
   }
 
-  /** What replies about a kind count: channels and patterns together, shard channels apart. */
+  /** The subscription count shown in replies: channels plus patterns, or shard channels alone. */
   public int countLike(SubscriptionKind kind) {
     return kind == SubscriptionKind.SHARD_CHANNEL ? shardChannels : channels + patterns;
   }

@@ -26,7 +26,7 @@ public final class Session {
     SKIP_THIS
   }
 
-  /** A read that one replica answers is what Redis calls stale. */
+  /** Reading from one replica corresponds to a stale read in Redis. */
   private static final ConsistencyChoice ONE_READER = new ConsistencyChoice(Level.Named.ONE, null);
 
   private final long id;
@@ -71,7 +71,7 @@ public final class Session {
 
   /**
    * @param id unique among all clients since the node started
-   * @param account the user that it is until it logs in
+   * @param account the client's user until it logs in
    */
   public Session(long id, ClientConnection connection, long nowMillis, Account account) {
     this.id = id;
@@ -108,7 +108,7 @@ public final class Session {
     commands++;
   }
 
-  /** Records that bytes are on their way from or to the client, though no command came. */
+  /** Records network activity without a complete command. */
   public void active(long nowMillis) {
     lastInteractionMillis = nowMillis;
   }
@@ -166,7 +166,7 @@ public final class Session {
     return authenticated;
   }
 
-  /** Whether it may only do what can be done without a password. */
+  /** Whether the client is limited to commands that need no authentication. */
   public boolean mustAuthenticate() {
     return !authenticated && !defaultAccount.needsNoPassword();
   }
@@ -342,12 +342,12 @@ public final class Session {
     cachingGiven = false;
   }
 
-  /** Whether the client that gets its invalidations has gone. */
+  /** Whether the client to which invalidations are redirected has disconnected. */
   public boolean redirectionBroken() {
     return redirectionBroken;
   }
 
-  /** To be called when that is found out; on any thread. */
+  /** Records whether the redirection is broken; may be called on any thread. */
   public void redirectionBroken(boolean value) {
     redirectionBroken = value;
   }
@@ -377,12 +377,12 @@ public final class Session {
     return options != null && options.noLoop() ? id : 0;
   }
 
-  /** Another attempt of the command that is about to run, which may have run; null for none. */
+  /** Another attempt of the next command that may already have been executed; null for none. */
   public @Nullable OtherAttempt otherAttempt() {
     return otherAttempt;
   }
 
-  /** For a session of a single command. */
+  /** Sets the other attempt, for a session that runs a single command. */
   public void otherAttempt(@Nullable OtherAttempt attempt) {
     otherAttempt = attempt;
   }
@@ -470,7 +470,7 @@ public final class Session {
   }
 
   /**
-   * To be called for the session that a script has for itself.
+   * Marks this as a script's own session.
    *
    * @param whenDone defers an action until the script's attempt is final
    */
@@ -493,7 +493,7 @@ public final class Session {
     }
   }
 
-  /** Back to how a new connection starts, except for its id, addresses and counters: RESET. */
+  /** RESET: restores the initial state, except for the id, addresses and counters. */
   public void reset() {
     wantsDebugger = false;
     transaction(null);

@@ -21,7 +21,7 @@ public final class Subscriptions {
       new EnumMap<>(SubscriptionKind.class);
 
   /**
-   * The clients that gave one name.
+   * The subscribers of one channel or pattern.
    *
    * @param pattern the name as a pattern; null for a channel
    */
@@ -157,9 +157,9 @@ public final class Subscriptions {
   }
 
   /**
-   * How many subscribers names have here; of a channel, those of patterns not counted.
+   * Counts local subscribers by name. A channel's count excludes pattern subscribers.
    *
-   * @param names of a kind; empty for all that have subscribers
+   * @param names the channels or patterns; empty for all that have subscribers
    * @return the numbers by name, without names that have no subscriber
    */
   public Map<String, Long> subscribers(SubscriptionKind kind, Collection<String> names) {

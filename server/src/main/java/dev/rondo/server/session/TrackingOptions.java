@@ -6,10 +6,10 @@ import java.util.List;
  * What CLIENT TRACKING ON asked for (Redis command page CLIENT TRACKING).
  *
  * @param redirect the id of the client that gets the invalidations; 0 for the client itself
- * @param broadcast BCAST: of all keys with one of the prefixes, read or not
+ * @param broadcast BCAST: track all keys with one of the prefixes, read or not
  * @param optIn OPTIN: only what is read after CLIENT CACHING YES
  * @param optOut OPTOUT: not what is read after CLIENT CACHING NO
- * @param noLoop NOLOOP: not of what the client changes itself
+ * @param noLoop NOLOOP: no invalidations for the client's own changes
  * @param prefixes of BCAST, as text of one character a byte; one empty prefix for all keys
  */
 public record TrackingOptions(

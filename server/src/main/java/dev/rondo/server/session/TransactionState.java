@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The commands queued since MULTI. */
 public final class TransactionState {
-  /** What an argument takes in memory beside its bytes. */
+  /** The memory overhead per argument. */
   private static final int ARGUMENT_BYTES = 24;
 
   private final List<byte[][]> queue = new ArrayList<>();

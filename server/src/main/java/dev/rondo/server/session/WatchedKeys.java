@@ -48,8 +48,8 @@ public final class WatchedKeys {
   }
 
   /**
-   * Watches more keys, which costs as much as there are new ones. A key that is watched already
-   * keeps its first version.
+   * Watches more keys, in time proportional to their number. A key that is already watched keeps
+   * its first version.
    *
    * @return these keys; a new object if there were none
    */
@@ -89,7 +89,7 @@ public final class WatchedKeys {
     return versions.size();
   }
 
-  /** Whether a watched key is no longer what it was. */
+  /** Whether a watched key has changed. */
   public boolean isTouched(Key key, @Nullable Entry entry) {
     return !Objects.equals(version(key), Version.of(entry));
   }

@@ -227,10 +227,7 @@ public final class BitOps {
     return found < to ? found : -1;
   }
 
-  /**
-   * Moves on over whole longs of nothing but {@code skip} bytes, as long as they end before {@code
-   * lastIndex}.
-   */
+  /** Skips whole longs that contain only {@code skip} bytes and end before {@code lastIndex}. */
   private static int skipLongs(byte[] value, int index, int lastIndex, int skip) {
     long skipped = skip == 0 ? 0 : -1L;
     int at = index;
@@ -245,7 +242,7 @@ public final class BitOps {
     return 0xff >> (offset & 7);
   }
 
-  /** The bits of a byte behind {@code offset}. */
+  /** The bits of a byte after {@code offset}. */
   private static int maskAfter(long offset) {
     return 0x7f >> (offset & 7);
   }

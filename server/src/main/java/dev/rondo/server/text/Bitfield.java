@@ -54,7 +54,7 @@ public final class Bitfield {
   public record IncrBy(BitfieldType type, long offset, long increment, Overflow overflow)
       implements Operation {}
 
-  /** What running the program gave. */
+  /** The result of running the program. */
   public static final class Result {
     private final List<@Nullable Long> replies;
     private final byte @Nullable [] newValue;
@@ -81,7 +81,7 @@ public final class Bitfield {
 
   /**
    * Parses what follows the key: {@code [GET type offset] [SET type offset value] [INCRBY type
-   * offset increment] [OVERFLOW WRAP|SAT|FAIL] ...}. An OVERFLOW holds for the writes behind it.
+   * offset increment] [OVERFLOW WRAP|SAT|FAIL] ...}. An OVERFLOW applies to the writes after it.
    *
    * @param maxValueBytes longest value allowed ({@code proto-max-bulk-len}); offsets must lie
    *     inside it
@@ -110,7 +110,10 @@ public final class Bitfield {
         .orElse(0);
   }
 
-  /** The same program for the part of a value that begins with a byte, at most the first one. */
+  /**
+   * The same program with offsets relative to {@code firstByte}, which must not be after the first
+   * byte that the program uses.
+   */
   public Bitfield from(long firstByte) {
     long bits = firstByte << 3;
     return new Bitfield(operations.stream().map(each -> at(each.offset() - bits, each)).toList());

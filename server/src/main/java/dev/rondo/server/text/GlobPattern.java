@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code *} stands for any bytes, {@code ?} for one byte, {@code [abc]}, {@code [a-z]} and
  * {@code [^a]} for one byte of (or outside) a class, and a backslash takes the next byte literally.
- * The corners follow Redis:
+ * The edge cases follow Redis:
  *
  * <ul>
  *   <li>the ends of a range may come in either order, and bytes compare as signed, so {@code

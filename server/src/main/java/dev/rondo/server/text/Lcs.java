@@ -8,9 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The longest common subsequence of two byte strings, as the LCS command finds it.
  *
- * <p>Of several longest ones Redis's choice is taken: going back from both ends, a step leaves the
- * last byte of the first string only where that keeps strictly more than leaving the last byte of
- * the second.
+ * <p>Ties are broken as in Redis: backtracking drops the last byte of the first string only if that
+ * gives a strictly longer result than dropping the last byte of the second.
  */
 public final class Lcs {
   private static final int BYTES_PER_CELL_IN_REDIS = 4;
@@ -81,7 +80,7 @@ public final class Lcs {
   }
 
   /**
-   * The sequence and its runs. Takes (length x length) steps, and a bit of memory for each.
+   * The sequence and its runs. Takes (length x length) steps, and one bit of memory for each.
    *
    * @param maxTransientBytes the most memory Redis would spend ({@code proto-max-bulk-len}), at 4
    *     bytes for each pair of prefixes; it bounds the time here
@@ -175,7 +174,7 @@ public final class Lcs {
   }
 
   /**
-   * One bit for each pair of prefixes: whether the way back leaves the last byte of the first
+   * One bit for each pair of prefixes: whether backtracking drops the last byte of the first
    * string.
    */
   private static final class Steps {

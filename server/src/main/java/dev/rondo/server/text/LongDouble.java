@@ -31,10 +31,7 @@ public final class LongDouble {
   private static final int DECIMALS = 17;
   private static final BigInteger DECIMALS_FACTOR = BigInteger.TEN.pow(DECIMALS);
 
-  /**
-   * Numbers of ten to a power beyond this, or below its negative, are infinite, or zero, for
-   * certain.
-   */
+  /** Decimal exponents above this always overflow; those below its negative underflow to zero. */
   private static final int DECIMAL_RANGE = 5_000;
 
   private static final int BINARY_RANGE = 20_000;
@@ -107,8 +104,8 @@ public final class LongDouble {
   }
 
   /**
-   * The product with a whole number, rounded to the format and then up to a whole number; of an
-   * infinity a number that is larger than any {@code long}, with its sign.
+   * Multiplies by an integer, rounds to the format, and returns the ceiling. An infinity gives a
+   * number of the same sign outside the range of {@code long}.
    */
   public BigInteger ceilingOfProduct(long factor) {
     if (!isFinite()) {
@@ -168,7 +165,7 @@ public final class LongDouble {
   private static LongDouble roundQuotient(BigInteger dividend, BigInteger divisor) {
     int shift = Math.max(0, PRECISION_BITS + 2 + divisor.bitLength() - dividend.bitLength());
     BigInteger[] division = dividend.abs().shiftLeft(shift).divideAndRemainder(divisor);
-    // One more bit stands for a remainder of any size, so that it is not taken for a tie.
+    // A sticky bit records any nonzero remainder, so that rounding does not mistake it for a tie.
     BigInteger quotient = division[0].shiftLeft(1);
     if (division[1].signum() != 0) {
       quotient = quotient.setBit(0);

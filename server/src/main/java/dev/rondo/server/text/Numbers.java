@@ -20,7 +20,7 @@ public final class Numbers {
   private static final byte[] HIGHEST = ascii("9223372036854775807");
   private static final byte[] LOWEST = ascii("9223372036854775808");
 
-  /** Integers of at most this magnitude are doubles too. */
+  /** Integers up to this magnitude are exactly representable as doubles. */
   private static final long MAX_EXACT_DOUBLE = 1L << 53;
 
   private Numbers() {}
@@ -49,7 +49,7 @@ public final class Numbers {
    * The integer {@code text} spells.
    *
    * @throws InvalidValueException "ERR value is not an integer or out of range" when {@link
-   *     #isLong} denies it
+   *     #isLong} is false
    */
   public static long parseLong(byte[] text) {
     if (!isLong(text)) {
@@ -110,9 +110,9 @@ public final class Numbers {
   }
 
   /**
-   * A double as the ends of score ranges are read, with C's strtod alone: as {@link #parseDouble},
-   * but leading space is skipped, nothing at all is 0, a zero byte ends the text, and what is too
-   * large or too small becomes infinity or zero.
+   * Parses a bound of a score range, as plain strtod does. Unlike {@link #parseDouble}, it skips
+   * leading space, reads empty text as 0, stops at a zero byte, and turns overflow into infinity
+   * and underflow into zero.
    *
    * @return the double, or nothing if the text is not a number
    */
@@ -121,8 +121,8 @@ public final class Numbers {
   }
 
   /**
-   * A double as SORT reads what it sorts by: as {@link #parseDoubleLeniently}, but what is too
-   * large or too small is not a number.
+   * Parses a sort key of SORT: as {@link #parseDoubleLeniently}, but rejects overflow and
+   * underflow.
    *
    * @return the double, or nothing if the text is not a number
    */
@@ -151,12 +151,12 @@ public final class Numbers {
     return mayBeOutOfRange || !isInaccurate ? OptionalDouble.of(value) : OptionalDouble.empty();
   }
 
-  /** Whether a double is so small that strtod complains about lost digits. */
+  /** Whether a double is subnormal, for which strtod reports a range error. */
   private static boolean isSubnormal(double value) {
     return value != 0 && Math.abs(value) < Double.MIN_NORMAL;
   }
 
-  /** Whether a double became infinity or zero only because there is no such double. */
+  /** Whether parsing overflowed to infinity or underflowed to zero. */
   private static boolean isOutOfRange(FloatText parsed, double value) {
     return Double.isInfinite(value) != parsed.isInfinite() || (value == 0) != parsed.isZero();
   }
@@ -166,7 +166,7 @@ public final class Numbers {
   }
 
   /**
-   * The text INCRBYFLOAT leaves behind, calculated as {@link LongDouble} says.
+   * The text that INCRBYFLOAT stores, calculated with {@link LongDouble}.
    *
    * @param current the value's present text, or null where there is none, which counts as zero
    * @throws InvalidValueException "ERR value is not a valid float", or "ERR increment would produce

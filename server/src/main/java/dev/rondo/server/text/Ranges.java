@@ -51,8 +51,8 @@ public final class Ranges {
   }
 
   /**
-   * The part of a sequence that LRANGE, LTRIM and ZRANGE mean: what of the range lies outside of
-   * the sequence is left out.
+   * The part of a sequence that LRANGE, LTRIM and ZRANGE select. Indexes outside the sequence are
+   * ignored.
    *
    * @param start first index asked for
    * @param end last index asked for

@@ -85,7 +85,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     others.accept(done);
   }
 
-  /** Sets what notifies other nodes each time a client of this one begins to cache. */
+  /** Sets the callback that notifies other nodes whenever a local client enables tracking. */
   public void others(Consumer<Runnable> notifyOthers) {
     others = notifyOthers;
   }
@@ -113,7 +113,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     return readers.size();
   }
 
-  /** How many times a client is remembered for a key. */
+  /** The number of tracked (key, client) pairs. */
   public long items() {
     return items.sum();
   }
@@ -125,7 +125,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     return prefixes.size();
   }
 
-  // What is read.
+  // Reads.
 
   @Override
   public void reading(Session session, List<byte[]> keys) {
@@ -160,7 +160,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     }
   }
 
-  // What changes.
+  // Changes.
 
   @Override
   public boolean isListening() {
