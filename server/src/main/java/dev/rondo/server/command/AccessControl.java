@@ -20,7 +20,7 @@ public final class AccessControl {
   private final Function<Session, String> clientInfo;
 
   /**
-   * @param clientInfo a client as CLIENT INFO shows it
+   * @param clientInfo formats a client as CLIENT INFO does
    */
   public AccessControl(AccessLog log, Function<Session, String> clientInfo) {
     this.log = log;
@@ -32,7 +32,7 @@ public final class AccessControl {
     return new AccessControl(new AccessLog(InstantSource.system(), () -> 0), session -> "");
   }
 
-  /** Why a user may not make a call, which passed the arity check; null when it may. */
+  /** Why a call is denied, or null if it is allowed. The call must have passed the arity check. */
   public static @Nullable Denial denial(Account account, CommandSpec spec, byte[][] arguments) {
     return account.isUnrestricted() ? null : denial(account.user(), spec, arguments);
   }
@@ -135,10 +135,10 @@ public final class AccessControl {
   }
 
   /**
-   * Logs a client in as the user that its certificate names. If there is none it stays the default
-   * user.
+   * Logs a client in as the user named in its certificate. If that user is missing or disabled, the
+   * client stays the default user.
    *
-   * @param account of that user; null for none
+   * @param account that user's account; null if there is none
    */
   public void certified(Session session, String name, @Nullable Account account) {
     if (account != null && account.user().enabled()) {

@@ -6,16 +6,16 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Runs work that waits for the disk or takes long on another thread, and answers the command when
- * it is done. The client's later commands wait for that, other clients do not.
+ * Runs slow or disk-bound work on another thread, then replies. The client's later commands wait
+ * for it; other clients do not.
  *
- * @param executor runs the work; limited by its creator
+ * @param executor runs the work; the caller must bound it
  */
 public record Background(Executor executor) {
   /**
-   * Runs work and answers OK, or the failure it threw.
+   * Runs work and replies with OK, or with the error it threw.
    *
-   * @throws CommandException inside EXEC, which has to have all answers when it ends
+   * @throws CommandException inside EXEC, where a reply cannot be deferred
    */
   public void answerOk(Invocation call, Runnable work) {
     answer(
@@ -27,9 +27,9 @@ public record Background(Executor executor) {
   }
 
   /**
-   * Runs work and answers what it returns, or the failure it threw.
+   * Runs work and replies with its result, or with the error it threw.
    *
-   * @throws CommandException inside EXEC, likewise
+   * @throws CommandException inside EXEC, where a reply cannot be deferred
    */
   public void answer(Invocation call, Supplier<Reply> work) {
     if (!call.mayWait()) {

@@ -64,7 +64,7 @@ public final class BlockingCall {
     return keys;
   }
 
-  /** What a key has to hold for an attempt to be worth while. */
+  /** The type of value that the client waits for. */
   public DataType type() {
     return waiting.type();
   }
@@ -74,12 +74,12 @@ public final class BlockingCall {
     return waiting.line(arguments);
   }
 
-  /** Whether the client is also to try when a key ceases to hold something of the type. */
+  /** Whether the client also retries when a key no longer holds that type. */
   public boolean triesAfterTypeChange() {
     return waiting.triesAfterTypeChange();
   }
 
-  /** How long the client waits, in milliseconds; 0 forever. Only after an attempt found nothing. */
+  /** The timeout in milliseconds; 0 for none. Call only after an attempt found no data. */
   public long timeoutMillis() {
     return waiting.timeoutMillis(arguments);
   }
@@ -132,7 +132,7 @@ public final class BlockingCall {
       }
     }
 
-    /** Attempts come one after the other, so the next one sees what this one leaves. */
+    /** Attempts run sequentially, so the next one sees the updated arguments. */
     @Override
     public void deliverNothing(byte[][] again, Reply reply) {
       parts.set(part, again);

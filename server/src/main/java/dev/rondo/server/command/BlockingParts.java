@@ -12,8 +12,8 @@ final class BlockingParts {
   private BlockingParts() {}
 
   /**
-   * The parts, in the order of their keys; the call itself when its keys are of one slot, when it
-   * has other keys than those it waits for, or when it only reads, which any node can do.
+   * The parts, in key order. A call is not split if its keys share a slot, if it has keys that it
+   * does not wait for, or if it is read-only and so can run on any node.
    */
   static List<byte[][]> of(CommandSpec spec, Waiting waiting, byte[][] arguments) {
     if (!spec.changesData()) {

@@ -19,14 +19,14 @@ public final class Bytes {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  /** The same up to the first zero byte, where Redis's own texts end. */
+  /** As {@link #text}, up to the first zero byte, where Redis's C strings end. */
   public static String textUntilZero(byte[] bytes) {
     String text = text(bytes);
     int zero = text.indexOf(0);
     return zero < 0 ? text : text.substring(0, zero);
   }
 
-  /** Whether one of the arguments from a position on is one of these words, in any case. */
+  /** Whether any argument starting at {@code from} is one of these words, ignoring case. */
   public static boolean containsWord(byte[][] arguments, int from, String... words) {
     for (int i = from; i < arguments.length; i++) {
       String argument = text(arguments[i]);
@@ -37,7 +37,7 @@ public final class Bytes {
     return false;
   }
 
-  /** Arguments without those at some positions. */
+  /** A copy of the arguments without those at the given positions. */
   public static byte[][] without(byte[][] arguments, Set<Integer> positions) {
     return IntStream.range(0, arguments.length)
         .filter(at -> !positions.contains(at))
@@ -45,7 +45,7 @@ public final class Bytes {
         .toArray(byte[][]::new);
   }
 
-  /** Whether one of the arguments from a position on has exactly these bytes. */
+  /** Whether any argument starting at {@code from} equals these bytes. */
   public static boolean contains(byte[][] arguments, int from, byte[] wanted) {
     return Arrays.stream(arguments, from, arguments.length)
         .anyMatch(argument -> Arrays.equals(argument, wanted));

@@ -44,12 +44,12 @@ public final class CommandException extends RuntimeException {
     return new CommandException("ERR " + what + " is out of range, " + range);
   }
 
-  /** An option of an expiring command that gives no possible time. */
+  /** The error for an invalid expiry time. */
   public static CommandException invalidExpire(String command) {
     return new CommandException("ERR invalid expire time in '" + command + "' command");
   }
 
-  /** A subcommand that was given more, or other, arguments than it takes. */
+  /** The error for a subcommand with extra or unknown arguments. */
   public static CommandException subcommandSyntax(String container, byte[] subcommand) {
     return new CommandException(
         "ERR unknown subcommand or wrong number of arguments for '"

@@ -33,15 +33,14 @@ public enum CommandFlag {
    * Runs at once inside MULTI instead of being queued: MULTI, EXEC, DISCARD, WATCH, QUIT, RESET.
    */
   CONTROLS_TRANSACTION(false),
-  /** Is EXEC: when it is refused the transaction is over. */
+  /** Marks EXEC: if it is refused, the transaction is discarded. */
   ENDS_TRANSACTION(false),
   /** Works on more than the keys it names, so that EXEC has to lock all keys while it runs. */
   WHOLE_KEYSPACE(false),
   /** May be sent by a client that has subscriptions and speaks RESP2. */
   FOR_SUBSCRIBERS(false),
   /**
-   * In a cluster it runs on every node, each by itself; nodes that cannot be reached do not matter:
-   * SCRIPT LOAD.
+   * In a cluster it runs independently on every node; unreachable nodes are skipped: SCRIPT LOAD.
    */
   EVERYWHERE(false),
   /**

@@ -2,7 +2,7 @@ package dev.rondo.server.command;
 
 import org.jspecify.annotations.Nullable;
 
-/** The group a command is documented in, and the ACL category all of the group has. */
+/** A command's documentation group, and the ACL category that the group implies. */
 public enum CommandGroup {
   STRING("string", "string"),
   BITMAP("bitmap", "bitmap"),

@@ -30,7 +30,7 @@ public interface CommandObserver {
    */
   void completed(Invocation call, long elapsedNanos, @Nullable String error);
 
-  /** A reply that is being written has an error in it, code first. */
+  /** Called for an error inside a reply that is being written; the text starts with the code. */
   void errorReplied(String error);
 
   /**
@@ -41,6 +41,6 @@ public interface CommandObserver {
    */
   void rejected(@Nullable CommandSpec spec, String error);
 
-  /** A command that only reads looked for a key. */
+  /** A read-only command looked up a key. */
   void lookedUp(boolean found);
 }

@@ -18,18 +18,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of a command, and the only one. {@link #named} creates it; the methods after it
- * set its other properties, and change and return this object. Once it is in a {@link CommandTable}
- * it must not be changed.
+ * The single declaration of a command. {@link #named} creates it; the methods after it set its
+ * other properties, and change and return this object. Once it is in a {@link CommandTable} it must
+ * not be changed.
  *
  * <p>The name is lower case; a subcommand's is {@code container|name}. Arity is the number of
  * arguments with the command's own name (two words for a subcommand); a negative one is a minimum.
  */
 public final class CommandSpec {
   /**
-   * That a command should not be used any more.
+   * A command's deprecation notice.
    *
-   * @param since the version of Redis that said so
+   * @param since the Redis version that deprecated it
    * @param replacedBy what to use instead, in Markdown
    */
   public record Deprecation(String since, String replacedBy) {}
@@ -137,8 +137,8 @@ public final class CommandSpec {
   }
 
   /**
-   * For a command whose key specification has {@code variable_flags}: what happens to its keys in a
-   * call.
+   * For a command whose key specification has {@code variable_flags}: computes the actual key flags
+   * of a call.
    */
   public CommandSpec keyFlags(Function<byte[][], KeySpec> actual) {
     actualKeys = actual;
@@ -190,23 +190,21 @@ public final class CommandSpec {
     return repeatableWhen(arguments -> true);
   }
 
-  /** As {@link #repeatable()}, for a command of which that is true of some calls only. */
+  /** As {@link #repeatable()}, but only for calls that meet the condition. */
   public CommandSpec repeatableWhen(Predicate<byte[][]> condition) {
     repeatable = condition;
     return this;
   }
 
-  /**
-   * For a command that runs others: whether a call may change data, according to what it declares.
-   */
+  /** For a command that runs scripts: tests whether a call's script flags allow writes. */
   public CommandSpec mayWriteWhen(Predicate<byte[][]> condition) {
     mayWrite = condition;
     return this;
   }
 
   /**
-   * For a command whose client waits when there is nothing to take; its handler is one attempt. It
-   * waits for the keys with the flag {@code access}.
+   * Marks a blocking command; its handler makes one attempt. It waits for the keys with the flag
+   * {@code access}.
    *
    * @param timeoutAt the position of the timeout among the arguments; -1 for the last
    */
@@ -239,7 +237,7 @@ public final class CommandSpec {
     return this;
   }
 
-  /** For a command that others have replaced: since when, and by what. */
+  /** Marks the command as deprecated, with the version and the replacement. */
   public CommandSpec deprecated(String sinceVersion, String replacedBy) {
     deprecation = new Deprecation(sinceVersion, replacedBy);
     return this;
@@ -251,15 +249,15 @@ public final class CommandSpec {
     return this;
   }
 
-  /** For a command that sends to channels or listens to them. */
+  /** For a command that publishes or subscribes to channels. */
   public CommandSpec channels(ChannelSpec spec) {
     channels = spec;
     return this;
   }
 
   /**
-   * For a command that may read keys which its arguments do not name: which of its options asks for
-   * that in a call. Only users who may read all keys may make such a call.
+   * For a command that may read keys which its arguments do not name: finds the option that makes a
+   * call do so. Only users who may read all keys may make such a call.
    */
   public CommandSpec readsUnnamedKeys(Function<byte[][], Optional<String>> option) {
     unnamedKeys = option;
@@ -333,7 +331,7 @@ public final class CommandSpec {
     return forwarded.apply(named);
   }
 
-  /** What has replaced the command, or null. */
+  /** The deprecation notice, or null. */
   public @Nullable Deprecation deprecation() {
     return deprecation;
   }
@@ -374,7 +372,7 @@ public final class CommandSpec {
     return positions;
   }
 
-  /** The keys that a call in a database works on, at most; it passed the arity check. */
+  /** All keys that a call may use. The call must have passed the arity check. */
   public List<Key> keysOf(int database, byte[][] args) {
     int other = otherDatabase.applyAsInt(args);
     List<Key> named = new ArrayList<>();
@@ -388,7 +386,7 @@ public final class CommandSpec {
     return named;
   }
 
-  /** The keys of a call, which passed the arity check, with what happens to them. */
+  /** The keys of a call, with their flags. The call must have passed the arity check. */
   public List<KeyUse> keyUses(byte[][] args) {
     if (movableKeys != null) {
       return movableKeys.apply(args);
@@ -418,12 +416,12 @@ public final class CommandSpec {
     return unnamedKeys == null ? Optional.empty() : unnamedKeys.apply(args);
   }
 
-  /** What the command waits for when there is nothing to take; null when it does not wait. */
+  /** What a blocking command waits for; null if the command never blocks. */
   public @Nullable Waiting waiting() {
     return waiting;
   }
 
-  /** Whether calls change data, or may. */
+  /** Whether the command may change data. */
   public boolean changesData() {
     return is(CommandFlag.WRITE) || (is(CommandFlag.MAY_REPLICATE) && !is(CommandFlag.READONLY));
   }
@@ -449,7 +447,7 @@ public final class CommandSpec {
     return shown;
   }
 
-  /** Whether a call names keys, or may. */
+  /** Whether the command can have key arguments. */
   public boolean hasKeys() {
     return movableKeys != null || !keys.isEmpty();
   }
@@ -499,9 +497,7 @@ public final class CommandSpec {
     return name.toUpperCase(Locale.ROOT);
   }
 
-  /**
-   * Names the calls that carry a large collection, which their node hands to the replicas in steps.
-   */
+  /** Marks the calls that carry a large collection, which is sent to the replicas in steps. */
   public CommandSpec largePayloadWhen(Predicate<byte[][]> condition) {
     largePayload = condition;
     return this;

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All commands, found by name in any case. Immutable after it was made; any thread may use it.
+ * All commands, looked up by case-insensitive name. Immutable and thread-safe.
  *
  * <p>The look-up is an open-addressed hash table over the lower-cased bytes of the name, so that
  * finding a command allocates nothing.
@@ -112,7 +112,7 @@ public final class CommandTable {
     return ofScripts;
   }
 
-  /** All commands, subcommands not among them, in order of name. */
+  /** All top-level commands, sorted by name. */
   public Collection<CommandSpec> commands() {
     return byName.values();
   }

@@ -2,12 +2,12 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.text.Numbers;
 
-/** Counts as arguments, with the errors Redis has for those that are out of their range. */
+/** Parses count arguments, with Redis's errors for values out of range. */
 public final class Counts {
   private Counts() {}
 
   /**
-   * A count from 0.
+   * Parses a non-negative count.
    *
    * @throws CommandException "value is out of range, must be positive"
    */
@@ -16,7 +16,7 @@ public final class Counts {
   }
 
   /**
-   * A count from {@code least}.
+   * Parses a count of at least {@code least}.
    *
    * @param error the message for an invalid count, without the error code
    * @throws CommandException with that error

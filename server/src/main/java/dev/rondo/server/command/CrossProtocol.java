@@ -22,7 +22,7 @@ final class CrossProtocol {
     this.clock = clock;
   }
 
-  /** Whether a command that does not exist is a part of HTTP. */
+  /** Whether an unknown command name is part of an HTTP request. */
   static boolean isHttp(byte[] command) {
     String name = Bytes.text(command);
     return name.equalsIgnoreCase("post") || name.equalsIgnoreCase("host:");

@@ -10,7 +10,7 @@ public interface DataLimit {
   /** The reply to a refused command. */
   String REFUSAL = "OOM command not allowed when used memory > 'maxmemory'.";
 
-  /** Where there is no limit. */
+  /** No limit. */
   DataLimit NONE =
       new DataLimit() {
         @Override

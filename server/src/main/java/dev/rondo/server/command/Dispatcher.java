@@ -154,12 +154,12 @@ public final class Dispatcher {
     return table;
   }
 
-  /** What commands outside EXEC work on. */
+  /** The keyspace for commands outside EXEC. */
   public Keyspace keyspace() {
     return keyspace;
   }
 
-  /** Whether commands may be run elsewhere. */
+  /** Whether commands may be forwarded to other nodes. */
   boolean routes() {
     return routing != null;
   }
@@ -272,7 +272,7 @@ public final class Dispatcher {
     }
   }
 
-  /** Whether a command may add data; of EXEC, whether a queued one may. */
+  /** Whether a command may add data; for EXEC, whether any queued command may. */
   private boolean addsData(Session session, CommandSpec spec) {
     TransactionState transaction = session.transaction();
     if (!spec.is(ENDS_TRANSACTION) || transaction == null) {
@@ -300,12 +300,12 @@ public final class Dispatcher {
     return access;
   }
 
-  /** Where uses of keys are counted. */
+  /** The data limit, which also records key accesses for eviction. */
   DataLimit dataLimit() {
     return dataLimit;
   }
 
-  /** The first that sets a level wins: request, connection, user, key pattern, server. */
+  /** Resolves the level. In order of precedence: request, connection, user, key pattern, server. */
   private Consistency consistency(
       Session session, ConsistencyChoice asked, CommandSpec spec, byte[][] arguments) {
     ConsistencyPolicy now = policy.get();
@@ -315,7 +315,7 @@ public final class Dispatcher {
         requested, now.dependsOnKeys(requested) ? keys(session, spec, arguments) : List.of());
   }
 
-  /** The keys a command names; of EXEC those that the queued commands name. */
+  /** The keys of a command; for EXEC, the keys of the queued commands. */
   private List<byte[]> keys(Session session, CommandSpec spec, byte[][] arguments) {
     List<byte[]> keys = new ArrayList<>();
     TransactionState transaction = session.transaction();
@@ -345,8 +345,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Runs a command that has passed the checks, on the keyspace given: EXEC gives its transaction's.
-   * Whatever a handler throws becomes the reply.
+   * Runs a checked command on the given keyspace; EXEC passes that of its transaction. An exception
+   * from the handler becomes the error reply.
    */
   public void run(
       CommandSpec spec,
@@ -364,7 +364,7 @@ public final class Dispatcher {
     }
   }
 
-  /** Shows the monitors a command that runs others, before those are shown. */
+  /** Sends a command to MONITOR clients early, so that it precedes the commands it runs. */
   public void show(Invocation call) {
     if (!monitors.isEmpty()) {
       monitors.feed(call.session(), call.spec().shown(call.arguments()));

@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
 public final class ErrorReplies {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorReplies.class);
 
-  /** The reply to keys without a common coordinator: Redis's text, and what helps. */
+  /**
+   * The error for keys without a common coordinator: Redis's text, plus the setting that avoids it.
+   */
   public static final String CROSS_SLOT =
       "CROSSSLOT Keys in request don't hash to the same slot; cluster-keep-together yes allows that";
 

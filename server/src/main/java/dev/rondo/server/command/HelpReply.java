@@ -3,7 +3,7 @@ package dev.rondo.server.command;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The answer of a container's HELP: its subcommands, each with a line or more that explains it. */
+/** The HELP reply of a container command: its subcommands with their descriptions. */
 public final class HelpReply {
   private HelpReply() {}
 

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a command: its arguments, the client that sent it, the keyspace it works on, and the
- * reply it owes.
+ * One call of a command: its arguments, the client that sent it, the keyspace it works on, and its
+ * pending reply.
  *
  * <p>A handler either calls {@link #reply} or starts exactly one operation on the keyspace and says
  * how its result is written; failures become error replies by themselves.
@@ -128,12 +128,12 @@ public final class Invocation {
     return arguments[i];
   }
 
-  /** An argument as text, each byte one character, so that nothing is lost or refused. */
+  /** An argument as text, one character per byte, so that any bytes decode without loss. */
   public String text(int i) {
     return Bytes.text(arguments[i]);
   }
 
-  /** Whether an argument is this word, in any case. */
+  /** Whether an argument is this word, ignoring case. */
   public boolean argumentIs(int i, String word) {
     byte[] argument = arguments[i];
     if (argument.length != word.length()) {
@@ -153,7 +153,7 @@ public final class Invocation {
     return new Key(session.database(), arguments[i]);
   }
 
-  /** Answers; when the reply throws before it has written anything, with that failure. */
+  /** Sends a reply. If it throws before writing anything, sends that error instead. */
   public void reply(Reply reply) {
     target.deliver(out -> write(reply, out));
   }
@@ -161,7 +161,7 @@ public final class Invocation {
   /**
    * To be called when an error is written into the reply.
    *
-   * @param isNew false for the error of another command, which the statistics know already
+   * @param isNew false for another command's error, which has already been counted
    */
   public void errorInReply(String error, boolean isNew) {
     repliesError = true;
@@ -188,7 +188,7 @@ public final class Invocation {
   /**
    * Runs another command in place of this one; its reply becomes this call's.
    *
-   * @param asked what the request says about its consistency
+   * @param asked the consistency that the request specifies
    */
   public Dispatcher.Verdict dispatchAs(byte[][] command, ConsistencyChoice asked) {
     return dispatcher.dispatch(session, command, asked, target);
@@ -240,7 +240,7 @@ public final class Invocation {
     dispatcher.completed(this, dispatcher.nanoTime() - startedNanos, error);
   }
 
-  /** Reads a key with its contents and answers with what it holds, null for nothing. */
+  /** Reads a key with its contents and replies; the entry is null if the key is missing. */
   public void read(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
     read(key, reply, null);
   }
@@ -405,7 +405,7 @@ public final class Invocation {
         nothing);
   }
 
-  /** As {@link #attempt}, where the work may say what the next attempt is to be. */
+  /** As {@link #attempt}, but the work may set the arguments of the next attempt. */
   public <T> void attemptAgain(
       List<Key> keys,
       Transaction<Attempt<T>> work,

@@ -5,8 +5,8 @@ import dev.rondo.server.command.KeySpec.Range;
 import java.util.List;
 
 /**
- * A command's keys as clients knew them before there were key specifications: one range of
- * arguments (Redis command page COMMAND, "First key", "Last key", "Step").
+ * A command's keys in the legacy form that predates key specifications: one range of arguments
+ * (Redis command page COMMAND, "First key", "Last key", "Step").
  *
  * @param first the position of the first key, 0 when there is none
  * @param last the position of the last one; negative counts from the end

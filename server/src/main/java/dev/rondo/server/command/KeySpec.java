@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where some of a command's keys stand among its arguments, and what happens to them (Redis manual,
- * "Key specifications"). Positions count from 0, the command's name.
+ * The positions of some of a command's keys, and how they are accessed (Redis manual, "Key
+ * specifications"). Positions count from 0, the command's name.
  *
  * @param flags what happens to the keys, in Redis's words and order: RO, RW, OW, RM, access,
  *     update, insert, delete, and about the specification: not_key, incomplete, variable_flags
@@ -34,7 +34,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
 
   /** Where the search for keys begins. */
   public sealed interface Begin permits Index, Keyword, Unknown {
-    /** The position of the first argument that is looked at, -1 when there is none. */
+    /** The position where the search starts, or -1 if there is none. */
     int position(byte[][] arguments);
   }
 
@@ -72,7 +72,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
       for (; at > 0 && at < arguments.length && (lastCounts || found < 0); at += step) {
         if (Bytes.text(arguments[at]).equalsIgnoreCase(word)) {
           found = at + 1;
-          at += step; // what follows the word is a key, whatever it is called
+          at += step; // skip the key, even if it is spelled like the keyword
         }
       }
       return found;
@@ -80,13 +80,13 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
   }
 
   /**
-   * From the beginning to another position.
+   * A range of arguments, starting at the begin position.
    *
    * @param last the last key relative to the first; negative counts from the end, -1 being the last
    *     argument
    * @param step the distance between keys
-   * @param limit when last is negative and this is more than 1: only the first of so many equal
-   *     parts of the arguments holds keys
+   * @param limit if above 1 and {@code last} is negative, only the first 1/limit of the remaining
+   *     arguments are keys
    */
   public record Range(int last, int step, int limit) implements Find {
     @Override
@@ -104,10 +104,10 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
   }
 
   /**
-   * As many as an argument says.
+   * Keys whose number is given by an argument.
    *
    * @param countIndex the position of the count, relative to the beginning
-   * @param first where the first key stands, relative to the beginning
+   * @param first the position of the first key, relative to the beginning
    * @param step the distance between keys
    */
   public record KeyCount(int countIndex, int first, int step) implements Find {
@@ -168,7 +168,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
     return new KeySpec(Set.of(flags), position, -1, step);
   }
 
-  /** The same with a sentence about it. */
+  /** A copy with the given notes. */
   public KeySpec withNotes(String text) {
     return new KeySpec(flags, begin, find, text);
   }
@@ -192,7 +192,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
     return positions;
   }
 
-  /** The count an argument gives, 0 when it gives none. */
+  /** Parses a key count; 0 if it is invalid. */
   private static int count(byte[] argument) {
     long count = Numbers.isLong(argument) ? Numbers.parseLong(argument) : 0;
     return count > 0 && count < Integer.MAX_VALUE ? (int) count : 0;

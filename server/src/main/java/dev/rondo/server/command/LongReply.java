@@ -29,7 +29,7 @@ public interface LongReply {
     return of(whole, 0, (out, i) -> {});
   }
 
-  /** A header and one item for each of some elements, which are numbered from 0. */
+  /** A header followed by {@code count} items, numbered from 0. */
   static LongReply of(Reply header, int count, ObjIntConsumer<ReplyWriter> item) {
     return new LongReply() {
       private int next = -1;

@@ -36,7 +36,7 @@ public final class LostAccess implements Users.Listener {
     }
   }
 
-  /** On the client's event loop, which its subscriptions belong to. */
+  /** Runs on the client's event loop, which owns its subscriptions. */
   private void closeIfForbidden(Session session) {
     boolean mayGoOn =
         (!session.monitor() || mayMonitor(session.account()))

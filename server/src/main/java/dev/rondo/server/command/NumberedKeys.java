@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keys after their number: {@code numkeys key [key ...]}.
+ * Keys preceded by their count: {@code numkeys key [key ...]}.
  *
  * @param keys in the given order
  * @param next the position of the first argument after them
@@ -26,9 +26,9 @@ public record NumberedKeys(List<Key> keys, int next) {
   }
 
   /**
-   * Reads so many keys after a position.
+   * Reads {@code count} keys after position {@code at}.
    *
-   * @throws CommandException a syntax error when there are not so many arguments
+   * @throws CommandException a syntax error if there are too few arguments
    */
   public static NumberedKeys of(Invocation call, int at, long count) {
     if (count > call.argumentCount() - at - 1) {

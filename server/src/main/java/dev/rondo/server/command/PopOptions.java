@@ -1,18 +1,18 @@
 package dev.rondo.server.command;
 
 /**
- * What follows the keys in LMPOP and ZMPOP, and in their blocking forms: which end, and how many.
+ * The options of LMPOP, ZMPOP and their blocking forms.
  *
- * @param first whether the end named first is popped from: LEFT, MIN
- * @param count how many at most, from 1
+ * @param first true for LEFT or MIN, false for RIGHT or MAX
+ * @param count the maximum number of elements, at least 1
  */
 public record PopOptions(boolean first, long count) {
   /**
    * Reads {@code end [COUNT count]}.
    *
-   * @param at the position of the end
-   * @param firstEnd the word for one end
-   * @param lastEnd the word for the other
+   * @param at the position of the {@code end} argument
+   * @param firstEnd LEFT or MIN
+   * @param lastEnd RIGHT or MAX
    */
   public static PopOptions parse(Invocation call, int at, String firstEnd, String lastEnd) {
     if (at >= call.argumentCount()) {

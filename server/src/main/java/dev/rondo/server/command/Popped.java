@@ -25,9 +25,9 @@ public record Popped<T>(Key key, List<T> elements) {
   @FunctionalInterface
   public interface Pop<T> {
     /**
-     * Takes elements.
+     * Pops elements.
      *
-     * @param first whether from the end named first
+     * @param first true for LEFT or MIN, false for RIGHT or MAX
      * @param count how many at most
      * @throws CommandException WRONGTYPE when the entry holds something else
      */
@@ -35,12 +35,12 @@ public record Popped<T>(Key key, List<T> elements) {
   }
 
   /**
-   * Runs {@code numkeys key [key ...] end [COUNT count]}, the end of a command.
+   * Parses and runs the trailing arguments {@code numkeys key [key ...] end [COUNT count]}.
    *
    * @param at the position of numkeys: 1, or 2 after the timeout of a blocking command
-   * @param firstEnd the word for one end
-   * @param lastEnd the word for the other
-   * @param elements writes what was taken
+   * @param firstEnd LEFT or MIN
+   * @param lastEnd RIGHT or MAX
+   * @param elements writes the popped elements
    */
   public static <T> void run(
       Invocation call,

@@ -31,10 +31,10 @@ public final class RandomElements {
   }
 
   /**
-   * Draws places below {@code size}; all of them, in order, when as many are asked for.
+   * Picks random indexes below {@code size}; all of them, in order, if {@code count >= size}.
    *
-   * @param weightBytes about how much all elements take in memory
-   * @throws CommandException when a negative count asks for more than are ever drawn
+   * @param weightBytes the approximate memory size of all elements
+   * @throws CommandException if a negative count would exceed the size limit
    */
   public static int[] draw(long count, int size, long weightBytes, RandomGenerator random) {
     if (size == 0) {

@@ -18,7 +18,7 @@ import java.util.List;
  */
 final class ReplyStream implements Completion<List<byte[]>> {
 
-  /** Elements of up to this weight are answered at once: some thousands of small ones. */
+  /** Replies up to this size are sent in one piece: a few thousand small elements. */
   private static final long MAX_SHORT_BYTES = 512 << 10;
 
   private static final long MAX_FORWARDED_BYTES = 8 << 20;
@@ -41,18 +41,18 @@ final class ReplyStream implements Completion<List<byte[]>> {
     this.unpin = entry.elements() instanceof TreeElements tree ? tree.pin() : () -> {};
   }
 
-  /** About how many bytes of memory some elements of an entry take; 0 for a whole string. */
+  /** The approximate memory size of this many elements; 0 for a string not stored in parts. */
   private static long weightBytes(Entry entry, int elements) {
     if (!(entry.elements() instanceof MapElements all)) {
       return 0;
     }
     if (entry.type() == DataType.STRING) {
-      return (long) elements * StringParts.BYTES; // parts of zeros are not stored
+      return (long) elements * StringParts.BYTES; // all-zero parts are not stored
     }
     return all.weightBytes() / all.size() * Math.min(elements, all.size());
   }
 
-  /** Whether a reply with so many elements of an entry is sent in parts. */
+  /** Whether a reply with this many elements of an entry is sent in parts. */
   static boolean isLong(Entry entry, int elements) {
     return weightBytes(entry, elements) > MAX_SHORT_BYTES;
   }

@@ -1,12 +1,9 @@
 package dev.rondo.server.command;
 
-/**
- * Where the one reply of a command goes: to its place in the connection's order, or into EXEC's
- * array.
- */
+/** The destination of a command's reply: the connection's reply queue, or EXEC's array. */
 @FunctionalInterface
 public interface ReplyTarget {
-  /** Takes the reply; called once a command, on any thread. */
+  /** Receives the reply; called once per command, on any thread. */
   void deliver(Reply reply);
 
   /** Whether the reply goes to another node, in one message. */
@@ -14,7 +11,7 @@ public interface ReplyTarget {
     return false;
   }
 
-  /** Takes a reply that the client gets whatever CLIENT REPLY said, instead of {@link #deliver}. */
+  /** Replaces {@link #deliver} for a reply that is sent regardless of CLIENT REPLY. */
   default void deliverAlways(Reply reply) {
     deliver(reply);
   }

@@ -12,14 +12,14 @@ public interface StreamTarget extends ReplyTarget {
   String TOO_LONG = "the reply is too long for one message";
 
   /**
-   * Takes a part, on any thread. The first one must be empty, because earlier replies may be
-   * missing.
+   * Receives a part, on any thread. The first part must be empty, because earlier replies may still
+   * be pending.
    *
    * @param next is called once: with true when the next part may follow, with false when the
    *     connection has ended
    */
   void deliverPart(Reply part, Consumer<Boolean> next);
 
-  /** Ends a reply of which parts were sent. The protocol has no error in the middle of one. */
+  /** Aborts a partly sent reply. The protocol cannot report an error in the middle of a reply. */
   void abort(Throwable cause);
 }

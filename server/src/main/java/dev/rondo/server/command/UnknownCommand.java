@@ -2,9 +2,7 @@ package dev.rondo.server.command;
 
 import java.util.Locale;
 
-/**
- * The reply to a command or subcommand that does not exist, in Redis's words and with its limits.
- */
+/** The error for an unknown command or subcommand, with Redis's text and length limits. */
 final class UnknownCommand {
   private static final int MAX_SHOWN = 128;
 

@@ -42,7 +42,7 @@ public final class WaitTimeout {
     long unused = millis(argument);
   }
 
-  /** The keys between a command's name and its timeout, the last argument, which is checked. */
+  /** Validates the timeout, which is the last argument, and returns the keys before it. */
   public static List<Key> keysBefore(Invocation call) {
     int last = call.argumentCount() - 1;
     check(call.argument(last));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * are those of arguments, the command's name being 0.
  */
 public interface Waiting {
-  /** What the keys have to hold. */
+  /** The type of value to wait for. */
   DataType type();
 
   /** Whether a call can block; a malformed one cannot. */
@@ -25,10 +25,10 @@ public interface Waiting {
   long timeoutMillis(byte[][] arguments);
 
   /**
-   * A call with some of its keys only.
+   * The arguments of a call, restricted to some of its keys.
    *
-   * @param kept the positions of the keys that stay
-   * @param left the positions of the keys that go
+   * @param kept the positions of the keys to keep
+   * @param left the positions of the keys to drop
    */
   byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left);
 
@@ -59,7 +59,7 @@ public interface Waiting {
    * @param timeoutAt its position; -1 for the last
    */
   record ForTimeout(DataType type, int timeoutAt) implements Waiting {
-    /** The position of the number of keys in commands that begin with their timeout. */
+    /** The position of numkeys in commands whose first argument is the timeout. */
     private static final int COUNT_AT = 2;
 
     @Override

@@ -39,14 +39,14 @@ public final class Checkpoints {
   private static final Pattern COMPLETE = Pattern.compile("\\d{8}T\\d{9}Z");
 
   /**
-   * What is known of the checkpoints.
+   * The status of checkpointing.
    *
    * @param inProgress whether one is being written
-   * @param lastSavedMillis when the last one was completed, milliseconds since 1970; before the
-   *     first one when the node was started
+   * @param lastSavedMillis when the last checkpoint completed, in milliseconds since 1970;
+   *     initially the node's start time
    * @param lastSucceeded false when the last attempt failed
    * @param lastTookMillis how long the last attempt took, -1 before the first
-   * @param startedMillis when the one that is being written was begun, -1 when none is
+   * @param startedMillis when the current checkpoint started, -1 if none is in progress
    * @param saves how many were completed since the node was started
    */
   public record Status(
@@ -196,7 +196,7 @@ public final class Checkpoints {
     return target;
   }
 
-  /** A name that is not taken, later than all others. */
+  /** An unused name that sorts after all existing ones. */
   private Path freeName() throws IOException {
     List<Path> complete = children(name -> COMPLETE.matcher(name).matches());
     Instant time = clock.instant();

@@ -8,7 +8,7 @@ import dev.rondo.server.command.KeyUse;
 import java.util.Arrays;
 import java.util.List;
 
-/** COMMAND GETKEYS and COMMAND GETKEYSANDFLAGS: the keys in a command that is given whole. */
+/** COMMAND GETKEYS and COMMAND GETKEYSANDFLAGS: extract the keys from a full command. */
 final class CommandKeys {
   private static final int COMMAND_AT = 2;
 

@@ -104,7 +104,7 @@ public final class ConfigCommands {
         });
   }
 
-  /** The values that CONFIG SET gives to passwords. */
+  /** The positions of secret values in a CONFIG SET call. */
   private static List<Integer> secrets(byte[][] arguments) {
     List<Integer> secrets = new ArrayList<>();
     for (int i = 2; i + 1 < arguments.length; i += 2) {

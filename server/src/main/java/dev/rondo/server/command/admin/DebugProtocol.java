@@ -6,8 +6,8 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Reply;
 
 /**
- * DEBUG PROTOCOL: a value of each type of reply. Clients' tests compare them, so they are Redis's
- * own.
+ * DEBUG PROTOCOL: a sample of each reply type. The values match Redis's, because client test suites
+ * check them.
  */
 final class DebugProtocol {
   private static final int SIZE = 3;

@@ -189,7 +189,7 @@ public final class LatencyCommands {
         });
   }
 
-  /** A command; for a container its subcommands too; nothing for what does not exist. */
+  /** The names that an argument selects: the command and its subcommands; none if it is unknown. */
   private static List<String> namesMeantBy(String argument, CommandTable table) {
     CommandSpec row = table.findFullName(argument);
     if (row == null) {

@@ -43,7 +43,7 @@ public final class MemoryCommands {
   /**
    * @param figures the node's current figures; called on event loops
    * @param releaseMemory what MEMORY PURGE does
-   * @param background runs that
+   * @param background runs {@code releaseMemory}
    */
   public MemoryCommands(
       Supplier<NodeFigures> figures, Runnable releaseMemory, Background background) {

@@ -9,17 +9,17 @@ import java.util.Locale;
 
 /** The texts of MEMORY DOCTOR and MEMORY MALLOC-STATS. Pure. */
 final class MemoryReport {
-  /** Above this share of its bound a part of the memory is called nearly full. */
+  /** A memory area is reported as nearly full above this fraction of its limit. */
   private static final double NEARLY_FULL = 0.9;
 
-  /** After fewer reads the cache is still being filled. */
+  /** Below this number of reads the cache is still warming up. */
   private static final long ENOUGH_READS = 100_000;
 
   private static final long MIB = 1L << 20;
 
   private MemoryReport() {}
 
-  /** What is wrong, one finding a line. */
+  /** The memory problems found, one per line. */
   static String doctor(NodeFigures figures) {
     ProcessFigures process = figures.process();
     List<String> lines = new ArrayList<>();
@@ -46,7 +46,7 @@ final class MemoryReport {
     return String.join("\n", lines) + "\n";
   }
 
-  /** Which part holds how much, one part a line. */
+  /** The size of each memory area, one per line. */
   static String parts(NodeFigures figures) {
     ProcessFigures process = figures.process();
     StoreStatistics store = figures.store();

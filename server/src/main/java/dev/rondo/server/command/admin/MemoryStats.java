@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The figures of MEMORY STATS under Redis's names, in its order. What this server does not have is
- * 0. Values are {@link Long}, {@link Double}, or a map of the same.
+ * The figures of MEMORY STATS under Redis's names, in its order. Fields that do not apply to Rondo
+ * are 0. Values are {@link Long}, {@link Double}, or a map of the same.
  */
 record MemoryStats(Map<String, Object> figures) {
   private static final double PERCENT = 100;

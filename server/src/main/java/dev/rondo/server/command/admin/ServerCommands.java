@@ -100,7 +100,7 @@ public final class ServerCommands {
         });
   }
 
-  /** What Redis answers in a cluster, and what a master without replicas does. */
+  /** Replies as Redis does in cluster mode, or otherwise as a master without replicas. */
   private void failover(Invocation call) {
     if (inCluster) {
       throw new CommandException("ERR FAILOVER not allowed in cluster mode.");

@@ -6,7 +6,7 @@ import java.util.List;
 /** Sends the settings that belong to the whole cluster to the other nodes. */
 @FunctionalInterface
 public interface SharedSettings {
-  /** Where there are no other nodes. */
+  /** For a single node: does nothing. */
   SharedSettings NONE = (changes, done) -> done.run();
 
   /**

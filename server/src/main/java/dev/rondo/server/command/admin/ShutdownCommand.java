@@ -40,7 +40,7 @@ public final class ShutdownCommand {
     if (asksForAbort(call)) {
       throw new CommandException("ERR No shutdown in progress.");
     }
-    // as in Redis, the end of the connection reports success
+    // as in Redis, success closes the connection
     call.session().closing(true);
     shutdown.run();
   }

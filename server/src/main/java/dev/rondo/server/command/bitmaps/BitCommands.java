@@ -31,7 +31,7 @@ final class BitCommands {
         (entry, out) -> out.integer(BitOps.getBit(byteAt(entry, offset >> 3), offset & 7)));
   }
 
-  /** One byte of a string; none after its end. */
+  /** One byte of a string; empty if the index is past its end. */
   private static byte[] byteAt(@Nullable Entry entry, long index) {
     return Strings.range(entry, index, index + 1);
   }

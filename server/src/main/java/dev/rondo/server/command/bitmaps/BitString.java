@@ -48,7 +48,8 @@ final class BitString {
 
   /**
    * BITPOS without an end: the offset of the first bit equal to {@code bit}, starting at the byte
-   * {@code start}, or -1. The string counts as followed by zeros, unless it ends before.
+   * {@code start}, or -1. The string is treated as padded with zeros, unless {@code start} is past
+   * its end.
    */
   long position(int bit, long start) {
     if (Ranges.clampEach(start, -1, bytes).isEmpty()) {
@@ -66,7 +67,7 @@ final class BitString {
         (block, from, to) -> BitOps.bitPosition(block, bit, from, to, Unit.BIT));
   }
 
-  /** Looks at some bits, from one index of a block to another, which is included. */
+  /** Scans an inclusive range of bits in a block. */
   private interface Search {
     /** Returns an index in the block at which the search ends, or -1. */
     long in(byte[] block, long from, long to);

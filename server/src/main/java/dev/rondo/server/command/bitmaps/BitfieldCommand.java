@@ -61,7 +61,7 @@ final class BitfieldCommand {
             .as(Events.SETBIT);
   }
 
-  /** Runs a program on the bytes that it uses. */
+  /** Runs the BITFIELD operations, reading only the byte range that they use. */
   private static Bitfield.Result run(Bitfield program, @Nullable Entry entry) {
     long first = program.firstByte();
     return program.from(first).apply(Strings.range(entry, first, program.endByte()));

@@ -234,7 +234,7 @@ public final class ClusterCommands {
     throw new CommandException("ERR This instance has cluster support disabled");
   }
 
-  /** Members find each other by gossip and share the slots by themselves. */
+  /** Unsupported, because nodes discover each other by gossip and assign slots automatically. */
   private static void notHere(Invocation call) {
     String subcommand = call.text(1).toUpperCase(Locale.ROOT);
     throw new CommandException(
@@ -255,7 +255,7 @@ public final class ClusterCommands {
     return cluster().changes();
   }
 
-  /** The cluster as this client can use it. */
+  /** The current cluster state, with the TLS ports if this client uses TLS. */
   private ClusterReport now(Invocation call) {
     return call.session().connection().isEncrypted() ? now().forEncryptedClients() : now();
   }

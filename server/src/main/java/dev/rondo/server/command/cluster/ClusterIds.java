@@ -14,7 +14,7 @@ final class ClusterIds {
 
   private ClusterIds() {}
 
-  /** The node with an id of 40 digits, or with its own of 16; empty if it is invalid. */
+  /** Parses a node id of 40 or 16 digits; empty if it is invalid. */
   static Optional<NodeId> parse(String text) {
     if (!text.matches("[0-9a-fA-F]{16}|[0-9a-fA-F]{40}")) {
       return Optional.empty();

@@ -67,7 +67,7 @@ public record ClusterReport(
     ranges = List.copyOf(ranges);
   }
 
-  /** What a node sees now. */
+  /** A snapshot of a node's view of the cluster. */
   public static ClusterReport of(Node node, long messagesSent, long messagesReceived) {
     MembershipView view = node.members();
     Ring ring = node.ring();
@@ -110,7 +110,7 @@ public record ClusterReport(
     return nodes.stream().filter(node -> !node.member().hasLeft()).toList();
   }
 
-  /** The data centre of the node that sees it. */
+  /** The data centre of this node. */
   String dataCentre() {
     KnownNode own = node(self);
     return own == null ? "" : own.dataCentre();

@@ -35,8 +35,7 @@ final class PlanCommands {
   private final UnaryOperator<Handler> inCluster;
 
   /**
-   * @param background makes the rings, which takes a large part of a second when there are many
-   *     nodes
+   * @param background computes rings, which can take most of a second with many nodes
    * @param inCluster makes a handler refuse on a node that is not a member of a cluster
    */
   PlanCommands(

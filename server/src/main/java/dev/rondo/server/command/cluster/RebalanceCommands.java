@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REBALANCE, a command of Rondo's own: what other weights of nodes would move. Meant for {@code
- * rondo rebalance}.
+ * REBALANCE, a command of Rondo's own: previews the data that new node weights would move. Meant
+ * for {@code rondo rebalance}.
  */
 public final class RebalanceCommands {
   private final NodeId self;
@@ -113,7 +113,7 @@ public final class RebalanceCommands {
         .orElseThrow(() -> new CommandException("ERR not the id of a node: " + text));
   }
 
-  /** Bytes are estimated from what this node's own slots take on the average. */
+  /** Byte counts are estimated from the average size of this node's slots. */
   private void show(RebalancePreview preview, long bytesHere, ReplyWriter out) {
     int heldHere =
         preview.nodes().stream()

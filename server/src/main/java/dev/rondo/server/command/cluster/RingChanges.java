@@ -13,9 +13,9 @@ public interface RingChanges {
   ForgetResult forget(NodeId gone);
 
   /**
-   * Begins to take a node out of the ring.
+   * Starts removing a node from the ring.
    *
-   * @throws PlanRefusedException when that cannot be done now; so do the next three
+   * @throws PlanRefusedException if that is not possible now; the next three methods also throw it
    */
   void leave(NodeId node);
 
@@ -25,7 +25,7 @@ public interface RingChanges {
   /** Begins to give a node another weight. */
   void reweigh(NodeId node, int weight);
 
-  /** Cancels what is under way. */
+  /** Cancels the ring change in progress. */
   void cancel();
 
   /** The ring with the plan that changes it; null when this node knows none. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ServedRange(int first, int last, KnownNode master, List<KnownNode> replicas) {
 
-  /** The slots of the ring, ascending; those of which no replica is known any more are left out. */
+  /** The slot ranges in ascending order, omitting those without a known replica. */
   static List<ServedRange> of(ClusterReport report) {
     List<ServedRange> served = new ArrayList<>();
     for (SlotRange range : report.ranges()) {

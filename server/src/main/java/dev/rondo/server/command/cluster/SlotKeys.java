@@ -82,7 +82,7 @@ final class SlotKeys {
         call.answering(reply));
   }
 
-  /** Whether the walk is still in the slot after a page. */
+  /** Whether the scan is still in the slot after a page. */
   private static boolean isInside(int slot, ScanPage page) {
     return page.nextCursor() >>> Integer.SIZE == slot;
   }

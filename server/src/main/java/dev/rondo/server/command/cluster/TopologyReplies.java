@@ -21,8 +21,8 @@ final class TopologyReplies {
   private TopologyReplies() {}
 
   /**
-   * For each range its ends, its master, and its reachable replicas. Clients ask any node named
-   * here for the slots again, so those of other data centres are not named.
+   * Each range's bounds, master and reachable replicas. Replicas in other data centres are omitted,
+   * because clients refresh their slot map from any node listed here.
    */
   static Reply slots(ClusterReport report) {
     List<ServedRange> ranges = ServedRange.of(report);
@@ -157,7 +157,7 @@ final class TopologyReplies {
     out.bulk(ClusterIds.of(peer.id()));
   }
 
-  /** All that is known of each member, those that left included. */
+  /** The full state of each member, including members that have left. */
   static Reply members(ClusterReport report) {
     return out -> {
       out.array(report.nodes().size());

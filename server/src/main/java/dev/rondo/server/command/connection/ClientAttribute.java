@@ -16,7 +16,7 @@ final class ClientAttribute {
   /**
    * Checks that a text is printable and without blanks; it may be empty.
    *
-   * @param what the subject of the error's sentence
+   * @param what the attribute's name in the error message
    */
   static String check(String what, String text) {
     if (!text.chars().allMatch(c -> c >= '!' && c <= '~')) {

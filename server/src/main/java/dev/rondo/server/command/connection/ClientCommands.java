@@ -17,7 +17,7 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.tracking.TrackedKeys;
 import java.time.InstantSource;
 
-/** Declares CLIENT with those of its subcommands. */
+/** Declares CLIENT and its subcommands. */
 final class ClientCommands {
   private static final String EACH_CLIENT = "O(N) with N connected clients";
 

@@ -21,7 +21,7 @@ public final class ClientLine {
   }
 
   /**
-   * Appends the line with its end.
+   * Appends the line, including its line break.
    *
    * @param watchTouched whether a key that the client watches has changed
    */

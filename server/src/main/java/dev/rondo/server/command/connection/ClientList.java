@@ -52,7 +52,7 @@ final class ClientList {
     return sessions.all().stream().sorted(Comparator.comparingLong(Session::id)).toList();
   }
 
-  /** The clients asked for, in the order they were asked for; those that are not there left out. */
+  /** The clients with the given ids, in argument order; unknown ids are skipped. */
   private List<Session> byId(Invocation call) {
     List<Session> found = new ArrayList<>();
     for (int i = FIRST_OPTION + 1; i < call.argumentCount(); i++) {

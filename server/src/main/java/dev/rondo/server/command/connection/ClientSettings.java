@@ -63,8 +63,8 @@ final class ClientSettings {
   }
 
   /**
-   * CLIENT REPLY. OFF and SKIP themselves answer nothing, not even inside EXEC, whose array then
-   * has less elements than it announced: so does Redis's.
+   * CLIENT REPLY. OFF and SKIP send no reply, even inside EXEC. As in Redis, EXEC's array then has
+   * fewer elements than its header says.
    */
   static void reply(Invocation call) {
     Session session = call.session();

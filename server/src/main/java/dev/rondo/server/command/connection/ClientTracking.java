@@ -135,7 +135,7 @@ final class ClientTracking {
             .formatted(one, what, other));
   }
 
-  /** BCAST without a prefix is about all keys. */
+  /** BCAST without a prefix tracks all keys. */
   private static TrackingOptions withAllKeys(TrackingOptions asked) {
     return asked.broadcast() && asked.prefixes().isEmpty()
         ? withPrefixes(asked, List.of(""))

@@ -11,7 +11,7 @@ enum ClientType {
   REPLICA,
   PUBSUB;
 
-  /** The type an argument names, in any case. */
+  /** The type an argument names, ignoring case. */
   static ClientType parse(String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "normal" -> NORMAL;

@@ -109,7 +109,7 @@ public final class ConnectionCommands {
                 FOR_SUBSCRIBERS)
             .since("6.2.0")
             .summary("Resets the connection to its initial state."),
-        // Inside MULTI it changes which keys the commands after it mean, so EXEC holds all of them.
+        // Inside MULTI it changes the database of later commands, so EXEC locks all keys.
         CommandSpec.named("select", 2, CONNECTION, this::select)
             .flags(LOADING, STALE, FAST, WHOLE_KEYSPACE)
             .summary("Changes the database of the connection."),

@@ -31,7 +31,7 @@ final class HelloCommand {
     this.login = login;
   }
 
-  /** Name and password after AUTH. */
+  /** The positions of the user name and password after AUTH. */
   static List<Integer> secrets(byte[][] arguments) {
     List<Integer> secrets = new ArrayList<>();
     for (int i = 2; i < arguments.length; i++) {
@@ -64,7 +64,7 @@ final class HelloCommand {
   }
 
   private void greet(Session session, ReplyWriter out) {
-    // Inside EXEC the writer still has the version from before.
+    // Inside EXEC the writer still uses the previous protocol version.
     out.version(session.respVersion());
     out.map(7);
     out.bulk("server");
@@ -84,7 +84,7 @@ final class HelloCommand {
   }
 
   /**
-   * What a HELLO asks for; null for what it leaves as it is.
+   * The options of HELLO; null means unchanged.
    *
    * @param userAt the position of the user's name, which the password follows; 0 for no AUTH
    */

@@ -94,7 +94,7 @@ public final class SiblingCommands {
     return Change.putString(true, value, current.expireAtMillis());
   }
 
-  /** A field keeps the expiry that is shown. */
+  /** The expiry of the field's visible value, which the resolved field keeps. */
   private static long fieldExpiry(Entry current, byte[] field) {
     byte[] shown = current.shownElements() instanceof MapElements fields ? fields.get(field) : null;
     return shown == null ? Entry.NO_EXPIRY : HashFields.expireAtMillis(shown);

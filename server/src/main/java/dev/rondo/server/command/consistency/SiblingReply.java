@@ -18,14 +18,16 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The answer of SIBLINGS: {@code [context, conflicts]}, and when writes of several types met,
- * {@code [context, conflicts, others]}.
+ * The reply of SIBLINGS: {@code [context, conflicts]}, or {@code [context, conflicts, others]}
+ * after concurrent writes of different types.
  *
  * <p>The conflicts of a string are its values. Those of a hash or a sorted set are the elements
- * that have several values, as {@code [[element, [value ...]] ...]}. A set has none, since members
- * have no values; nor has a list, which shows all items that came to the same place, nor a stream.
- * In all, the latest stands first. The others are the types that are not shown, as {@code [[type,
- * contents] ...]}: a string's values, or a collection's elements as the usual commands list them.
+ * with several values, as {@code [[element, [value ...]] ...]}. The latest value comes first. Sets,
+ * lists and streams have no conflicts: set members have no values, and a list shows all items
+ * written to the same position.
+ *
+ * <p>The others are the hidden types, as {@code [[type, contents] ...]}: a string's values, or a
+ * collection's elements as the usual commands list them.
  */
 final class SiblingReply {
   private SiblingReply() {}
@@ -88,7 +90,7 @@ final class SiblingReply {
     }
   }
 
-  /** A long string that is stored in parts, which are merged one by one, has one value. */
+  /** A string stored in parts has only one value, because its parts are merged individually. */
   private static void writeParts(MapElements parts, ReplyWriter out) {
     out.array(1);
     out.bulk(StringParts.value(parts));

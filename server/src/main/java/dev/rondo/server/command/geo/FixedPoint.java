@@ -5,20 +5,20 @@ import java.math.RoundingMode;
 
 /** Numbers with a fixed number of digits after the point, as C's printf writes them. */
 final class FixedPoint {
-  /** So many digits C's long double shows of degrees. */
+  /** The number of decimal places for degrees, as printed from a C long double. */
   private static final int DEGREE_DIGITS = 17;
 
   private FixedPoint() {}
 
-  /** A finite number with so many digits, all of them written: {@code %.4f}. */
+  /** Formats a finite number with exactly {@code digits} decimal places, like {@code %.4f}. */
   static String format(double number, int digits) {
     String text = new BigDecimal(number).setScale(digits, RoundingMode.HALF_EVEN).toPlainString();
-    // A BigDecimal has no minus zero; C writes one, also where only zeros are left of the number.
+    // BigDecimal has no negative zero; C keeps the sign even if the number rounds to zero.
     boolean lostSign = Double.doubleToRawLongBits(number) < 0 && !text.startsWith("-");
     return lostSign ? "-" + text : text;
   }
 
-  /** Degrees as GEOPOS answers them: 17 digits, without zeros at the end. */
+  /** Formats degrees for GEOPOS: 17 decimal places, without trailing zeros. */
   static String degrees(double degrees) {
     BigDecimal rounded = new BigDecimal(degrees).setScale(DEGREE_DIGITS, RoundingMode.HALF_EVEN);
     return rounded.signum() == 0 ? "0" : rounded.stripTrailingZeros().toPlainString();

@@ -5,14 +5,14 @@ import dev.rondo.server.text.InvalidValueException;
 import dev.rondo.server.text.Numbers;
 import java.util.Locale;
 
-/** Places and lengths as arguments. */
+/** Parses coordinates and distances. */
 final class GeoArguments {
   private GeoArguments() {}
 
   /**
-   * Reads a longitude and the latitude behind it.
+   * Parses a longitude followed by a latitude.
    *
-   * @throws CommandException when they are no place on the map
+   * @throws CommandException if they are out of range
    */
   static GeoPoint point(byte[][] arguments, int at) {
     GeoPoint point =
@@ -37,7 +37,7 @@ final class GeoArguments {
   }
 
   /**
-   * Reads a radius and the unit behind it.
+   * Parses a radius followed by its unit.
    *
    * @return a circle
    */
@@ -50,7 +50,7 @@ final class GeoArguments {
   }
 
   /**
-   * Reads a width, a height and the unit behind them.
+   * Parses a width and a height followed by their unit.
    *
    * @return a box
    */

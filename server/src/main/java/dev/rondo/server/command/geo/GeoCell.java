@@ -1,31 +1,33 @@
 package dev.rondo.server.command.geo;
 
 /**
- * A cell of the grid that a geohash is: longitude and latitude are each halved so many times.
+ * A cell of the geohash grid, in which longitude and latitude are each halved {@code step} times.
  *
- * @param x which part of the longitudes, from 0
- * @param y which part of the latitudes, from 0
- * @param step how often both were halved, 1 to 26
+ * @param x the longitude index, from 0
+ * @param y the latitude index, from 0
+ * @param step the number of halvings, 1 to 26
  */
 record GeoCell(long x, long y, int step) {
-  /** The part of all longitudes and latitudes a cell has, in degrees. */
+  /** The bounds of a cell, in degrees. */
   record Area(double west, double south, double east, double north) {
     GeoPoint center() {
       return new GeoPoint((west + east) / 2, (south + north) / 2);
     }
   }
 
-  /** The cell so many cells to the east and to the north; the grid has no end. */
+  /** The cell at the given offsets to the east and north; the grid wraps around. */
   GeoCell neighbor(int east, int north) {
     return new GeoCell(moved(x, east), moved(y, north), step);
   }
 
-  /** What is not moved may be the last degree, which lies after the last cell. */
+  /**
+   * An unmoved index is not wrapped, because the maximum coordinate lies one past the last cell.
+   */
   private long moved(long number, int by) {
     return by == 0 ? number : (number + by) & ((1L << step) - 1);
   }
 
-  /** The bits of both numbers, one of each in turn, the lowest one of y. */
+  /** The bits of x and y interleaved; the lowest bit comes from y. */
   long bits() {
     return spread(x) << 1 | spread(y);
   }

@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Declares the commands on places. */
+/** Declares the geospatial commands. */
 public final class GeoCommands {
   private static final KeySpec READ = KeySpec.one("RO", "access");
   private static final String PER_PLACE = "O(log(N)) for each place, with N places";
@@ -102,7 +102,7 @@ public final class GeoCommands {
             .summary("Finds the places around another one."));
   }
 
-  /** The source, and where the answer may be stored. */
+  /** The key specifications of the source and of the STORE and STOREDIST targets. */
   private static KeySpec[] storing(int options) {
     return new KeySpec[] {READ, target("STORE", options), target("STOREDIST", options)};
   }
@@ -113,8 +113,8 @@ public final class GeoCommands {
   }
 
   /**
-   * The source and the target. Of several options that store, the last one counts; what follows one
-   * is a key, whatever it is called.
+   * The source and target keys. The last STORE or STOREDIST wins. The argument after either is
+   * always a key, even if it is spelled like an option.
    */
   private static List<KeyUse> keyUses(byte[][] arguments, int options) {
     int target = 0;

@@ -17,7 +17,7 @@ enum GeoForm {
   private final int options;
 
   /**
-   * @param source where the key of the sorted set stands
+   * @param source the position of the sorted set's key
    * @param options where the options begin
    */
   GeoForm(int source, int options) {
@@ -25,7 +25,7 @@ enum GeoForm {
     this.options = options;
   }
 
-  /** Where the key of the sorted set stands. */
+  /** The position of the sorted set's key. */
   int source() {
     return source;
   }

@@ -195,14 +195,14 @@ final class GeoQuery {
     }
   }
 
-  /** The search; null when there is no sorted set and so perhaps no centre. */
+  /** The search; null if the key is missing, in which case the centre may be unknown. */
   @Nullable GeoSearch search() {
     return center == null || shape == null || places.isEmpty()
         ? null
         : new GeoSearch(center, shape);
   }
 
-  /** How many are answered at most, 0 for all. */
+  /** The maximum number of results, 0 for all. */
   long count() {
     return count;
   }
@@ -212,7 +212,7 @@ final class GeoQuery {
     return any;
   }
 
-  /** The order; a count alone asks for the nearest. */
+  /** The result order; COUNT without ANY defaults to nearest first. */
   Order order() {
     return order == Order.ANY && count > 0 && !any ? Order.NEAREST_FIRST : order;
   }
@@ -227,7 +227,7 @@ final class GeoQuery {
     return storesDistance;
   }
 
-  /** The unit distances are answered in, in metres. */
+  /** The unit of returned distances, in metres. */
   double unitMeters() {
     return unitMeters;
   }

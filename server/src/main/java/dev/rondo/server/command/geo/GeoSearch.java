@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * Looks for places in a shape. It looks at the cell of the centre and its eight neighbours, in a
- * grid so coarse that they cover the shape: nine ranges of scores.
+ * Finds the places inside a shape. Scans the centre's cell and its eight neighbours (nine score
+ * ranges), in a grid coarse enough that they cover the shape.
  */
 final class GeoSearch {
   /**
@@ -18,10 +18,10 @@ final class GeoSearch {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Match(byte[] member, double score, GeoPoint point, double distanceMeters) {}
 
-  /** Half the way around the equator on the map, in metres. */
+  /** Half the length of the equator on the map, in metres. */
   private static final double HALF_EQUATOR_METERS = 20037726.37;
 
-  /** Where cells are so narrow that a coarser grid is needed. */
+  /** Beyond this latitude cells are so narrow that a coarser grid is needed. */
   private static final double NARROW_LATITUDE = 66;
 
   private static final double VERY_NARROW_LATITUDE = 80;
@@ -43,7 +43,7 @@ final class GeoSearch {
   /**
    * The places of a sorted set that lie in the shape, in no particular order.
    *
-   * @param limit after how many to stop, 0 for never
+   * @param limit the maximum number of matches, 0 for no limit
    */
   List<Match> in(SortedSet places, long limit) {
     List<Match> found = new ArrayList<>();
@@ -92,12 +92,12 @@ final class GeoSearch {
     return cells;
   }
 
-  /** A neighbour is not needed where the middle cell ends outside of the shape. */
+  /** A neighbour is not needed if the middle cell already covers the shape on that side. */
   private static boolean isNeeded(int direction, boolean coversLow, boolean coversHigh) {
     return !(direction < 0 && coversLow) && !(direction > 0 && coversHigh);
   }
 
-  /** How fine the grid may be. */
+  /** The grid precision at which the nine cells cover the shape. */
   private int step() {
     int step = estimatedStep();
     GeoCell middle = Geohash.cell(center, step);
@@ -128,7 +128,7 @@ final class GeoSearch {
     return Math.max(1, Math.min(Geohash.MAX_STEP, step));
   }
 
-  /** The degrees a shape lies between. */
+  /** The bounding box of a shape, in degrees. */
   private static GeoCell.Area bounds(GeoPoint center, GeoShape shape) {
     double latitudes = Math.toDegrees(shape.halfHeight() / GeoPoint.EARTH_RADIUS_METERS);
     double south = center.latitude() - latitudes;

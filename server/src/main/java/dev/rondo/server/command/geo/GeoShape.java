@@ -7,10 +7,10 @@ sealed interface GeoShape {
   /** The distance of a place from the centre, if it lies in the shape. */
   OptionalDouble distance(GeoPoint center, GeoPoint point);
 
-  /** Half the way from west to east. */
+  /** Half the west-to-east extent. */
   double halfWidth();
 
-  /** Half the way from south to north. */
+  /** Half the south-to-north extent. */
   double halfHeight();
 
   /** How far from the centre the farthest place in the shape is. */

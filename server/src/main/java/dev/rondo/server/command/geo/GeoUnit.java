@@ -22,7 +22,7 @@ enum GeoUnit {
   }
 
   /**
-   * Reads a unit, in any case.
+   * Reads a unit, ignoring case.
    *
    * @throws CommandException when there is no such unit
    */

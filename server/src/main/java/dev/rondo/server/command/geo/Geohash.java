@@ -1,17 +1,16 @@
 package dev.rondo.server.command.geo;
 
 /**
- * Places as numbers of 52 bits, which a double holds exactly: longitude and latitude are halved 26
- * times each, and the halves a place lies in are the bits. Places near to each other mostly have
- * numbers near to each other.
+ * Encodes coordinates as 52-bit numbers, which a double holds exactly. Longitude and latitude are
+ * each halved 26 times, and each bit selects one half. Nearby points usually have close numbers.
  */
 final class Geohash {
   static final double MAX_LONGITUDE = 180;
 
-  /** The map is the square one of web maps (EPSG:3857), which ends here. */
+  /** The latitude limit of the Web Mercator projection (EPSG:3857). */
   static final double MAX_LATITUDE = 85.05112878;
 
-  /** The map of the hashes that GEOHASH answers, which others understand. */
+  /** The latitude limit of standard geohashes, which GEOHASH returns for interoperability. */
   private static final double MAX_STANDARD_LATITUDE = 90;
 
   static final int MAX_STEP = 26;
@@ -53,7 +52,7 @@ final class Geohash {
         clamp(center.longitude(), MAX_LONGITUDE), clamp(center.latitude(), MAX_LATITUDE));
   }
 
-  /** The number a score is; one that no place has may be anything. */
+  /** A score as geohash bits; arbitrary if the score is not a valid geohash. */
   static long bits(double score) {
     return score < 0x1p63 ? (long) score : 0;
   }
@@ -73,8 +72,8 @@ final class Geohash {
   }
 
   /**
-   * The standard hash of a score's place, as text. Of its 55 bits the last ones are missing; Redis
-   * writes a zero for them.
+   * The standard geohash string of a score. A score lacks the last of the 55 bits, so the final
+   * character is zero, as in Redis.
    */
   static String text(double score) {
     long bits = cell(point(score), MAX_STEP, MAX_STANDARD_LATITUDE).bits();

@@ -22,7 +22,7 @@ final class SearchCommands {
 
   private SearchCommands() {}
 
-  /** A command of a form; it stores its answer if its arguments say so. */
+  /** The handler of a search command; stores the result if the arguments name a target. */
   static Handler search(GeoForm form) {
     return call -> {
       List<Key> targets = targets(call, form);
@@ -44,7 +44,7 @@ final class SearchCommands {
         });
   }
 
-  /** All keys that the answer may be stored in: the arguments are not understood yet. */
+  /** All possible target keys; the actual one is unknown until the arguments are parsed. */
   private static List<Key> targets(Invocation call, GeoForm form) {
     List<Key> targets = new ArrayList<>();
     if (form == GeoForm.GEOSEARCHSTORE) {

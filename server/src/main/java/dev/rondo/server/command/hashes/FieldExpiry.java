@@ -13,8 +13,8 @@ import java.util.Locale;
  * count field...} (Redis command page HEXPIRE).
  *
  * @param expireAtMillis the last millisecond since 1970 at which the fields exist
- * @param condition what must be true of a field's present expiry
- * @param fields the fields, as often as they are named
+ * @param condition the condition on a field's current expiry
+ * @param fields the fields, including duplicates
  */
 record FieldExpiry(long expireAtMillis, Condition condition, List<byte[]> fields) {
   /** The latest expiry a field may have: Redis keeps two of 48 bits for later use. */
@@ -23,7 +23,7 @@ record FieldExpiry(long expireAtMillis, Condition condition, List<byte[]> fields
   private static final int TIME_AT = 2;
   private static final int CONDITION_AT = 3;
 
-  /** What must be true of a field's present expiry. A field without one lasts longest. */
+  /** The condition on a field's current expiry. No expiry counts as infinitely late. */
   enum Condition {
     NONE,
     NX,
@@ -45,7 +45,7 @@ record FieldExpiry(long expireAtMillis, Condition condition, List<byte[]> fields
   /**
    * Reads the arguments of a call.
    *
-   * @param baseMillis what the time given counts from
+   * @param baseMillis the origin of the time argument
    * @param unitMillis its unit: 1 or 1000
    */
   static FieldExpiry parse(Invocation call, long baseMillis, int unitMillis) {
@@ -79,7 +79,7 @@ record FieldExpiry(long expireAtMillis, Condition condition, List<byte[]> fields
   /**
    * Reads {@code FIELDS count field...}, which ends the arguments.
    *
-   * @param notPositive the error for a count that is none
+   * @param notPositive the error for a count that is not a positive integer
    */
   static List<byte[]> fields(Invocation call, int at, String notPositive) {
     if (!call.argumentIs(at, "FIELDS")) {

@@ -24,8 +24,8 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares the commands about the expiry of fields (Redis 7.4). Each answers a number a field; the
- * key's type is looked at before the arguments, as Redis does.
+ * Declares the field expiry commands (Redis 7.4). Each returns one number per field. As in Redis,
+ * the key's type is checked before the arguments.
  */
 final class FieldExpiryCommands {
   private static final int FIELDS_AT = 2;

@@ -69,7 +69,7 @@ final class Hash {
     writeStored(all.value(place(all, i)), out);
   }
 
-  /** Writes the value of a field, or the absent value. */
+  /** Writes the value of a field, or nil if it is missing. */
   void writeValue(byte[] field, ReplyWriter out) {
     byte[] stored = stored(field);
     if (stored == null) {
@@ -79,17 +79,17 @@ final class Hash {
     }
   }
 
-  /** Writes the value out of what is stored of a field. */
+  /** Writes the value part of a stored field. */
   static void writeStored(byte[] stored, ReplyWriter out) {
     out.bulk(stored, HashFields.offset(stored), HashFields.length(stored));
   }
 
-  /** Whether the value at a place of the elements is of a field that has not expired. */
+  /** Whether the field at this element index has not expired. */
   boolean isLive(int place) {
     return !isExpired(present().value(place));
   }
 
-  /** Edits for a write that is certain to change something: they remove what has expired. */
+  /** New edits that also remove expired fields; for writes that are certain to change the hash. */
   ElementEdits edits() {
     ElementEdits edits = new ElementEdits();
     if (elements != null && hasExpired(elements)) {
@@ -100,7 +100,7 @@ final class Hash {
     return edits;
   }
 
-  /** About how much it takes in memory. */
+  /** The approximate size in memory. */
   long weightBytes() {
     return elements == null ? 0 : elements.weightBytes();
   }

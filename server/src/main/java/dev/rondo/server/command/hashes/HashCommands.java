@@ -26,7 +26,7 @@ public final class HashCommands {
 
   /**
    * @param clock decides which fields have expired
-   * @param random draws fields; used on any thread
+   * @param random picks random fields; used on any thread
    */
   public HashCommands(InstantSource clock, RandomGenerator random) {
     this.reads = new HashReads(clock, random);

@@ -11,13 +11,13 @@ final class DenseRegisters implements Registers {
   private final byte[] bytes;
 
   /**
-   * @param bytes {@value #BYTES} of them, owned by this from now on
+   * @param bytes {@value #BYTES} bytes; this object takes ownership
    */
   DenseRegisters(byte[] bytes) {
     this.bytes = bytes;
   }
 
-  /** The same registers in this form. */
+  /** Converts registers to the dense encoding. */
   static DenseRegisters of(Registers other) {
     DenseRegisters dense = new DenseRegisters(new byte[BYTES]);
     byte[] values = other.values();

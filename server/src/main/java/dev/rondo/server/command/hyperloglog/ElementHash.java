@@ -5,7 +5,7 @@ package dev.rondo.server.command.hyperloglog;
  * seed, read as little-endian on every machine.
  *
  * @param index the register that counts the element
- * @param run the zeros at the end of the rest of the hash, plus one
+ * @param run the number of trailing zeros in the rest of the hash, plus one
  */
 record ElementHash(int index, int run) {
   private static final long SEED = 0xadc83b19L;
@@ -14,7 +14,7 @@ record ElementHash(int index, int run) {
 
   static ElementHash of(byte[] element) {
     long hash = murmur(element);
-    // A bit after the last one ends the longest run.
+    // A sentinel bit limits the length of the run.
     long rest = hash >>> Registers.INDEX_BITS | 1L << Registers.RUN_BITS;
     return new ElementHash(
         (int) hash & (Registers.COUNT - 1), Long.numberOfTrailingZeros(rest) + 1);

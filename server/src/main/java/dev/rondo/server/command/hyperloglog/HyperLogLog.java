@@ -75,7 +75,7 @@ final class HyperLogLog {
     return raise(hash.index(), hash.run());
   }
 
-  /** Raises registers to those of others where they are lower. */
+  /** Sets each register to the maximum of its own and the given value. */
   void merge(byte[] values) {
     for (int i = 0; i < values.length; i++) {
       if (values[i] > 0) {
@@ -99,7 +99,7 @@ final class HyperLogLog {
     return ((DenseRegisters) registers).raise(index, value);
   }
 
-  /** Makes it dense for good. */
+  /** Converts to the dense encoding permanently. */
   void makeDense() {
     if (!isDense()) {
       registers = DenseRegisters.of(registers);
@@ -121,7 +121,7 @@ final class HyperLogLog {
     return noted >= 0 ? noted : Cardinality.estimate(values());
   }
 
-  /** The bytes after a change, which say that the estimate is not known. */
+  /** The encoded value after a change, with the cached estimate marked invalid. */
   byte[] changedBytes() {
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + registers.bytes().length)

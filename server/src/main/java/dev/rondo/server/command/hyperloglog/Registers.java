@@ -13,17 +13,17 @@ sealed interface Registers permits SparseRegisters, DenseRegisters {
   /** How many bits of a hash are left to count zeros in. */
   int RUN_BITS = Long.SIZE - INDEX_BITS;
 
-  /** The error for bytes that are no registers. */
+  /** The error for registers that cannot be decoded. */
   String CORRUPTED = "INVALIDOBJ Corrupted HLL object detected";
 
-  /** The byte that stands for this form in the header. */
+  /** The encoding byte of the header. */
   int encoding();
 
-  /** The registers as they stand after the header; must not be changed. */
+  /** The encoded registers that follow the header; must not be changed. */
   byte[] bytes();
 
   /**
-   * The value of each register, in an array of the caller's own.
+   * The value of each register, in a new array.
    *
    * @throws dev.rondo.server.command.CommandException if the bytes cannot be decoded
    */

@@ -27,13 +27,13 @@ final class SparseRegisters implements Registers {
   private static final int LONG_ZEROS = 0x40;
   private static final int VALUES = 0x80;
 
-  /** How many runs are looked at for neighbours to join after a change. */
+  /** How many runs are checked for merging after a change. */
   private static final int JOIN_WINDOW = 5;
 
   private byte[] runs;
 
   /**
-   * @param runs owned by this from now on
+   * @param runs the encoded runs; this object takes ownership
    */
   SparseRegisters(byte[] runs) {
     this.runs = runs;
@@ -50,7 +50,7 @@ final class SparseRegisters implements Registers {
   enum Outcome {
     UNCHANGED,
     RAISED,
-    /** It does not fit this form; nothing was changed. */
+    /** The result does not fit the sparse encoding; nothing was changed. */
     TOO_LARGE
   }
 
@@ -88,7 +88,7 @@ final class SparseRegisters implements Registers {
     return Outcome.RAISED;
   }
 
-  /** The run at a place with one of its registers raised: up to three runs. */
+  /** Splits the run at an offset into up to three runs, to raise one of its registers. */
   private byte[] split(int at, int before, int value) {
     ByteArrayOutputStream split = new ByteArrayOutputStream();
     int after = length(at) - before - 1;
@@ -133,7 +133,7 @@ final class SparseRegisters implements Registers {
       if (areNeighbours && length(at) + length(next) <= MAX_VALUES) {
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
         writeRun(value(at), length(at) + length(next), joined);
-        // The first of the two goes, and the run that stays may be joined again.
+        // Remove the first run; the merged run may be merged again.
         runs[next] = joined.toByteArray()[0];
         replace(at, new byte[0]);
       } else {
@@ -142,12 +142,12 @@ final class SparseRegisters implements Registers {
     }
   }
 
-  /** How many bytes the run at a place takes. */
+  /** How many bytes the run at an offset takes. */
   private int size(int at) {
     return (runs[at] & 0xC0) == LONG_ZEROS ? 2 : 1;
   }
 
-  /** How many registers the run at a place has. */
+  /** How many registers the run at an offset has. */
   private int length(int at) {
     int run = runs[at] & 0xFF;
     if ((run & VALUES) != 0) {
@@ -160,7 +160,7 @@ final class SparseRegisters implements Registers {
     return ((run & 0x3F) << Byte.SIZE | low) + 1;
   }
 
-  /** The value of the registers of the run at a place. */
+  /** The value of the registers of the run at an offset. */
   private int value(int at) {
     int run = runs[at] & 0xFF;
     return (run & VALUES) == 0 ? 0 : (run >> 2 & 0x1F) + 1;

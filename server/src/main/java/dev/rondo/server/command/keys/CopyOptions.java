@@ -12,7 +12,7 @@ import java.util.Locale;
  */
 record CopyOptions(int database, boolean replace) {
   /**
-   * Reads options from position {@code from} to the end; of several DB the last one counts.
+   * Reads options from position {@code from} to the end; if DB is repeated, the last one wins.
    *
    * @param ownDatabase where the copy goes unless DB says otherwise
    * @param databases how many databases there are

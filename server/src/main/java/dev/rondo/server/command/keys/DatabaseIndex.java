@@ -3,7 +3,7 @@ package dev.rondo.server.command.keys;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.text.Numbers;
 
-/** Numbers of databases in arguments. */
+/** Parses database index arguments. */
 public final class DatabaseIndex {
   /** No database. */
   static final int NONE = -1;

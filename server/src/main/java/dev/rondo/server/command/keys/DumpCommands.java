@@ -161,16 +161,16 @@ final class DumpCommands {
   }
 
   /**
-   * The change of RESTORE.
+   * The update that RESTORE applies.
    *
-   * @param contents gives the key its value, with an expiry
+   * @param contents creates the change that stores the value with a given expiry
    */
   private static Update<Boolean> change(
       Invocation call, RestoreOptions options, LongFunction<Change<Boolean>> contents) {
     return Update.ofVersion(
         (current, nowMillis) -> {
           long ttlMillis = timeToLive(call, options, current);
-          // The sum wraps for enormous times, which then are past, as they are in Redis.
+          // As in Redis, a huge TTL overflows to a time in the past.
           long end = options.absoluteTime() ? ttlMillis : ttlMillis + nowMillis;
           long at = ttlMillis == 0 ? Entry.NO_EXPIRY : Math.min(end, ExpireTime.LATEST_MILLIS);
           Change<Boolean> put = contents.apply(at);

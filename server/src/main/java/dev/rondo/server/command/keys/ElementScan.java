@@ -10,13 +10,13 @@ import java.util.stream.IntStream;
 /**
  * A page of HSCAN, SSCAN or ZSCAN.
  *
- * <p>A small collection is answered whole, whatever the cursor and COUNT, as Redis does. A larger
- * one is walked through in the order of a hash of its elements, and a cursor is the hash to
- * continue from. So cursors survive restarts and changes: an element that exists from the first
- * page to the last is returned, and only once unless the collection becomes small meanwhile.
+ * <p>As in Redis, a small collection is returned in one page, regardless of cursor and COUNT. A
+ * larger one is scanned in the order of its elements' hashes, and the cursor is the hash to
+ * continue from. So cursors survive restarts and changes: an element that exists throughout the
+ * scan is returned, and only once unless the collection becomes small meanwhile.
  */
 public final class ElementScan {
-  /** Collections up to this size are answered whole. */
+  /** Collections up to this size are returned in one page. */
   static final int MAX_WHOLE = 512;
 
   private static final long END = 0;
@@ -31,7 +31,7 @@ public final class ElementScan {
   }
 
   /**
-   * Reads the cursor of a call, which stands after the key.
+   * Parses the cursor, which follows the key.
    *
    * @throws CommandException "ERR invalid cursor"
    */
@@ -39,7 +39,7 @@ public final class ElementScan {
     return ScanCursor.parse(call.argument(2));
   }
 
-  /** The answer for a key that is missing; options are then not looked at. */
+  /** Writes the reply for a missing key; the options are not validated in that case. */
   public static void writeEmpty(ReplyWriter out) {
     out.array(2);
     out.bulk(ScanCursor.text(END));
@@ -47,10 +47,10 @@ public final class ElementScan {
   }
 
   /**
-   * Takes a page.
+   * Selects a page.
    *
-   * @param arguments the call's: the options stand after the cursor
-   * @param shown whether the element at a place may be shown at all
+   * @param arguments the call's arguments; the options follow the cursor
+   * @param shown whether the element at an index is visible
    * @throws CommandException when the options are wrong
    */
   public static ElementScan of(
@@ -81,7 +81,7 @@ public final class ElementScan {
     return MapElements.hashOf(elements.key(order.place(position)));
   }
 
-  /** The places of the elements to be shown. Must not be changed. */
+  /** The indexes of the elements to return. Must not be changed. */
   public int[] places() {
     return places;
   }

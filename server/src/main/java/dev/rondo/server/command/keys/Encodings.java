@@ -30,7 +30,7 @@ public record Encodings(
     LongSupplier setValueBytes,
     LongSupplier sortedSetEntries,
     LongSupplier sortedSetValueBytes) {
-  /** Those of the settings' defaults. */
+  /** The default thresholds. */
   public static final Encodings DEFAULTS =
       new Encodings(
           () -> 512, () -> 64, () -> -2, () -> 512, () -> 128, () -> 64, () -> 128, () -> 64);
@@ -38,14 +38,14 @@ public record Encodings(
   /** The longest string whose encoding is called embstr. */
   private static final int MAX_EMBEDDED_BYTES = 44;
 
-  /** About what a listpack spends on an element beside its bytes, and in all. */
+  /** The approximate overhead of a listpack: per element here, per listpack below. */
   private static final int LISTPACK_ELEMENT_BYTES = 2;
 
   private static final int LISTPACK_BYTES = 7;
   private static final int SMALLEST_LIST_BYTES = 4096;
   private static final int LARGEST_SIZE_CLASS = 5;
 
-  /** The encoding of what an entry, which is loaded, holds. */
+  /** The encoding of a loaded entry. */
   String of(Entry entry) {
     if (entry.type() == DataType.STRING
         || !(entry.shownElements() instanceof MapElements elements)) {
@@ -108,7 +108,7 @@ public record Encodings(
     return true;
   }
 
-  /** By number of elements, or for -1 to -5 by size: 4 KiB, doubled each step. */
+  /** The limit is an element count, or for -1 to -5 a size: 4 KiB, doubling with each step. */
   private boolean fitsListpack(MapElements list) {
     int limit = listSize.getAsInt();
     if (limit >= 0) {

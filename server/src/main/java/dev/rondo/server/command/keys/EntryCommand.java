@@ -19,8 +19,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ENTRY, a command of Rondo's own: what this node's replica has under a key, without the contents.
- * It asks no other node, so {@code rondo key} can compare the replicas.
+ * ENTRY, a command of Rondo's own: the metadata of a key on this node's replica. It asks no other
+ * node, so {@code rondo key} can compare the replicas.
  */
 public final class EntryCommand {
   private static final int NONE = -1;

@@ -6,8 +6,8 @@ import dev.rondo.storage.entry.Entry;
 /**
  * The unit and base of a command's expiry argument.
  *
- * @param unitMillis what its numbers count, in milliseconds
- * @param absolute whether they count from 1970 on, rather than from now on
+ * @param unitMillis the unit, in milliseconds
+ * @param absolute whether the time is relative to 1970 instead of now
  */
 record ExpireTime(long unitMillis, boolean absolute) {
   static final ExpireTime SECONDS_FROM_NOW = new ExpireTime(1000, false);
@@ -19,7 +19,7 @@ record ExpireTime(long unitMillis, boolean absolute) {
   static final long LATEST_MILLIS = Entry.NO_EXPIRY - 1;
 
   /**
-   * The moment meant, in milliseconds since 1970; may be long past, or before 1970.
+   * The expiry time, in milliseconds since 1970; may be long past, or before 1970.
    *
    * @param command for the error's text
    * @throws CommandException when a 64-bit number cannot hold it

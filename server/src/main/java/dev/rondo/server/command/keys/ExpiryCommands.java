@@ -98,7 +98,7 @@ final class ExpiryCommands {
         (changed, out) -> out.integer(changed ? 1 : 0));
   }
 
-  /** A declaration that answers with a figure made from the expiry in milliseconds since 1970. */
+  /** Declares a command that returns a function of the expiry (in milliseconds since 1970). */
   private static CommandSpec show(String name, LongUnaryOperator figure) {
     return CommandSpec.named(
             name,

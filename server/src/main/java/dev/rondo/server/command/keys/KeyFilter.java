@@ -4,9 +4,9 @@ import dev.rondo.server.text.GlobPattern;
 import dev.rondo.storage.store.ScanPage;
 import org.jspecify.annotations.Nullable;
 
-/** Which keys, or elements, KEYS and MATCH show. Immutable. */
+/** The pattern filter of KEYS and MATCH. Immutable. */
 final class KeyFilter {
-  /** Shows all keys. */
+  /** Accepts all keys. */
   static final KeyFilter ALL = new KeyFilter(null);
 
   private final @Nullable GlobPattern pattern;
@@ -15,15 +15,13 @@ final class KeyFilter {
     this.pattern = pattern;
   }
 
-  /**
-   * Shows what a pattern matches; a star alone shows the empty key too, which it does not match.
-   */
+  /** Filters by a pattern. A lone {@code *} also accepts the empty key, unlike the glob matcher. */
   static KeyFilter matching(byte[] pattern) {
     boolean star = pattern.length == 1 && pattern[0] == '*';
     return star ? ALL : new KeyFilter(GlobPattern.compile(pattern));
   }
 
-  /** The only key this can show, or null when there may be several. */
+  /** The only key that can match, or null if several can. */
   byte @Nullable [] literalOrNull() {
     return pattern == null ? null : pattern.literalOrNull();
   }

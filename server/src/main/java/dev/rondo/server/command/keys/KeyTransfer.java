@@ -17,12 +17,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the contents and the expiry of one key to another.
+ * Copies or moves the value and expiry of one key to another.
  *
  * @param replace whether an existing target is replaced
  */
 record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
-  /** A lighter collection whose keys have one coordinator is copied atomically, in memory. */
+  /**
+   * Below this size a collection is copied atomically in memory, if both keys share a coordinator.
+   */
   private static final long MAX_ATOMIC_BYTES = 8 << 20;
 
   enum Kind {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the collection of a large payload part by part. For one thread that may wait. */
+/** Builds the collection of a large payload part by part. Used by one thread, which may block. */
 final class LargeRestore implements AutoCloseable {
   private final Keyspace keyspace;
   private final Key key;
@@ -45,7 +45,7 @@ final class LargeRestore implements AutoCloseable {
     }
     var put = (Change.PutCollection) DumpedValue.put(true, part, Entry.NO_EXPIRY).effect();
     if (part instanceof RestoredValue.StreamValue stream && !stream.entries().isEmpty()) {
-      put.edits().remove(StreamKeys.figures()); // the last part has them
+      put.edits().remove(StreamKeys.figures()); // the last part has the metadata
     }
     put.edits().forEachPut(adding(put.type()));
   }

@@ -10,7 +10,7 @@ public interface LogSync {
 
   /**
    * Runs a task once, on any thread, when everything that was applied up to this call is on the
-   * disk. Where nothing forces the log to the disk that may be never.
+   * disk. If the log is never synced, the task may never run.
    */
   void whenSynced(Runnable task);
 }

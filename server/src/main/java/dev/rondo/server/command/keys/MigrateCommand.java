@@ -79,10 +79,10 @@ public final class MigrateCommand {
   }
 
   /**
-   * Keys as they are sent.
+   * The serialized keys.
    *
-   * @param payloads the command that makes each key there
-   * @param versions what they were then
+   * @param payloads the command that creates each key on the target server
+   * @param versions the keys' versions when they were serialized
    */
   private record Dumped(Map<Key, List<byte[]>> payloads, WatchedKeys versions) {}
 
@@ -95,7 +95,7 @@ public final class MigrateCommand {
       this.options = options;
     }
 
-    /** Sends keys, and those again that have changed meanwhile. */
+    /** Sends keys, then resends those that changed meanwhile. */
     void round(List<Key> keys, boolean replace, int number) {
       call.keyspace()
           .transact(
@@ -199,7 +199,7 @@ public final class MigrateCommand {
                   }));
     }
 
-    /** Deletes what is still as it was sent, and returns the other keys. */
+    /** Deletes the keys that are unchanged since they were sent, and returns the others. */
     private static List<Key> deleteUnchanged(
         List<Key> taken, WatchedKeys sent, Transaction.View view) {
       List<Key> changed = new ArrayList<>();
@@ -221,7 +221,7 @@ public final class MigrateCommand {
       }
     }
 
-    /** Continues with a result; whatever fails is the answer. */
+    /** Passes a result to the next step; any failure becomes the error reply. */
     private <T> Completion<T> then(Consumer<T> next) {
       return new Completion<>() {
         @Override

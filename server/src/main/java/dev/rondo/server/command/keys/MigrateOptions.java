@@ -86,7 +86,9 @@ record MigrateOptions(
     return login;
   }
 
-  /** The keys of a call; none where it is wrong to give several. */
+  /**
+   * The keys of a call; none if KEYS is combined with a non-empty key argument, which is an error.
+   */
   static List<KeyUse> keyUses(byte[][] arguments) {
     for (int i = OPTIONS; i < arguments.length; i++) {
       switch (word(arguments[i])) {

@@ -9,13 +9,13 @@ public interface OtherServers {
   /**
    * Sends commands over a connection of their own; returns at once.
    *
-   * @param silenceMillis how long there may be no progress
+   * @param silenceMillis the inactivity timeout
    * @param login commands that have to succeed before the others are sent
-   * @param commands each as its words; each is answered with one line
-   * @param done is given the lines, such as {@code +OK}, on any thread: those of {@code login}
-   *     alone when there is an error among them; fails with an {@link java.io.IOException} when
-   *     they do not all come, whose message says which step failed in Redis's words: {@code
-   *     connecting to the client}
+   * @param commands the arguments of each command; each must have a one-line reply
+   * @param done receives the reply lines, such as {@code +OK}, on any thread; only those of {@code
+   *     login} if one of them is an error. If replies are missing, it fails with an {@link
+   *     java.io.IOException} that names the failed step in Redis's words: {@code connecting to the
+   *     client}
    */
   void send(
       String host,

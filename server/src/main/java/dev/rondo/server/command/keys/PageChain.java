@@ -20,7 +20,7 @@ public final class PageChain implements Completion<ScanPage> {
   /** Pages to read, with the present one: only the thread that raises it from 0 runs the loop. */
   private final AtomicInteger requested = new AtomicInteger();
 
-  /** Handed from thread to thread by {@link #requested}. */
+  /** Updates of {@link #requested} make this visible across threads. */
   private long cursor;
 
   private PageChain(

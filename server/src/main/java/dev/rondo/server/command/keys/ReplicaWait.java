@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * meanwhile.
  */
 final class ReplicaWait {
-  /** How long a node that does not answer keeps the others' answers waiting. */
+  /** How long one polling round waits for an unresponsive node. */
   private static final long ROUND_MILLIS = 100;
 
   private static final long FIRST_PAUSE_MILLIS = 1;

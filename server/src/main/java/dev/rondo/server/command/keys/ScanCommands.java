@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Declares the commands that walk through a database. */
+/** Declares the commands that iterate over a database. */
 final class ScanCommands {
-  /** The most keys to take at a time. */
+  /** The maximum number of keys per page. */
   private static final int MAX_PAGE_KEYS = 1000;
 
   /**
-   * How many pages that are not full one SCAN accepts. A database whose keys are few among those of
-   * others is passed in few calls, and one call still ends soon.
+   * The maximum number of partly filled pages per SCAN call. High enough to scan a database that is
+   * sparse among the others in few calls, and low enough to keep each call short.
    */
   private static final int MAX_SPARSE_PAGES = 64;
 
@@ -69,7 +69,7 @@ final class ScanCommands {
         call.answering((next, out) -> writeScan(out, next, scan.found)));
   }
 
-  /** One call of SCAN: what it has looked at and found so far. */
+  /** The progress and results of one SCAN call. */
   private static final class Scan {
     final int pageKeys;
     final List<byte[]> found = new ArrayList<>();

@@ -42,7 +42,7 @@ final class ScanCursor {
     return negative ? -value : value;
   }
 
-  /** Whether nothing can come at or behind a cursor, because it points past the ring. */
+  /** Whether a cursor points past the end of the ring, so that no keys remain. */
   static boolean isBeyondEnd(long cursor) {
     return Long.compareUnsigned(cursor, LAST) > 0;
   }
@@ -52,9 +52,7 @@ final class ScanCursor {
     return Long.toUnsignedString(cursor);
   }
 
-  /**
-   * Whether {@code value * 10 + digit} fits 64 unsigned bits; -1 is the largest number of those.
-   */
+  /** Whether {@code value * 10 + digit} fits 64 unsigned bits; -1 is the unsigned maximum. */
   private static boolean hasRoom(long value, int digit) {
     return Long.compareUnsigned(value, Long.divideUnsigned(-1L - digit, 10)) <= 0;
   }

@@ -8,8 +8,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of SCAN, and of HSCAN and its variants. A type that does not exist is accepted, and
- * no key has it.
+ * The options of SCAN, and of HSCAN and its variants. An unknown type is accepted and matches no
+ * key.
  *
  * @param filter MATCH
  * @param count COUNT: about how many keys or elements to look at

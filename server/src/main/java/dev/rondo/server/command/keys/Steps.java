@@ -15,11 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** What commands need that build a large collection in steps, on a thread that may wait. */
+/** Helpers for commands that build a large collection in steps, on a thread that may block. */
 final class Steps {
   private Steps() {}
 
-  /** In a transaction or a script a command is one step. */
+  /** False in a transaction or script, where a command must run as a single step. */
   static boolean arePossible(Invocation call) {
     return call.keyspace().worksInSteps(call.consistency());
   }
@@ -48,8 +48,9 @@ final class Steps {
     CompletableFuture<T> result = new CompletableFuture<>();
     operation.accept(Completions.of(result::complete, result::completeExceptionally));
     try {
-      // A single node waits even while it stops, because the transaction may attach a draft. In a
-      // cluster the answers of other nodes may never come then.
+      // A single node waits even during shutdown, because the transaction may attach a draft. In a
+      // cluster the wait is interruptible, because replies from other nodes may never arrive during
+      // shutdown.
       return call.keyspace() instanceof Replica ? result.join() : result.get();
     } catch (CompletionException | ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);

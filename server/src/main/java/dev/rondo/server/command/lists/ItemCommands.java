@@ -65,7 +65,7 @@ final class ItemCommands {
         });
   }
 
-  /** The index is looked at only when there is a list. */
+  /** The index is parsed only if the list exists. */
   static void lindex(Invocation call) {
     call.read(
         call.key(1),
@@ -101,7 +101,7 @@ final class ItemCommands {
         : Change.edit(true, DataType.LIST, list.setting(item, value)).as(Events.LSET);
   }
 
-  /** The item an index means, from the end when negative; -1 for none. */
+  /** Resolves an index, counting from the end if it is negative; -1 if it is out of range. */
   private static int item(ListItems list, byte[] text) {
     long index = Numbers.parseLong(text);
     long item = index < 0 ? index + list.size() : index;
@@ -142,7 +142,7 @@ final class ItemCommands {
         (removed, out) -> out.integer(removed));
   }
 
-  /** Removes from the end when the count is negative, and all that are equal when it is 0. */
+  /** Removes matching items: from the tail if the count is negative, all of them if it is 0. */
   private static Change<Integer> remove(ListItems list, long count, byte[] value) {
     // The lowest count cannot be negated; any count beyond the size means all.
     long most = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * gives all of them separate positions, so that none is lost.
  */
 public final class ListItems {
-  /** A list without items, which is what a missing key is. */
+  /** The empty list, which represents a missing key. */
   public static final ListItems EMPTY = new ListItems(null, new int[0]);
 
   /**
-   * Positions grow where items are put between others repeatedly; when one would become longer than
-   * this, all get new ones.
+   * Repeated inserts between items make positions longer. If one would exceed this length, all
+   * items get new positions.
    */
   private static final int MAX_POSITION_BYTES = 64;
 
@@ -94,7 +94,7 @@ public final class ListItems {
     return EMPTY.pushing(IntStream.range(0, size()).mapToObj(this::get).toList(), false);
   }
 
-  /** Edits that make a list of some items, from one to another, which is not included. */
+  /** Edits that create a list of the items in {@code [from, to)}. */
   ElementEdits copying(int from, int to) {
     if (sharing.length > 0) {
       return EMPTY.pushing(IntStream.range(from, to).mapToObj(this::get).toList(), false);
@@ -130,12 +130,12 @@ public final class ListItems {
     return edits;
   }
 
-  /** Edits that remove the items from one to another, that one excluded. */
+  /** Edits that remove the items in {@code [from, to)}. */
   public ElementEdits removing(int from, int to) {
     return removingWhere(i -> i >= from && i < to, from, to, new ElementEdits());
   }
 
-  /** Edits that remove all items but those from one to another, that one excluded. */
+  /** Edits that remove all items outside {@code [from, to)}. */
   ElementEdits keeping(int from, int to) {
     IntPredicate removed = i -> i < from || i >= to;
     ElementEdits edits = removingWhere(removed, 0, from, new ElementEdits());
@@ -172,7 +172,7 @@ public final class ListItems {
   /**
    * Edits that put a value between two items, or at an end.
    *
-   * @param before the item that will follow; the size for none
+   * @param before the index to insert at; the list's size to append
    */
   ElementEdits inserting(int before, byte[] value) {
     if (before == 0 || before == size()) {
@@ -192,7 +192,9 @@ public final class ListItems {
         : edits.put(position, value);
   }
 
-  /** Puts values at the place of one element, and between it and the next one. */
+  /**
+   * Replaces an element: the first value takes its position, the rest go before the next element.
+   */
   private void putInPlace(int place, List<byte[]> values, ElementEdits edits) {
     byte[] position = elements().key(place);
     if (values.isEmpty()) {
@@ -214,7 +216,7 @@ public final class ListItems {
     for (int place = 0; place < elements().size(); place++) {
       edits.remove(elements().key(place));
     }
-    // From where the list begins now: what is pushed to an end meanwhile stays at that end.
+    // Start at the current head, so that items pushed concurrently stay at their end.
     byte[] position = ListPositions.after(ListPositions.before(elements().key(0)));
     for (int item = 0; item < size(); item++) {
       if (item == before) {
@@ -241,7 +243,7 @@ public final class ListItems {
     return item - (index >= 0 ? index + 1 : -index - 1);
   }
 
-  /** The first of the items that share the element of one. */
+  /** The index of the first item in the same element as this item. */
   private int firstItemOf(int item) {
     int first = item;
     while (Arrays.binarySearch(sharing, first) >= 0) {
@@ -250,7 +252,7 @@ public final class ListItems {
     return first;
   }
 
-  /** The item behind those that share the element of one. */
+  /** The index after the last item in the same element as this item. */
   private int endOf(int item) {
     int end = item + 1;
     while (Arrays.binarySearch(sharing, end) >= 0) {

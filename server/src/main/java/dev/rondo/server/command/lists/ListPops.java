@@ -107,7 +107,9 @@ public final class ListPops {
     };
   }
 
-  /** As {@link #pop}, with nothing for a missing list: it is answered differently from no items. */
+  /**
+   * As {@link #pop}, but empty for a missing list, whose reply differs from that for zero items.
+   */
   private static Change<Optional<List<byte[]>>> popOrNothing(
       @Nullable Entry current, boolean left, long count) {
     if (current == null) {

@@ -12,9 +12,9 @@ import java.util.Locale;
 /**
  * The options of LPOS.
  *
- * @param rank which match is the first to be shown, from 1; negative from the end
- * @param count how many are shown, 0 for all; -1 for one that is not in a list
- * @param maxCompared how many items are looked at, 0 for all
+ * @param rank the first match to return, from 1; negative counts from the end
+ * @param count the number of matches to return, 0 for all; -1 without COUNT (a single value)
+ * @param maxCompared the maximum number of items to compare, 0 for all
  */
 record PositionQuery(long rank, long count, long maxCompared) {
   static PositionQuery parse(byte[][] arguments, int from) {
@@ -46,12 +46,12 @@ record PositionQuery(long rank, long count, long maxCompared) {
     return rank;
   }
 
-  /** Whether the matches are shown in a list. */
+  /** Whether the reply is an array. */
   boolean wantsAll() {
     return count >= 0;
   }
 
-  /** The items that are equal to a value and wanted. */
+  /** The indexes of the matches that the options select. */
   List<Integer> in(ListItems list, byte[] value) {
     List<Integer> found = new ArrayList<>();
     long most = count == 0 ? Long.MAX_VALUE : Math.abs(count);

@@ -8,7 +8,7 @@ import java.util.Map;
 /** Sends published messages to the subscribers on other nodes. Thread-safe. */
 @FunctionalInterface
 public interface Broadcast {
-  /** Where there are no other nodes. */
+  /** For a single node: does nothing. */
   Broadcast NONE = (kind, channel, message) -> {};
 
   /**
@@ -21,7 +21,7 @@ public interface Broadcast {
   /**
    * Counts subscribers on all other nodes.
    *
-   * @param names of a kind; empty for all that have subscribers
+   * @param names the names to count; empty for all that have subscribers
    * @param done is given the numbers by name, without names that have no subscriber
    */
   default void countSubscribers(

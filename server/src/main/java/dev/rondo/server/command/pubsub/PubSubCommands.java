@@ -54,7 +54,7 @@ public final class PubSubCommands {
   private final BooleanSupplier countsAllNodes;
 
   /**
-   * @param subscriptions this node's
+   * @param subscriptions the subscriptions on this node
    * @param broadcast reaches the other nodes' clients
    * @param countsAllNodes whether PUBSUB counts the clients of all nodes
    */
@@ -291,8 +291,8 @@ public final class PubSubCommands {
   }
 
   /**
-   * Counts subscribers and answers. Inside EXEC and scripts nothing is asked of other nodes, so
-   * those of this node are counted.
+   * Counts subscribers and replies. Inside EXEC and scripts, which do not query other nodes, only
+   * local subscribers are counted.
    */
   private void count(
       SubscriptionKind kind,

@@ -31,7 +31,7 @@ final class EvalCommand {
     this.runner = runner;
   }
 
-  /** A script as something to be run. */
+  /** Adapts a script to {@link Program}. */
   private record ScriptProgram(Script script, ScriptCache cache) implements Program {
     @Override
     public String name() {
@@ -66,13 +66,13 @@ final class EvalCommand {
     }
   }
 
-  /** Runs the script that the call brings. */
+  /** Runs the script given as source code. */
   void eval(Invocation call, boolean readOnly) {
     int keys = ProgramRunner.keyCount(call, NOT_A_NUMBER);
     run(call, Script.of(call.argument(SCRIPT)), keys, readOnly);
   }
 
-  /** Runs the script that the call names. */
+  /** Runs the cached script with the given SHA-1. */
   void evalSha(Invocation call, boolean readOnly) {
     if (call.argument(SCRIPT).length != SHA_LENGTH) {
       throw unknownScript();
@@ -109,13 +109,13 @@ final class EvalCommand {
     }
   }
 
-  /** As {@link #mayWrite}, of EVALSHA. */
+  /** As {@link #mayWrite}, for EVALSHA. */
   boolean knownMayWrite(byte[][] arguments) {
     Script script = cache.find(Bytes.text(arguments[SCRIPT]));
     return script == null || !script.is(Script.Flag.NO_WRITES);
   }
 
-  /** EVALSHA as another node understands it, which may not know the script. */
+  /** Rewrites EVALSHA as EVAL for forwarding, because the other node may not have the script. */
   byte[][] forwarded(byte[][] arguments) {
     Script script = cache.find(Bytes.text(arguments[SCRIPT]));
     if (script == null) {

@@ -52,7 +52,7 @@ final class FunctionCalls {
     return found == null || !found.function().flags().contains(Script.Flag.NO_WRITES);
   }
 
-  /** The present attempt of the script thread that calls this. */
+  /** The current execution of the calling script thread. */
   static Execution execution(ScriptThreads scriptThreads) {
     ScriptThread scriptThread = scriptThreads.current();
     Execution execution = scriptThread == null ? null : scriptThread.execution();
@@ -62,7 +62,7 @@ final class FunctionCalls {
     return execution;
   }
 
-  /** A function as something to be run. */
+  /** Adapts a function to {@link Program}. */
   private final class FunctionProgram implements Program {
     private final Library library;
     private final Library.Function function;

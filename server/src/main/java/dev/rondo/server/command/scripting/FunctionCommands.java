@@ -49,7 +49,7 @@ final class FunctionCommands {
     this.loader = loader;
   }
 
-  // What changes libraries.
+  // Subcommands that change libraries.
 
   /** Prepares an edit on a script thread, loading libraries as needed. */
   private interface EditFactory {
@@ -170,7 +170,7 @@ final class FunctionCommands {
         });
   }
 
-  // What shows them.
+  // Subcommands that inspect libraries.
 
   void dump(Invocation call) {
     byte[] payload =
@@ -234,7 +234,7 @@ final class FunctionCommands {
     }
   }
 
-  // What runs.
+  // Subcommands for running functions.
 
   void kill(Invocation call) {
     scriptThreads.kill(true);

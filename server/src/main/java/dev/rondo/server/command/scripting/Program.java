@@ -9,7 +9,7 @@ import java.util.Set;
 
 /** What a call runs: a script, or a function of a library. */
 interface Program {
-  /** What errors call it. */
+  /** Its name in error messages. */
   String name();
 
   boolean isFunction();
@@ -26,7 +26,7 @@ interface Program {
    */
   void prepare(LuaState lua, ScriptHost host);
 
-  /** Runs it; it was prepared. */
+  /** Runs it; {@link #prepare} must have been called. */
   LuaOutcome run(LuaState lua, List<byte[]> keys, List<byte[]> arguments, ScriptHost host);
 
   default boolean is(Script.Flag flag) {

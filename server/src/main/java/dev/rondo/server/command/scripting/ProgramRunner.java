@@ -71,7 +71,7 @@ final class ProgramRunner {
   /**
    * Runs a program and answers with what it returns.
    *
-   * @param keyCount how many of the arguments after their number are keys
+   * @param keyCount the value of numkeys
    */
   void run(Invocation call, Program program, int keyCount, boolean readOnly) {
     boolean mayWrite = !program.is(Script.Flag.NO_WRITES);
@@ -105,7 +105,7 @@ final class ProgramRunner {
         (ended, out) -> answer(call, ended, out));
   }
 
-  /** Runs work on a script thread, where EXEC already is, and replies with the result. */
+  /** Runs work on a script thread (inside EXEC, the current one), and replies with the result. */
   <T> void onScriptThread(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     if (scriptThreads.current() == null) {

@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Reads a command's reply as scripts see it (Redis documentation, "Lua API reference", "Data type
- * conversion"). The bytes are our own, so they are taken to be right.
+ * conversion"). This server wrote the bytes, so they are not validated.
  */
 final class ReplyReader {
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -54,9 +54,9 @@ final class ReplyReader {
   }
 
   /**
-   * What begins with a number.
+   * Reads a value whose header is a number.
    *
-   * @param number the value itself, or a length, which is negative for nothing
+   * @param number the value itself, or a length, which is negative for nil
    */
   private LuaData value(char type, long number) {
     if (type == ':') {
@@ -96,7 +96,7 @@ final class ReplyReader {
     if (isNegative) {
       at++;
     }
-    long negated = 0; // that range is larger by one
+    long negated = 0; // accumulate negatively, so that Long.MIN_VALUE fits
     for (; reply[at] != '\r'; at++) {
       negated = negated * 10 - (reply[at] - '0');
     }

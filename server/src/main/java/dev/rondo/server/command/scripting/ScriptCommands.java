@@ -68,7 +68,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   private final Subscriptions subscriptions;
   private final Rights rights;
 
-  /** Has one reply at a time; kept, because scripts call many commands with short replies. */
+  /** Holds one reply at a time; reused, because scripts call many commands with short replies. */
   private final ReplyBuffer replies = ReplyBuffer.pooled();
 
   private final ReplyWriter writer = new ReplyWriter(replies, RespVersion.RESP2);
@@ -76,7 +76,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   private boolean hasWritten;
 
   /**
-   * @param session a session of the script's own: what it selects is not for its client
+   * @param session the script's own session, so that SELECT does not affect the client
    * @param subscriptions the subscribers that PUBLISH would reach
    */
   ScriptCommands(
@@ -166,7 +166,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       return new ReplyReader(replies.takeReply()).read();
     } finally {
       if (!replies.isEmpty()) {
-        replies.release(); // what a reply that failed has left
+        replies.release(); // discard the remains of a failed reply
       }
     }
   }

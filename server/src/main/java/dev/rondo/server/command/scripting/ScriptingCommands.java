@@ -58,7 +58,7 @@ public final class ScriptingCommands {
 
   /**
    * @param libraries the functions that FCALL calls
-   * @param exchange shows them to the other nodes
+   * @param exchange shares the libraries with other nodes
    * @param subscriptions the subscribers that a script's PUBLISH reaches
    * @param inCluster whether this node is a member of a cluster
    * @param isSpread whether keys of different slots have different coordinators

@@ -12,8 +12,8 @@ import dev.rondo.server.shared.Exchange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The libraries as a command sees them: the node's and, inside EXEC, what the same transaction has
- * changed until then.
+ * The libraries visible to a command: those of the node, plus, inside EXEC, the transaction's
+ * earlier changes.
  */
 final class SeenLibraries {
   private final ScriptThreads scriptThreads;
@@ -45,7 +45,7 @@ final class SeenLibraries {
     }
   }
 
-  /** What the transaction that runs on this thread has changed; null when it changed nothing. */
+  /** The library changes of this thread's transaction; null if there are none. */
   private @Nullable Draft draft() {
     ScriptThread scriptThread = scriptThreads.current();
     Execution execution = scriptThread == null ? null : scriptThread.execution();
@@ -53,8 +53,8 @@ final class SeenLibraries {
   }
 
   /**
-   * Makes a change inside EXEC. Its transaction may be tried several times, so all others see the
-   * change only when that has ended.
+   * Makes a change inside EXEC. The transaction may be retried, so other clients see the change
+   * only after it ends.
    */
   void change(Edit edit) {
     Execution execution = FunctionCalls.execution(scriptThreads);

@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that draw members at random. An update may be applied more than once and has to draw
- * the same each time, so it gets a seed.
+ * The commands that pick random members. An update may be applied more than once and must pick the
+ * same members each time, so it gets a seed.
  */
 final class RandomMembers {
   private final RandomGenerator random;
@@ -76,7 +76,7 @@ final class RandomMembers {
       call.read(
           call.key(1),
           (entry, out) -> {
-            // With repetition, since then one member costs no more than that.
+            // A count of -1 allows repetition, which avoids building an array of all indexes.
             List<byte[]> drawn = draw(MemberCommands.membersOrNull(entry), -1, seed);
             if (drawn.isEmpty()) {
               out.nil();

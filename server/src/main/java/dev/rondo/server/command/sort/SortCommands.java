@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * the command is retried.
  */
 public final class SortCommands {
-  /** How often it begins again before it gives up. */
+  /** The maximum number of attempts. */
   private static final int MAX_ATTEMPTS = 16;
 
   private static final KeyUse SORTED = new KeyUse(1, List.of("RO", "access"));
@@ -91,7 +91,7 @@ public final class SortCommands {
     return new KeySpec(Set.of(flags), new Unknown(), new Unknown(), null);
   }
 
-  /** The key, and that of STORE; of several STOREs the last one counts. */
+  /** The source key and the STORE key; if STORE is repeated, the last one wins. */
   private static List<KeyUse> keyUses(byte[][] arguments) {
     int target = 0;
     for (int i = 2; i + 1 < arguments.length; i++) {
@@ -107,7 +107,7 @@ public final class SortCommands {
         : List.of(SORTED, new KeyUse(target, List.of("OW", "update")));
   }
 
-  /** BY with a pattern and every GET name keys by what the sorted key holds. */
+  /** BY with a pattern, and any GET, read keys derived from the source's items. */
   private static Optional<String> optionReadingOtherKeys(byte[][] arguments) {
     for (int i = 2; i + 1 < arguments.length; i++) {
       switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
@@ -137,7 +137,7 @@ public final class SortCommands {
     }
   }
 
-  /** One call, which may have to look twice. */
+  /** One call of SORT, including its retries. */
   private static final class Run {
     private final Invocation call;
     private final SortQuery query;
@@ -166,7 +166,7 @@ public final class SortCommands {
               });
     }
 
-    /** Sorts if these are all keys that patterns name, and begins again if they are not. */
+    /** Sorts if the patterns refer only to these keys; otherwise retries. */
     void sortWith(Set<Key> patternKeys) {
       Set<Key> keys = new LinkedHashSet<>(patternKeys);
       keys.add(source);
@@ -237,7 +237,7 @@ public final class SortCommands {
       }
     }
 
-    /** A step whose failure is the call's. */
+    /** A step whose failure fails the call. */
     private abstract class Step<T extends @Nullable Object> implements Completion<T> {
       @Override
       public void failure(Throwable cause) {
@@ -246,7 +246,7 @@ public final class SortCommands {
     }
   }
 
-  /** Makes a key a list of values, whatever it was, or deletes it when there are none. */
+  /** Replaces a key of any type with a list of the values, or deletes it if there are none. */
   private static Update<Boolean> storing(List<Optional<byte[]>> values) {
     List<byte[]> items = new ArrayList<>(values.size());
     values.forEach(value -> items.add(value.orElseGet(() -> new byte[0])));

@@ -9,18 +9,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pattern of BY or GET: a key in which an item replaces the first star, or with {@code ->field} a
- * field of the hash there; or {@code #}, the item itself.
+ * A pattern of BY or GET. The item replaces the first {@code *} to form a key; a suffix {@code
+ * ->field} selects a hash field of that key. {@code #} means the item itself.
  */
 final class SortPattern {
   private final boolean isItem;
 
-  /** Where the star stands, -1 for none. */
+  /** The index of the star, -1 for none. */
   private final int star;
 
   private final byte[] pattern;
 
-  /** Where what belongs to the key ends. */
+  /** The index where the pattern's key part ends. */
   private final int keyEnd;
 
   private final byte @Nullable [] field;
@@ -55,12 +55,12 @@ final class SortPattern {
     return -1;
   }
 
-  /** Whether items make a difference: when not, there is nothing to look up or sort by. */
+  /** Whether the pattern has a star; without one there is nothing to look up or sort by. */
   boolean hasStar() {
     return star >= 0;
   }
 
-  /** The key that is looked at for an item; null when none is. */
+  /** The key to look up for an item; null if there is none. */
   @Nullable Key key(int database, byte[] item) {
     if (isItem || star < 0) {
       return null;
@@ -73,7 +73,7 @@ final class SortPattern {
   }
 
   /**
-   * What the pattern means for an item; null when there is nothing.
+   * The pattern's value for an item; null if it is missing.
    *
    * @param entry what the {@link #key} holds
    */

@@ -9,17 +9,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call of SORT asks for.
+ * The options of SORT.
  *
  * @param descending DESC
  * @param alphabetic ALPHA: by bytes instead of numbers
  * @param offset how many are skipped
  * @param count how many are taken, negative for all
- * @param by BY: what is sorted by instead of the items; null for the items
- * @param keepsOrder whether items stay in the order they have: a BY named something that is the
- *     same for all items; a later BY does not change that
- * @param get GET: what is answered instead of the items; empty for the items
- * @param target where the key of STORE stands among the arguments, 0 for none
+ * @param by BY: the pattern to sort by; null to sort by the items
+ * @param keepsOrder whether sorting is skipped because a BY pattern has no star; a later BY does
+ *     not change that
+ * @param get GET: the patterns to return; empty to return the items
+ * @param target the position of the STORE key among the arguments, 0 for none
  */
 record SortQuery(
     boolean descending,
@@ -33,7 +33,7 @@ record SortQuery(
   /**
    * Reads the arguments after the key.
    *
-   * @param mayStore whether STORE is known
+   * @param mayStore whether STORE is allowed
    */
   static SortQuery parse(byte[][] arguments, boolean mayStore) {
     boolean descending = false;
@@ -85,7 +85,7 @@ record SortQuery(
     return target > 0;
   }
 
-  /** The patterns whose keys have to be looked at. */
+  /** The patterns whose keys must be read. */
   List<SortPattern> patterns() {
     List<SortPattern> patterns = new ArrayList<>(get);
     if (by != null && !keepsOrder) {

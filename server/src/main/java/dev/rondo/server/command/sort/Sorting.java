@@ -20,7 +20,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Sorts the items of one key, as a query says, with what a transaction shows of other keys. */
+/** Sorts the items of one key for a query, reading other keys through a transaction. */
 final class Sorting {
   /** A value to sort by, and the item it belongs to. */
   @SuppressWarnings("ArrayRecordComponent") // compared by the comparators below only
@@ -28,11 +28,11 @@ final class Sorting {
 
   /** Items with equal numbers are ordered by their bytes, so that the order is always the same. */
   private static final Comparator<Weighted> BY_NUMBER =
-      // Adding zero: minus zero and zero are the same here.
+      // Adding 0.0 makes -0.0 compare equal to 0.0.
       Comparator.comparingDouble((Weighted weighted) -> weighted.number + 0.0)
           .thenComparing(Weighted::item, Arrays::compareUnsigned);
 
-  /** What has nothing to be sorted by comes first. */
+  /** Items without a sort value come first. */
   private static final Comparator<Weighted> BY_TEXT =
       (one, other) -> {
         if (one.text == null || other.text == null) {
@@ -52,7 +52,7 @@ final class Sorting {
   }
 
   /**
-   * The items of an entry in the order they have: a sorted set's by score, a set's by bytes.
+   * The items of an entry in their natural order: a sorted set's by score, a set's by bytes.
    *
    * @throws CommandException WRONGTYPE when it is not a list, set or sorted set
    */
@@ -88,7 +88,7 @@ final class Sorting {
     return items;
   }
 
-  /** The keys that have to be looked at to sort an entry. */
+  /** The keys that must be read to sort an entry. */
   static Set<Key> keys(SortQuery query, int database, @Nullable Entry entry) {
     Set<Key> keys = new LinkedHashSet<>();
     for (byte[] item : items(entry)) {
@@ -102,7 +102,7 @@ final class Sorting {
     return keys;
   }
 
-  /** What is answered or stored: an item, or nothing, for each place. */
+  /** The values to return or store; an empty one means that a GET pattern found nothing. */
   List<Optional<byte[]>> sorted(@Nullable Entry entry) {
     List<byte[]> items = limited(ordered(entry));
     List<Optional<byte[]>> answer = new ArrayList<>();
@@ -121,7 +121,7 @@ final class Sorting {
     List<byte[]> items = items(entry);
     if (query.keepsOrder()) {
       boolean hasOrder = entry != null && entry.type() != DataType.SET;
-      // A set is stored in the order of its members' bytes, and has no other order to turn round.
+      // A set is unordered, so DESC affects it only with STORE, which uses byte order.
       if (query.descending() && (hasOrder || query.isStored())) {
         Collections.reverse(items);
       }

@@ -19,18 +19,18 @@ import java.util.TreeMap;
 
 /** Commands that make one sorted set of several: unions, intersections, differences. */
 final class CombineCommands {
-  /** How members of several sources become one list, in no particular order. */
+  /** Combines the members of several sources into one unordered list. */
   interface Combination {
     List<ScoredMember> of(List<ScoreSource> sources, CombineOptions options);
   }
 
   private CombineCommands() {}
 
-  /** A command that shows the combination. */
+  /** A command that returns the combination. */
   static Handler show(Combination combination, Kind kind) {
     return call -> {
       NumberedKeys keys = keys(call, 1);
-      // Redis looks at the types of the keys before it looks at the options.
+      // Redis checks the types of the keys before the options.
       Transaction<Shown> work =
           view -> {
             List<ScoreSource> sources = sources(view, keys.keys());
@@ -103,7 +103,7 @@ final class CombineCommands {
     return members.stream().sorted(ScoredMember.ORDER).toList();
   }
 
-  /** The order in which Redis sums scores up, which shows in their last digits. */
+  /** Redis adds scores in this order, which affects floating-point rounding. */
   private static List<ScoreSource> smallestFirst(List<ScoreSource> sources) {
     return sources.stream().sorted(Comparator.comparingInt(ScoreSource::size)).toList();
   }

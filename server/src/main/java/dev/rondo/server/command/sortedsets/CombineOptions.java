@@ -10,10 +10,10 @@ import java.util.Locale;
 import java.util.function.DoubleBinaryOperator;
 
 /**
- * What follows the keys in ZUNION, ZINTER, ZDIFF and their relatives.
+ * The options of ZUNION, ZINTER, ZDIFF and their variants.
  *
  * @param weights what the scores of each key are multiplied by
- * @param aggregate makes one score of two
+ * @param aggregate combines two scores
  * @param withScores whether scores are shown
  * @param limit how many members are counted at most, 0 for all
  */

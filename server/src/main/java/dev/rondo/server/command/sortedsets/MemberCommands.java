@@ -22,7 +22,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Commands about members that are named, drawn at random, or walked through. */
+/** Commands that access members by name, at random, or by scanning. */
 final class MemberCommands {
   private final RandomGenerator random;
 

@@ -15,11 +15,11 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 
-/** Commands about a range of a sorted set: to show it, to count it, to remove it, to store it. */
+/** Commands that return, count, remove or store a range of a sorted set. */
 final class RangeCommands {
   private RangeCommands() {}
 
-  /** A command that shows a range. */
+  /** A command that returns a range. */
   static Handler show(Form form) {
     return call -> {
       RangeQuery query = RangeQuery.parse(call.arguments(), 2, form);

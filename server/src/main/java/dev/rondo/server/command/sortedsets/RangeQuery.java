@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What a command of the ZRANGE family asks for.
+ * The parsed arguments of a command of the ZRANGE family.
  *
  * @param range which members
  * @param reverse whether the highest score comes first
@@ -17,14 +17,14 @@ import java.util.Set;
  */
 record RangeQuery(
     SortedSetRange range, boolean reverse, long offset, long count, boolean withScores) {
-  /** What the ends of a range are. */
+  /** The type of a range's bounds. */
   enum Kind {
     RANK,
     SCORE,
     MEMBER
   }
 
-  /** The words that may follow the ends of the range. */
+  /** The options that may follow the bounds. */
   enum Option {
     WITHSCORES,
     LIMIT,
@@ -45,22 +45,22 @@ record RangeQuery(
     static final Form ZRANGESTORE =
         new Form(Set.of(Option.LIMIT, Option.REV, Option.BYSCORE, Option.BYLEX), Kind.RANK, false);
 
-    /** An old command, of one kind and direction. */
+    /** A legacy command with a fixed range kind and direction. */
     static Form fixed(Kind kind, boolean reverse) {
       return new Form(Set.of(Option.WITHSCORES, Option.LIMIT), kind, reverse);
     }
   }
 
   /**
-   * Reads the arguments from the first end of the range on.
+   * Parses the bounds and options.
    *
-   * @param from where that stands
+   * @param from the position of the first bound
    */
   static RangeQuery parse(byte[][] arguments, int from, Form form) {
     return new Parser(form).parse(arguments, from);
   }
 
-  /** The span shown of a sorted set. */
+  /** The ranks that this query selects in a sorted set. */
   RankSpan in(SortedSet set) {
     return range.in(set).limited(reverse, offset, count);
   }
@@ -96,7 +96,7 @@ record RangeQuery(
       boolean swapped = reverse && kind != Kind.RANK;
       byte[] min = arguments[swapped ? from + 1 : from];
       byte[] max = arguments[swapped ? from : from + 1];
-      // Redis lets LIMIT without a limit pass for ranks, and does not look at the offset then.
+      // For rank ranges Redis accepts LIMIT with an unlimited count, and ignores the offset.
       long skipped = kind == Kind.RANK ? 0 : offset;
       return new RangeQuery(range(min, max), reverse, skipped, count, withScores);
     }

@@ -18,7 +18,7 @@ record RankSpan(int from, int toExclusive) {
   }
 
   /**
-   * What LIMIT leaves.
+   * Applies LIMIT to this span.
    *
    * @param reverse whether the span is walked from its last rank to the first
    * @param offset how many are skipped; all of them when negative

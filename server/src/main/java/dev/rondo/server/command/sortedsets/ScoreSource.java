@@ -9,14 +9,14 @@ import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What ZUNION and its relatives read: a sorted set, or a set, whose members all have the score 1.
+ * An input of ZUNION and similar commands: a sorted set, or a set, whose members all score 1.
  *
  * @param position which of the keys it is, from 0
  * @param elements null for a missing key
  */
 record ScoreSource(int position, @Nullable MapElements elements) {
   /**
-   * The source an entry is.
+   * Wraps an entry as a source.
    *
    * @throws CommandException WRONGTYPE when it is neither a sorted set nor a set
    */
@@ -34,12 +34,12 @@ record ScoreSource(int position, @Nullable MapElements elements) {
     return elements == null ? 0 : elements.size();
   }
 
-  /** A member by its place in the order of their bytes. */
+  /** The member at an index, in byte order. */
   byte[] member(int place) {
     return present().key(place);
   }
 
-  /** The score of the member at a place. */
+  /** The score of the member at an index. */
   double score(int place) {
     return score(present().value(place));
   }

@@ -7,7 +7,7 @@ import java.util.Comparator;
  * A member with its score.
  *
  * @param member not to be changed
- * @param score any number but NaN; a minus zero may stand here that was just calculated
+ * @param score any number but NaN; a computed score may be negative zero
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by ORDER only, and copying would be waste
 public record ScoredMember(byte[] member, double score) {

@@ -6,8 +6,8 @@ import dev.rondo.server.command.LongReply;
 import java.util.List;
 
 /**
- * How members with scores are answered: one after the other in RESP2, in pairs in RESP3 (Redis
- * command page ZRANGE).
+ * Writes members with scores: as a flat array in RESP2, as pairs in RESP3 (Redis command page
+ * ZRANGE).
  */
 final class ScoredReplies {
   private ScoredReplies() {}

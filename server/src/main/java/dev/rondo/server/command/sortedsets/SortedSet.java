@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the lowest; among equal scores the members' bytes decide. Looking up costs O(log n).
  */
 public final class SortedSet {
-  /** A sorted set without members, which is what a missing key is. */
+  /** The empty sorted set, which represents a missing key. */
   public static final SortedSet EMPTY = new SortedSet(null);
 
   private final @Nullable MapElements elements;
@@ -47,7 +47,7 @@ public final class SortedSet {
     return elements == null ? 0 : elements.size();
   }
 
-  /** About how much it takes in memory. */
+  /** The approximate size in memory. */
   long weightBytes() {
     return elements == null ? 0 : elements.weightBytes();
   }
@@ -98,8 +98,8 @@ public final class SortedSet {
   }
 
   /**
-   * The lowest rank for which something is true, or the size; it must be true of all higher ranks
-   * then.
+   * The lowest rank that satisfies the predicate, or the size if none does. All higher ranks must
+   * satisfy it too.
    */
   int firstRank(IntPredicate isTrue) {
     int low = 0;
@@ -115,7 +115,7 @@ public final class SortedSet {
     return low;
   }
 
-  /** The elements that the members are; null when there are none. */
+  /** The underlying elements; null if the set is empty. */
   @Nullable MapElements elementsOrNull() {
     return elements;
   }

@@ -19,7 +19,7 @@ sealed interface SortedSetRange {
    */
   record ByRank(long start, long end, boolean reverse) implements SortedSetRange {
     /**
-     * Reads the ends.
+     * Parses the bounds.
      *
      * @throws dev.rondo.server.text.InvalidValueException when one is not an integer
      */
@@ -40,7 +40,7 @@ sealed interface SortedSetRange {
   record ByScore(double min, boolean withoutMin, double max, boolean withoutMax)
       implements SortedSetRange {
     /**
-     * Reads the ends, each a number, behind a bracket if the end itself is left out.
+     * Parses the bounds: numbers, prefixed with {@code (} if exclusive.
      *
      * @throws CommandException when one is not a number
      */
@@ -68,21 +68,21 @@ sealed interface SortedSetRange {
 
   /** Members by their bytes, in a sorted set whose scores are all the same. */
   record ByMember(End min, End max) implements SortedSetRange {
-    /** An end of a range: a member, or an end of all members. */
+    /** A bound of a range: a member or an infinity. */
     sealed interface End {}
 
-    /** Before all members, or behind all of them. */
+    /** Before or after all members. */
     enum Infinity implements End {
       LOWEST,
       HIGHEST
     }
 
-    /** At a member, with it or without it. */
+    /** A bound at a member; exclusive if {@code without} is true. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Member(byte[] bytes, boolean without) implements End {}
 
     /**
-     * Reads the ends: {@code -}, {@code +}, or a member behind {@code [} or {@code (}.
+     * Parses the bounds: {@code -}, {@code +}, or a member prefixed with {@code [} or {@code (}.
      *
      * @throws CommandException for anything else
      */
@@ -101,7 +101,7 @@ sealed interface SortedSetRange {
     }
 
     private static End infinity(byte[] text, Infinity which) {
-      // Redis looks at a C string here, which a zero byte ends.
+      // Redis reads this as a C string, which ends at a zero byte.
       if (text.length > 1 && text[1] != 0) {
         throw notValid();
       }

@@ -21,7 +21,7 @@ public record ZaddOptions(
     boolean onlyLess,
     boolean countChanges,
     boolean increment) {
-  /** What ZINCRBY asks for. */
+  /** The options that ZINCRBY implies. */
   static final ZaddOptions ZINCRBY = new ZaddOptions(false, false, false, false, false, true);
 
   public ZaddOptions {
@@ -34,7 +34,7 @@ public record ZaddOptions(
     }
   }
 
-  /** How many options there are from a position on: words up to the first that is none. */
+  /** The number of consecutive options starting at {@code from}. */
   static int count(byte[][] arguments, int from) {
     int at = from;
     while (at < arguments.length && isOption(word(arguments[at]))) {
@@ -43,7 +43,7 @@ public record ZaddOptions(
     return at - from;
   }
 
-  /** Reads so many options. */
+  /** Parses {@code count} options. */
   public static ZaddOptions parse(byte[][] arguments, int from, int count) {
     boolean onlyNew = false;
     boolean onlyPresent = false;

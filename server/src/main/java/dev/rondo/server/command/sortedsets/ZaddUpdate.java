@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds members to a sorted set, or gives them other scores: ZADD, ZINCRBY, GEOADD.
  *
- * @param options how
- * @param members in the order given; a member may be there several times
+ * @param options the options of ZADD
+ * @param members in the order given; may contain duplicates
  */
 public record ZaddUpdate(ZaddOptions options, List<ScoredMember> members)
     implements Update<ZaddUpdate.Result> {
   /**
-   * The outcome of it.
+   * The outcome of the update.
    *
    * @param added how many members are new
-   * @param changed how many others have another score than before
-   * @param lastScore the score of the last member, nothing when an option left it as it was
+   * @param changed how many existing members got a different score
+   * @param lastScore the score of the last member; empty if an option prevented its update
    */
   public record Result(int added, int changed, OptionalDouble lastScore) {
-    /** The reply of a command that counts. */
+    /** The integer reply: added members, plus changed ones with CH. */
     public int count(ZaddOptions options) {
       return options.countChanges() ? added + changed : added;
     }

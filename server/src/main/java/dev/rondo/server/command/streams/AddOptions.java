@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of XADD and XTRIM.
  *
- * @param trim what is cut off
- * @param create whether XADD makes a stream that is missing
- * @param id what XADD is asked for; null for any
+ * @param trim how to trim the stream
+ * @param create whether XADD creates a missing stream
+ * @param id the id given to XADD; null to generate one
  * @param next the position of the first argument after options and id
  */
 record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int next) {

@@ -16,10 +16,10 @@ import java.util.List;
 final class ClaimCommands {
   private static final long DEFAULT_COUNT = 100;
 
-  /** XAUTOCLAIM looks at so many pending entries for each that it may answer. */
+  /** XAUTOCLAIM examines at most COUNT times this many pending entries. */
   private static final int ATTEMPTS_FACTOR = 10;
 
-  /** The most an XAUTOCLAIM may ask for, as in Redis. */
+  /** The maximum COUNT of XAUTOCLAIM, as in Redis. */
   private static final long MAX_COUNT = Long.MAX_VALUE / StreamId.BYTES;
 
   private ClaimCommands() {}
@@ -37,9 +37,9 @@ final class ClaimCommands {
   }
 
   /**
-   * What was claimed, as it is answered.
+   * The claimed entries, for the reply.
    *
-   * @param justId whether ids alone are answered
+   * @param justId whether only ids are returned
    */
   private record Claimed(List<StreamEntry> entries, boolean justId) {}
 
@@ -76,10 +76,10 @@ final class ClaimCommands {
   }
 
   /**
-   * What XAUTOCLAIM is asked for.
+   * The arguments of XAUTOCLAIM.
    *
    * @param from the lowest id of a pending entry to look at
-   * @param count how many entries it may answer
+   * @param count the maximum number of entries to return
    */
   private record Sweep(long minIdleMillis, StreamId from, long count, boolean justId) {
     static Sweep parse(Invocation call) {
@@ -109,10 +109,10 @@ final class ClaimCommands {
   }
 
   /**
-   * What XAUTOCLAIM did.
+   * The result of XAUTOCLAIM.
    *
-   * @param cursor where the next one continues; the lowest id at the end
-   * @param deleted entries that were pending and are not there any more
+   * @param cursor where the next call continues; 0-0 when the scan is complete
+   * @param deleted pending entries that are no longer in the stream
    */
   private record Swept(StreamId cursor, Claimed claimed, List<StreamId> deleted) {
     void write(ReplyWriter out) {

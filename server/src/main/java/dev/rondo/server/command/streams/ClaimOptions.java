@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The arguments of XCLAIM after key, group and consumer.
  *
- * @param minIdleMillis for how long entries have been pending at least; 0 for any time
+ * @param minIdleMillis the minimum idle time; 0 for none
  * @param ids the entries
  * @param deliveredMillis the delivery time to set; -1 for now
- * @param deliveries the delivery count to set; -1 for once more
+ * @param deliveries the delivery count to set; -1 for the default increment
  * @param force whether entries that are not pending are claimed, too
- * @param justId whether ids alone are answered
+ * @param justId whether only ids are returned
  * @param lastId the lower bound for the group's last delivered id
  */
 record ClaimOptions(
@@ -34,7 +34,8 @@ record ClaimOptions(
   }
 
   /**
-   * Reads {@code min-idle-time id [id ...] [option ...]}; the options begin where no id stands.
+   * Reads {@code min-idle-time id [id ...] [option ...]}; the options begin at the first argument
+   * that is not an id.
    *
    * @param nowMillis what IDLE is counted back from
    */
@@ -95,9 +96,9 @@ record ClaimOptions(
   }
 
   /**
-   * An entry as it is pending when it was claimed.
+   * The delivery state of an entry after it is claimed.
    *
-   * @param before as it was; null when it was not pending
+   * @param before the previous state; null if the entry was not pending
    */
   StreamDelivery claimed(@Nullable StreamDelivery before, byte[] consumer, long nowMillis) {
     boolean possible = deliveredMillis >= 0 && deliveredMillis <= nowMillis;

@@ -146,9 +146,9 @@ final class EntryCommands {
   }
 
   /**
-   * Changes the figures of a stream.
+   * Changes the metadata of a stream.
    *
-   * @param asked what is -1 or the lowest id in it stays as it is, except for the last id
+   * @param asked the new values; -1 or 0-0 means unchanged, except for the last id
    */
   private static Change<Boolean> setFigures(StreamView stream, StreamFigures asked) {
     if (!stream.exists()) {

@@ -37,7 +37,7 @@ final class GroupCommands {
           "SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]",
           "    Set the current group ID and entries_read counter.");
 
-  /** As many arguments as Redis takes, which allows for each option once. */
+  /** Redis's maximum argument count, enough for each option once. */
   private static final int MAX_TO_CREATE = 8;
 
   private static final int MAX_TO_SET_ID = 7;
@@ -45,10 +45,10 @@ final class GroupCommands {
   private GroupCommands() {}
 
   /**
-   * What follows the id of a group.
+   * The options after the id.
    *
-   * @param makeStream whether a missing stream is made
-   * @param entriesRead how many entries the group is said to have read
+   * @param makeStream whether a missing stream is created
+   * @param entriesRead the value of ENTRIESREAD
    */
   private record Options(boolean makeStream, long entriesRead) {
     static Options parse(Invocation call, boolean mayMakeStream) {
@@ -70,7 +70,7 @@ final class GroupCommands {
     }
   }
 
-  /** Redis counts the arguments after it has looked at everything that comes before the id. */
+  /** Redis checks the argument count only after validating everything before the id. */
   private static void requireAtMost(int count, Invocation call) {
     if (call.argumentCount() > count) {
       throw CommandException.subcommandSyntax("xgroup", call.argument(1));
@@ -138,7 +138,8 @@ final class GroupCommands {
           StreamEdits edits = new StreamEdits(stream);
           stream.keysOfGroup(name).forEach(edits.elements()::remove);
           edits.elements().remove(StreamKeys.group(name));
-          // A stream without figures, which merges may leave, must not vanish with its last group.
+          // A merge may leave a stream without metadata. Write it, so that the stream does not
+          // vanish with its last group.
           edits.putFigures(stream.figures());
           edits.publish(Events.XGROUP_DESTROY);
           return edits.change(true);

@@ -27,8 +27,8 @@ final class GroupEdits {
   private final Map<StreamId, Optional<StreamDelivery>> changed = new HashMap<>();
 
   /**
-   * @param group as it was before
-   * @param stream takes the edits
+   * @param group the group before the command
+   * @param stream collects the edits
    */
   GroupEdits(GroupView group, StreamEdits stream) {
     this.group = group;
@@ -36,7 +36,7 @@ final class GroupEdits {
     this.edits = stream.elements();
   }
 
-  /** The consumer of an entry, with these changes; null when it is not pending. */
+  /** The delivery state of an entry, including these edits; null if it is not pending. */
   @Nullable StreamDelivery delivery(StreamId id) {
     Optional<StreamDelivery> here = changed.get(id);
     return here == null ? group.delivery(id) : here.orElse(null);

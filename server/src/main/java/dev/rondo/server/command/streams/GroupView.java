@@ -28,8 +28,8 @@ final class GroupView {
   private final Span consumers;
 
   /**
-   * @param elements those of the stream
-   * @param state what the group's own element says
+   * @param elements the stream's elements
+   * @param state the state stored in the group's own element
    */
   GroupView(MapElements elements, byte[] name, StreamGroup state) {
     this.elements = elements;
@@ -76,13 +76,13 @@ final class GroupView {
     return StreamView.place(elements, StreamKeys.pending(name, id)) - pending.from();
   }
 
-  /** The consumer of an entry; null when it is not pending. */
+  /** The delivery state of an entry; null if it is not pending. */
   @Nullable StreamDelivery delivery(StreamId id) {
     byte[] stored = elements.get(StreamKeys.pending(name, id));
     return stored == null ? null : StreamDelivery.decode(stored);
   }
 
-  /** All consumers that have a pending entry: one, unless writes were concurrent. */
+  /** The consumers that own this pending entry: one, unless writes were concurrent. */
   List<byte[]> owners(StreamId id) {
     int place = elements.indexOf(StreamKeys.pending(name, id));
     List<byte[]> owners = new ArrayList<>(1);
@@ -120,7 +120,7 @@ final class GroupView {
         elements.element(place), StreamConsumer::decode, StreamConsumer::merge);
   }
 
-  /** How many pending entries are a consumer's. */
+  /** The number of pending entries that a consumer owns. */
   int ownedCount(byte[] consumer) {
     if (!elements.hasSiblings()) {
       return ownedSpan(consumer).size();

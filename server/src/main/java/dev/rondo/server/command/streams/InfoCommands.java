@@ -32,7 +32,7 @@ final class InfoCommands {
 
   private static final long DEFAULT_COUNT = 10;
 
-  /** In Redis entries are kept in blocks, of at most so many unless it is configured otherwise. */
+  /** Redis's default maximum number of entries per block. */
   private static final int BLOCK_ENTRIES = 100;
 
   private final InstantSource clock;

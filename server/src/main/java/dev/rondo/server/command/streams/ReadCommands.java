@@ -83,7 +83,7 @@ final class ReadCommands {
             "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group>"
                 + " <consumer> option.");
       }
-      // What $ means is settled once and for all, before the client waits.
+      // Resolve $ only once, before the client blocks.
       StreamId after =
           call.argumentIs(idAt, "$")
               ? stream.figures().lastId()

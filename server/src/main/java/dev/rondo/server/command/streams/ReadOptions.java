@@ -10,14 +10,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What XREAD and XREADGROUP are asked for.
+ * The options of XREAD and XREADGROUP.
  *
  * @param count how many entries of a stream at most; 0 for all
  * @param timeoutMillis for how long the client waits, 0 forever; -1 when it does not
  * @param reader for which group and consumer; null for XREAD
- * @param acknowledged whether what is answered is not pending afterwards
+ * @param acknowledged NOACK: whether returned entries do not become pending
  * @param firstKey the position of the first key
- * @param streams how many keys there are; so many ids follow them
+ * @param streams the number of keys; the same number of ids follows them
  */
 record ReadOptions(
     long count,
@@ -33,7 +33,7 @@ record ReadOptions(
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Reader(byte[] group, byte[] consumer) {}
 
-  /** Whether the client waits when there is nothing. */
+  /** Whether the client blocks if there are no entries. */
   boolean waits() {
     return timeoutMillis != NO_WAIT;
   }
@@ -47,7 +47,7 @@ record ReadOptions(
    * Reads the arguments.
    *
    * @param ofGroup whether they are those of XREADGROUP
-   * @throws CommandException when they are not well written
+   * @throws CommandException if they are malformed
    */
   static ReadOptions parse(byte[][] arguments, boolean ofGroup) {
     long count = 0;

@@ -35,7 +35,7 @@ record ReadWaiting(boolean ofGroup) implements Waiting {
     return ReadOptions.parse(arguments, ofGroup).timeoutMillis();
   }
 
-  /** Ids stand behind all keys, in the same order. */
+  /** The ids follow the keys, in the same order. */
   @Override
   public byte[][] part(byte[][] arguments, Set<Integer> kept, Set<Integer> left) {
     int streams = kept.size() + left.size();

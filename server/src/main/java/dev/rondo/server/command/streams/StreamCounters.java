@@ -26,7 +26,7 @@ final class StreamCounters {
     return read == StreamGroup.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(added - read);
   }
 
-  /** A group that has been handed one more entry. */
+  /** The state of a group after one more entry is delivered. */
   static StreamGroup advance(StreamView stream, StreamGroup group, StreamId to) {
     long read = group.entriesRead();
     if (read != StreamGroup.UNKNOWN && !hasDeletedFrom(stream, to)) {

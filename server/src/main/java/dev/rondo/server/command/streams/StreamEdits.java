@@ -23,7 +23,7 @@ final class StreamEdits {
   private @Nullable StreamId added;
 
   /**
-   * @param stream as it was before
+   * @param stream the stream before the command
    */
   StreamEdits(StreamView stream) {
     this.stream = stream;
@@ -31,11 +31,11 @@ final class StreamEdits {
   }
 
   /**
-   * Adds an entry behind all others.
+   * Appends an entry.
    *
-   * @param asked the id it is to get; null for any
-   * @return the id it got
-   * @throws CommandException when it would not be the highest
+   * @param asked the requested id; null to generate one
+   * @return the assigned id
+   * @throws CommandException if the id is not above the stream's last id
    */
   StreamId add(StreamIds.@Nullable Partial asked, List<byte[]> fieldsAndValues, long nowMillis) {
     StreamId last = figures.lastId();
@@ -68,7 +68,7 @@ final class StreamEdits {
     return last.sequence() == -1 ? null : last.nextOrNull();
   }
 
-  /** Cuts entries off the beginning, also the one just added; returns how many. */
+  /** Trims the oldest entries, possibly including the one just added; returns their number. */
   int trim(Trim trim) {
     StreamId last = added;
     int length = stream.length() + (last == null ? 0 : 1);
@@ -114,12 +114,12 @@ final class StreamEdits {
     events.add(event);
   }
 
-  /** Takes edits of a group. */
+  /** The element edits, to which group changes are added. */
   ElementEdits elements() {
     return edits;
   }
 
-  /** Answers, and lets the key hold the stream as it is now. */
+  /** The change that applies these edits, publishes their events and returns the result. */
   <T> Change<T> change(T result) {
     return Change.edit(result, DataType.STREAM, edits).as(List.copyOf(events));
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry as it is answered.
+ * A stream entry in a reply.
  *
  * @param stored its fields, see {@link StreamFields}; null when it was deleted and is still pending
  */

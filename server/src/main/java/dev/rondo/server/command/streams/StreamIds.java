@@ -13,10 +13,10 @@ final class StreamIds {
   private static final byte[] HIGHEST = {'+'};
 
   /**
-   * An id whose second number may be left to the server.
+   * An id whose sequence number may be left to the server.
    *
-   * @param id 0 stands for a number that is left open
-   * @param hasSequence whether the second number is given
+   * @param id the id, with sequence number 0 if none is given
+   * @param hasSequence whether the sequence number is given
    */
   record Partial(StreamId id, boolean hasSequence) {}
 
@@ -31,7 +31,7 @@ final class StreamIds {
     return parse(text, 0);
   }
 
-  /** As {@link #parse(byte[])}; without a second number it is this one. */
+  /** As {@link #parse(byte[])}, with a default for a missing sequence number. */
   static StreamId parse(byte[] text, long missingSequence) {
     StreamId id = parseOrNull(text, missingSequence);
     if (id == null) {
@@ -49,7 +49,7 @@ final class StreamIds {
         : new Partial(parse(text), true);
   }
 
-  /** The id an argument spells; null when it spells none. */
+  /** Parses an id; null if it is invalid. */
   static @Nullable StreamId parseOrNull(byte[] text, long missingSequence) {
     if (text.length > MAX_CHARACTERS) {
       return null;
@@ -65,8 +65,8 @@ final class StreamIds {
   }
 
   /**
-   * Reads where an interval begins: an id, the same behind {@code (} to leave it out, or {@code -}
-   * or {@code +}.
+   * Parses the start of a range: {@code -}, {@code +}, or an id, prefixed with {@code (} if
+   * exclusive.
    */
   static StreamId start(byte[] text) {
     if (!isExclusive(text)) {
@@ -79,7 +79,7 @@ final class StreamIds {
     return next;
   }
 
-  /** As {@link #start}, where an interval ends. */
+  /** As {@link #start}, for the end of a range. */
   static StreamId end(byte[] text) {
     if (!isExclusive(text)) {
       return edge(text, -1);
@@ -124,7 +124,7 @@ final class StreamIds {
     return -1;
   }
 
-  /** Redis reads these as strings of C, which end at a zero byte. */
+  /** Redis reads these as C strings, which end at a zero byte. */
   private static byte[] untilZero(byte[] text) {
     for (int i = 0; i < text.length; i++) {
       if (text[i] == 0) {
@@ -135,8 +135,8 @@ final class StreamIds {
   }
 
   /**
-   * An unsigned number as Redis reads it: a plain number that is not negative, or whatever C's
-   * {@code strtoull} takes, which are blanks, a sign and leading zeros, too.
+   * Parses an unsigned number as Redis does: a plain non-negative number, or anything that C's
+   * {@code strtoull} accepts, including leading whitespace, a sign and leading zeros.
    */
   private static @Nullable Long number(byte[] text) {
     if (Numbers.isLong(text)) {

@@ -48,7 +48,7 @@ final class StreamView {
     return elements == null ? NONE : new StreamView(elements);
   }
 
-  /** Whether there is a stream, be it without entries. */
+  /** Whether the stream exists, even if it is empty. */
   boolean exists() {
     return elements != null;
   }
@@ -107,7 +107,7 @@ final class StreamView {
   /**
    * Entries from one id to another, both included.
    *
-   * @param count how many at most, the lowest ones, or reversed the highest ones; 0 for all
+   * @param count the maximum number of entries, taken from the end if reversed; 0 for all
    */
   List<StreamEntry> range(StreamId from, StreamId to, long count, boolean reversed) {
     return new ArrayList<>(lazyRange(from, to, count, reversed));
@@ -199,8 +199,8 @@ final class StreamView {
   /**
    * The elements whose keys have a common prefix.
    *
-   * @param from the place of the first
-   * @param to the place after the last
+   * @param from the index of the first
+   * @param to the index after the last
    */
   record Span(int from, int to) {
     static Span of(MapElements elements, byte[] prefix) {

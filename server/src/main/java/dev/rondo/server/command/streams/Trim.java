@@ -3,21 +3,21 @@ package dev.rondo.server.command.streams;
 import dev.rondo.storage.stream.StreamId;
 
 /**
- * How a stream is cut off at its beginning: MAXLEN or MINID of XADD and XTRIM.
+ * How a stream is trimmed: MAXLEN or MINID of XADD and XTRIM.
  *
- * @param maxLength how many entries may stay; when negative, the lowest id decides
+ * @param maxLength the maximum number of entries to keep; if negative, {@code minId} applies
  * @param minId the lowest id that may stay
- * @param approximate whether more may stay, if Redis would have to look into a block of entries
+ * @param approximate whether only whole blocks are removed, as in Redis, so more entries may stay
  * @param limit how many entries may be removed at most, if approximate; 0 for any number
  */
 record Trim(long maxLength, StreamId minId, boolean approximate, long limit) {
-  /** As many entries as Redis keeps in a block unless it is configured otherwise. */
+  /** Redis's default maximum number of entries per block. */
   private static final int BLOCK_ENTRIES = 100;
 
-  /** The most removed entries without LIMIT, as in Redis. */
+  /** The maximum number of entries removed without LIMIT, as in Redis. */
   static final long DEFAULT_LIMIT = 100L * BLOCK_ENTRIES;
 
-  /** Cuts nothing off. */
+  /** No trimming. */
   static final Trim NOTHING = new Trim(Long.MAX_VALUE, StreamId.MIN, false, 0);
 
   /** Returns the id of the entry at a position. */
@@ -53,7 +53,7 @@ record Trim(long maxLength, StreamId minId, boolean approximate, long limit) {
     return from;
   }
 
-  /** Whole blocks alone, as if entries had only ever been added at the end. */
+  /** Counts only whole blocks, laid out as if entries had only ever been appended. */
   private int blocks(int length, Ids ids) {
     int removed = 0;
     while (removed < length) {

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A time to live or a deadline as a client wrote it: EX, PX, EXAT or PXAT with a number. The number
- * is read late, by {@link #atMillis}, because some commands look at the key before they complain.
+ * is read late, by {@link #atMillis}, because some commands check the key before they report an
+ * invalid number.
  */
 final class Expiry {
   /** What the number means. */
@@ -75,11 +76,11 @@ final class Expiry {
     if (count <= 0 || count > (Long.MAX_VALUE - origin) / kind.unitMillis) {
       throw CommandException.invalidExpire(command);
     }
-    // The last instant of all stands for "never".
+    // The maximum value is reserved for "no expiry".
     return Math.min(origin + count * kind.unitMillis, Entry.NO_EXPIRY - 1);
   }
 
-  /** Whether this names an instant that is over, so that a key which gets it goes at once. */
+  /** Whether this is an absolute time that has passed, so that the key is deleted immediately. */
   boolean isOver(long atMillis, long nowMillis) {
     return !kind.relative && atMillis <= nowMillis;
   }

@@ -8,8 +8,8 @@ import dev.rondo.server.text.Numbers;
  * What may follow the keys of LCS: {@code [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]}, in any
  * order.
  *
- * @param lengthOnly LEN: answer the length alone
- * @param withMatches IDX: answer where the runs in common are
+ * @param lengthOnly LEN: return only the length
+ * @param withMatches IDX: return the positions of the matching runs
  * @param minMatchBytes MINMATCHLEN: leave out shorter runs
  * @param withMatchLengths WITHMATCHLEN: add each run's length
  */

@@ -61,7 +61,7 @@ final class SetCommand {
         Strings::writeBulk);
   }
 
-  /** Makes a key this string, whatever it was. */
+  /** Sets a key to this string, regardless of its old type. */
   static Update<Boolean> overwrite(byte[] value) {
     return Update.ofExistence((current, nowMillis) -> Change.putString(true, value).as(Events.SET));
   }

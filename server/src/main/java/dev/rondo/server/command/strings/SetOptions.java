@@ -6,11 +6,11 @@ import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What may follow key and value of SET: {@code [NX | XX] [GET] [EX s | PX ms | EXAT s | PXAT ms |
- * KEEPTTL]}, in any order. Saying the same thing twice is allowed; of two numbers the later counts.
+ * The options of SET: {@code [NX | XX] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]}, in any
+ * order. An option may be repeated; its last value wins.
  *
- * @param condition when to write at all
- * @param returnOld GET: answer what was there
+ * @param condition the condition for writing
+ * @param returnOld GET: return the old value
  * @param keepTtl KEEPTTL: the expiry stays as it is
  * @param expiry the new expiry, or null
  */
@@ -61,7 +61,7 @@ record SetOptions(
    * The expiry of the value to be written, in milliseconds since 1970.
    *
    * @param command the name an error mentions
-   * @throws CommandException when the number given makes no possible time
+   * @throws CommandException if the expiry time is invalid
    */
   long expireAtMillis(@Nullable Entry current, long nowMillis, String command) {
     if (expiry != null) {

@@ -57,8 +57,7 @@ public final class Strings {
   }
 
   /**
-   * The bytes of a string from one index to another, which is not included, as far as there are
-   * any; reads no others.
+   * Reads only the bytes in {@code [from, to)}, clamped to the string's length.
    *
    * @throws CommandException WRONGTYPE when the entry holds something else
    */
@@ -77,12 +76,12 @@ public final class Strings {
     return Optional.ofNullable(valueOrNull(entry));
   }
 
-  /** Writes a string, or the absent value. */
+  /** Writes a string, or nil. */
   static void writeBulk(Optional<byte[]> value, ReplyWriter out) {
     writeBulk(value.orElse(null), out);
   }
 
-  /** Writes a string, or the absent value. */
+  /** Writes a string, or nil. */
   static void writeBulk(byte @Nullable [] value, ReplyWriter out) {
     if (value == null) {
       out.nil();

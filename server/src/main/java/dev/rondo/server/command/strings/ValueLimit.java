@@ -4,11 +4,11 @@ import dev.rondo.server.command.CommandException;
 import java.util.function.LongSupplier;
 
 /**
- * How long a value may become: {@code proto-max-bulk-len}, and what an array can hold. Any thread
- * may use it.
+ * The maximum length of a value: {@code proto-max-bulk-len}, capped at the maximum array size.
+ * Thread-safe.
  */
 public final class ValueLimit {
-  /** The longest array that every Java virtual machine makes. */
+  /** The largest array that every JVM supports. */
   private static final long MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
 
   private final LongSupplier protoMaxBulkLen;
@@ -26,9 +26,9 @@ public final class ValueLimit {
   }
 
   /**
-   * The length of {@code added} bytes behind {@code offset} others; none of the two is negative.
+   * Returns {@code offset + added}; both must be non-negative.
    *
-   * @throws CommandException when that is longer than a value may be
+   * @throws CommandException if the sum exceeds the limit
    */
   int lengthOf(long offset, int added) {
     if (offset > maxBytes() - added) {

@@ -35,17 +35,17 @@ public final class QueuedTransaction {
   /**
    * A queued command; it passed the dispatcher's checks.
    *
-   * @param denial why its user may not run it any more; null when it may. It is answered where the
-   *     client is connected, as if it named no keys
+   * @param denial why the user may no longer run it; null if it is allowed. The client's own node
+   *     replies to a denied command, as if it had no keys
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Queued(CommandSpec spec, byte[][] arguments, @Nullable Denial denial) {
-    /** One that may run. */
+    /** A command that is allowed. */
     public Queued(CommandSpec spec, byte[][] arguments) {
       this(spec, arguments, null);
     }
 
-    /** Whether this call uses keys that it names, or any. The rest concerns clients or the node. */
+    /** Whether this call uses named keys or the whole keyspace, not just client or node state. */
     public boolean usesData() {
       return denial == null
           && (!spec.keyPositions(arguments).isEmpty()
@@ -63,7 +63,7 @@ public final class QueuedTransaction {
   }
 
   /**
-   * The replies of the commands, one behind the other.
+   * The concatenated replies of the commands.
    *
    * @param buffer to be released by the receiver
    * @param lengths the length of each in bytes
@@ -77,7 +77,7 @@ public final class QueuedTransaction {
   private final Set<Key> writtenKeys = new LinkedHashSet<>();
 
   /**
-   * @param database the database selected when EXEC came
+   * @param database the database selected at the time of EXEC
    */
   public QueuedTransaction(int database, List<Queued> commands, WatchedKeys watched) {
     this.database = database;
@@ -144,7 +144,7 @@ public final class QueuedTransaction {
     return bytes;
   }
 
-  /** Whether a command has a flag. */
+  /** Whether any queued command has the flag. */
   public boolean has(CommandFlag flag) {
     for (Queued queued : commands) {
       if (queued.spec().is(flag)) {
@@ -154,7 +154,7 @@ public final class QueuedTransaction {
     return false;
   }
 
-  /** Whether a command is one that runs others. */
+  /** Whether any queued command needs a script thread. */
   public boolean runsScripts() {
     return scriptRunner() != null;
   }
@@ -203,10 +203,10 @@ public final class QueuedTransaction {
   }
 
   /**
-   * Runs the commands as one transaction over the keys they name, or over everything when one of
-   * them reaches further.
+   * Runs the commands as one transaction over their keys, or over the whole keyspace if a command
+   * needs it.
    *
-   * @param done is given nothing when a watched key was touched and nothing was run
+   * @param done receives an empty result if a watched key changed and nothing ran
    */
   public void run(
       Dispatcher dispatcher,

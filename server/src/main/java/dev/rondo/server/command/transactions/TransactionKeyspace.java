@@ -21,7 +21,7 @@ public final class TransactionKeyspace implements Keyspace {
   private final int replicas;
 
   /**
-   * @param replicas how many a key has
+   * @param replicas the number of replicas per key
    */
   public TransactionKeyspace(Transaction.View view, int replicas) {
     this.view = view;
