@@ -124,12 +124,12 @@ public final class AccessLog {
     }
   }
 
-  /** How many refusals there were of each kind, those included that were forgotten. */
+  /** The number of refusals of each kind, including those no longer in the log. */
   public synchronized Map<Reason, Long> counts() {
     return Map.copyOf(counts);
   }
 
-  /** The latest entries first, so many at most. */
+  /** Up to {@code count} entries, newest first. */
   public synchronized List<Entry> latest(long count) {
     return List.copyOf(entries.subList(0, (int) Math.max(0, Math.min(count, entries.size()))));
   }

@@ -33,7 +33,7 @@ public final class Account {
     return name;
   }
 
-  /** What the user is now. */
+  /** The user's current passwords and permissions. */
   public User user() {
     return user;
   }
@@ -43,7 +43,7 @@ public final class Account {
     return unrestricted;
   }
 
-  /** Whether clients are this user without a password. */
+  /** Whether clients may log in as this user without a password. */
   public boolean needsNoPassword() {
     return user.needsNoPassword();
   }

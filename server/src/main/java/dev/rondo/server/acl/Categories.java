@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The categories of commands in Redis, in its order. */
 public final class Categories {
-  /** All of them, also those no command of this server has. */
+  /** All categories, including those without a command in this server. */
   public static final List<String> ALL =
       List.of(
           "keyspace",

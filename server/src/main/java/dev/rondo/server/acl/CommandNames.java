@@ -8,7 +8,7 @@ public interface CommandNames {
     UNKNOWN,
     /** A command without subcommands. */
     COMMAND,
-    /** A command that is nothing but its subcommands. */
+    /** A command that only groups subcommands. */
     CONTAINER,
     /** {@code container|subcommand}. */
     SUBCOMMAND

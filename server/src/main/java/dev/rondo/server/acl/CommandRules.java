@@ -29,13 +29,13 @@ public final class CommandRules {
   /**
    * What the rules say of one command.
    *
-   * @param allowed whatever the arguments are
-   * @param firstArguments with one of these as its first argument, in lower case
+   * @param allowed whether the command is allowed with any arguments
+   * @param firstArguments the first arguments with which it is allowed otherwise, in lower case
    */
   private record Right(boolean allowed, Set<String> firstArguments) {}
 
   /**
-   * @param otherwise whether commands are allowed that no rule concerns
+   * @param otherwise whether to allow commands that match no rule
    */
   private CommandRules(boolean otherwise, List<String> rules) {
     this.otherwise = otherwise;
@@ -43,8 +43,8 @@ public final class CommandRules {
   }
 
   /**
-   * With one more rule. Earlier ones about the same command, its subcommands or its first arguments
-   * are dropped: they decide nothing any more.
+   * A copy with one more rule. It overrides earlier rules about the same command, its subcommands
+   * or its first arguments, so those are dropped.
    *
    * @param subject what follows the sign
    */
@@ -56,7 +56,7 @@ public final class CommandRules {
     return new CommandRules(otherwise, all);
   }
 
-  /** Whether a name is this one, or {@code name|something}. */
+  /** Whether {@code name} is {@code container} or {@code container|something}. */
   private static boolean isAbout(String name, String container) {
     return name.startsWith(container)
         && (name.length() == container.length() || name.charAt(container.length()) == SEPARATOR);

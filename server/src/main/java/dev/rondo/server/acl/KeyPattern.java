@@ -13,7 +13,7 @@ record KeyPattern(String text, GlobPattern pattern, boolean read, boolean write)
     return new KeyPattern(text, GlobPattern.compile(Text.bytes(text)), read, write);
   }
 
-  /** Whether it allows this use of a key. A use that is neither only has to match. */
+  /** Whether this access is allowed. If it neither reads nor writes, the key only has to match. */
   boolean allows(byte[] key, boolean reads, boolean writes) {
     return (read || !reads) && (write || !writes) && pattern.matches(key);
   }

@@ -7,11 +7,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Passwords are known by their SHA-256 in lower-case hexadecimal digits. */
+/** Hashes and compares passwords. A hash is a SHA-256 in lower-case hexadecimal digits. */
 final class Passwords {
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
-  /** What a password is compared with when there is nothing else: no password has this hash. */
+  /** A dummy hash that matches no password; compared when there are no real hashes. */
   private static final List<String> NONE = List.of("-".repeat(64));
 
   private Passwords() {}

@@ -18,7 +18,7 @@ public final class RuleException extends Exception {
     return new RuleException(firstWord, UNCLOSED);
   }
 
-  /** What ACL SETUSER answers, without the code. */
+  /** The error message of ACL SETUSER, without the error code. */
   public String inSetUser() {
     return reason().equals(UNCLOSED)
         ? "Unmatched parenthesis in acl selector starting at '%s'.".formatted(rule())

@@ -35,7 +35,7 @@ final class Rules {
     return List.of(line.strip().split("\\s+"));
   }
 
-  /** A rule as it may be shown: of a password or its hash only the sign. */
+  /** A rule with its passwords and hashes redacted; only their prefix characters remain. */
   static String withoutSecrets(String rule) {
     StringBuilder shown = new StringBuilder();
     for (String word : rule.split(" ", -1)) {

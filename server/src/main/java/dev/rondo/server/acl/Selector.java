@@ -40,7 +40,7 @@ public final class Selector {
     this.channels = List.copyOf(channels);
   }
 
-  // How it is made.
+  // Construction.
 
   Selector withCommands(CommandRules rules) {
     return new Selector(rules, allKeys, keys, allChannels, channels);
@@ -54,7 +54,7 @@ public final class Selector {
     return new Selector(commands, allKeys, keys, all, List.of());
   }
 
-  /** With one more pattern; what the same pattern allows already is joined with it. */
+  /** A copy with one more key pattern. If the pattern exists, the permissions are merged. */
   Selector withKeys(String text, boolean read, boolean write) {
     List<KeyPattern> all = new ArrayList<>(keys);
     for (int i = 0; i < all.size(); i++) {
@@ -79,7 +79,7 @@ public final class Selector {
 
   // What it allows.
 
-  /** Which commands. */
+  /** The rules for commands. */
   public CommandRules commands() {
     return commands;
   }
@@ -103,7 +103,7 @@ public final class Selector {
     return allKeys || keys.stream().anyMatch(each -> each.read() && each.text().equals("*"));
   }
 
-  /** Whether a key may be used in a way. */
+  /** Whether the given read or write access to a key is allowed. */
   public boolean allowsKey(byte[] key, boolean reads, boolean writes) {
     if (allKeys) {
       return true;

@@ -6,10 +6,10 @@ import org.slf4j.LoggerFactory;
 /** Makes changes of users durable, and sends them to other nodes. */
 @FunctionalInterface
 public interface Sharing {
-  /** On a node alone, users are kept by ACL SAVE and CONFIG REWRITE. */
+  /** For a single node, where only ACL SAVE and CONFIG REWRITE persist users. */
   Sharing NONE = done -> done.success(true);
 
-  /** For a change that is answered already; a failure is logged. */
+  /** For a change whose result no client waits for; a failure is logged. */
   Completion<Boolean> UNANSWERED =
       new Completion<>() {
         @Override

@@ -2,7 +2,7 @@ package dev.rondo.server.acl;
 
 import java.nio.charset.StandardCharsets;
 
-/** Names, patterns and passwords as text whose characters are bytes, one each. */
+/** Converts names, patterns and passwords between bytes and strings, one character per byte. */
 final class Text {
   private Text() {}
 

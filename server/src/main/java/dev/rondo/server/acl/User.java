@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * A user with its passwords and permissions. Immutable.
  *
- * @param name each character a byte
+ * @param name one character per byte
  * @param enabled whether clients may log in as it
  * @param noPassword whether any password will do
- * @param payloadCheck {@code sanitize-payload}, {@code skip-sanitize-payload} or empty; kept and
- *     shown, for RESTORE checks every payload
+ * @param payloadCheck {@code sanitize-payload}, {@code skip-sanitize-payload} or empty; only stored
+ *     and shown, because RESTORE checks every payload
  * @param passwords their hashes, see {@link Passwords}
  * @param selectors what it may do, the user's own permissions first
  */
@@ -29,7 +29,7 @@ public record User(
     selectors = List.copyOf(selectors);
   }
 
-  /** One that may do nothing. */
+  /** A new user: disabled, and without access to commands or keys. */
   static User created(String name, boolean allChannels) {
     return new User(
         name, false, false, "", List.of(), List.of(Selector.NOTHING.withAllChannels(allChannels)));
@@ -100,7 +100,7 @@ public record User(
     return "user " + name + " " + rules();
   }
 
-  /** The name alone: the hashes of passwords belong in no log. */
+  /** Only the name, so that password hashes are never logged. */
   @Override
   public String toString() {
     return name;

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * commutative, associative and idempotent.
  */
 final class UserCatalog {
-  /** More deletions than this are not remembered; the oldest are forgotten. */
+  /** The maximum number of recorded deletions; the oldest are dropped. */
   static final int MAX_DELETIONS = 10_000;
 
   static final UserCatalog EMPTY = new UserCatalog(new TreeMap<>());
 
   /**
-   * What was done to a user.
+   * The latest change to a user.
    *
-   * @param rules those that make the user; null when it was deleted
+   * @param rules the rules that define the user; null when it was deleted
    */
   record Change(Stamp stamp, @Nullable String rules) {}
 

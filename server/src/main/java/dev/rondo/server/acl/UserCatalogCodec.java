@@ -18,7 +18,7 @@ final class UserCatalogCodec {
 
   private UserCatalogCodec() {}
 
-  /** The bytes; equal catalogs have equal ones. */
+  /** Encodes a catalog; equal catalogs give equal bytes. */
   static byte[] encode(UserCatalog catalog) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);

@@ -43,7 +43,7 @@ final class UserEditor {
   }
 
   /**
-   * A user after some rules.
+   * Returns a copy of a user with the rules applied.
    *
    * @param words a selector may be one word or several
    * @param allChannels whether new users may use all channels
@@ -202,7 +202,7 @@ final class UserEditor {
     }
   }
 
-  /** Checks what a rule about commands names. */
+  /** Validates the command or category that a rule names. */
   private void checkSubject(String subject, boolean allowed, String whole) throws RuleException {
     String lower = subject.toLowerCase(Locale.ROOT);
     if (lower.startsWith("@")) {

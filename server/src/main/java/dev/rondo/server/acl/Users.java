@@ -19,7 +19,7 @@ public final class Users {
     /** A user is gone; its clients may do nothing any more. */
     void deleted(Account account);
 
-    /** There are no clients yet. */
+    /** A listener that does nothing; used before there are clients. */
     Listener NONE =
         new Listener() {
           @Override
@@ -30,7 +30,7 @@ public final class Users {
         };
   }
 
-  /** Keeps what commands change, see {@link SharedUsers}. */
+  /** Records the changes that commands make to users; see {@link SharedUsers}. */
   interface Journal {
     /**
      * Records a change.
@@ -73,7 +73,7 @@ public final class Users {
     accounts.put(User.DEFAULT, defaultAccount);
   }
 
-  /** The default user where no rule says anything about it. */
+  /** The default user as defined by {@code requirepass} alone, without ACL rules. */
   private User configuredDefault() {
     return User.unrestricted().withOnlyPassword(requiredPassword.get());
   }
@@ -105,8 +105,8 @@ public final class Users {
   }
 
   /**
-   * The lines that make these users in a config file, after the word {@code user}; none when there
-   * is only the default user as {@code requirepass} makes it.
+   * The config file lines that define these users, without the keyword {@code user}. Empty if there
+   * is only the default user as {@code requirepass} defines it.
    */
   public List<String> configLines() {
     List<User> all = all();
@@ -144,7 +144,7 @@ public final class Users {
 
   // Changing users.
 
-  /** Whether a user can have a name: files separate words by blanks. */
+  /** Whether a user name is valid. It must have no blanks, because they separate words in files. */
   public static boolean isName(String name) {
     return !Text.hasBlanks(name);
   }
@@ -222,7 +222,10 @@ public final class Users {
     }
   }
 
-  /** Removes a user without noting that; false when there is none, or it is the default user. */
+  /**
+   * Removes a user without recording it in the journal. Returns false for an unknown user and for
+   * the default user.
+   */
   synchronized boolean remove(String name) {
     Account account = name.equals(User.DEFAULT) ? null : accounts.remove(name);
     if (account == null) {

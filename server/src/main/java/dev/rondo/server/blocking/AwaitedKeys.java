@@ -26,7 +26,10 @@ public final class AwaitedKeys implements PutListener {
   /** The answer on timeout; also passed as the previous answer in the first poll. */
   public static final long NOTHING = 0;
 
-  /** The answer when the key has a value. For a stream it means that the stream does not exist. */
+  /**
+   * The answer when the key has a value of the awaited type. For a stream it means that the stream
+   * does not exist.
+   */
   private static final long SOMETHING = 1;
 
   /** Answers about streams are at least this. */

@@ -4,7 +4,7 @@ package dev.rondo.server.cli;
 final class Addresses {
   private Addresses() {}
 
-  /** {@code host:port}, a host with colons in brackets. */
+  /** Formats {@code host:port}; an IPv6 host is put in brackets. */
   static String text(String host, String port) {
     return host.indexOf(':') < 0 ? host + ":" + port : "[" + host + "]:" + port;
   }

@@ -168,7 +168,7 @@ final class ClusterQueries {
     return plans;
   }
 
-  /** Empty when the node cannot be reached; the plan's list of missing nodes has it. */
+  /** A node's CLUSTER PLAN. Empty if it is unreachable; the plan then lists it as missing. */
   private Optional<Map<String, Object>> planOf(Map<String, Object> member)
       throws InterruptedException {
     int port = Integer.parseInt(text(member, "port"));

@@ -23,7 +23,7 @@ record JvmFeatures(
   private static final Pattern COLLECTOR =
       Pattern.compile("-XX:\\+Use(G1|Z|Shenandoah|Parallel|Serial)GC\\b");
 
-  /** Those of the running Java, with the operator's options in this environment. */
+  /** Detects the features of the running JVM, and the operator's options in the environment. */
   static JvmFeatures detect(Map<String, String> environment) {
     boolean isChosen =
         Stream.of("RONDO_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS")

@@ -101,7 +101,7 @@ final class KeyCommand implements Callable<Integer> {
     return row;
   }
 
-  /** One phrase. Replicas agree also when some have deleted the key and others never had it. */
+  /** Summarizes whether the replicas agree. A deleted key equals one that never existed. */
   private static String agreement(List<Map<String, Object>> replicas) {
     List<Map<String, Object>> answers =
         replicas.stream().filter(replica -> !SILENT.equals(replica.get(STATE))).toList();

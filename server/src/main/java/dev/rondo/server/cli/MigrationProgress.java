@@ -57,14 +57,14 @@ final class MigrationProgress {
     err.flush();
   }
 
-  /** Prints a line that stays. */
+  /** Prints a line that progress updates do not overwrite. */
   void say(String line) {
     end();
     err.println(line);
     err.flush();
   }
 
-  /** Leaves the changing line. */
+  /** Ends the updating progress line with a newline. */
   void end() {
     if (isOpen) {
       err.println();

@@ -46,7 +46,7 @@ final class MigrationRun implements Callable<Integer> {
     this.display = new MigrationProgress(err, Terminal.isOnStandardError(), System::nanoTime);
   }
 
-  /** Returns the exit code: 1 if something is not in the target as in the source. */
+  /** Returns the exit code: 1 if anything was not copied exactly. */
   @Override
   public Integer call() throws IOException, InterruptedException {
     err.println("copying " + migration.description());

@@ -114,7 +114,7 @@ final class NodeOptions {
     }
   }
 
-  /** The same for a program that uses Java's own sockets. */
+  /** The node's address, credentials and TLS settings, for code that uses Java's own sockets. */
   ServerAddress server(Duration timeout) throws IOException {
     ServerAddress.Encryption encryption =
         tls

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The setting {@code pidfile}: the process's number, for as long as it runs. As in Redis, a node
- * runs without the file when it cannot be written.
+ * The setting {@code pidfile}: a file that holds the process id while the node runs. As in Redis, a
+ * node runs without the file when it cannot be written.
  */
 record PidFile(@Nullable Path path) {
   private static final Logger LOG = LoggerFactory.getLogger(PidFile.class);

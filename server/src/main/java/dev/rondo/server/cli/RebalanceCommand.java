@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code rondo rebalance --dry-run}: what other weights of the nodes would move. */
+/** {@code rondo rebalance --dry-run}: shows the data that new node weights would move. */
 @Command(
     name = "rebalance",
     description = {
@@ -126,8 +126,8 @@ final class RebalanceCommand implements Callable<Integer> {
   }
 
   /**
-   * A node that is twice as busy for its weight as the average gets half its weight, but not less,
-   * because the measured load depends on the keys that are hot at the moment.
+   * Divides each weight by the node's load per weight, relative to the average. A weight is at most
+   * halved or doubled, because the measured load depends on which keys are currently hot.
    */
   private Map<String, Integer> byLoad(List<Map<String, Object>> members, ClusterQueries questions)
       throws IOException, InterruptedException {

@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  * codec for Redis. Not thread-safe.
  */
 final class RedisConnection implements AutoCloseable {
-  /** The most elements of an array: more than there are slots. */
+  /** The maximum length of an array; larger than the number of slots. */
   private static final int MAX_ITEMS = 1 << 16;
 
-  /** The most arrays within each other. */
+  /** The maximum nesting depth of arrays. */
   private static final int MAX_DEPTH = 8;
 
   private final String node;
@@ -59,7 +59,7 @@ final class RedisConnection implements AutoCloseable {
    * Connects.
    *
    * @param tls encrypts the connection; null for none
-   * @param timeout for this, and for the answers to each batch
+   * @param timeout for connecting, and for the answers to each batch
    * @throws IOException when there is no connection in time
    */
   static RedisConnection open(String host, int port, @Nullable SslContext tls, Duration timeout)

@@ -39,7 +39,7 @@ final class RedisOptions {
   @Option(names = "--redis-key", paramLabel = "FILE", description = "Its private key.")
   private @Nullable Path key;
 
-  /** The server that an address names, with the password from wherever it is. */
+  /** The server that a URL names, with the password from a prompt, the URL or the environment. */
   ServerAddress server(RedisUrl url, Map<String, String> environment, Duration timeout)
       throws IOException {
     ServerAddress.Encryption encryption =

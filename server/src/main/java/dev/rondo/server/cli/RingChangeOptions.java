@@ -33,7 +33,7 @@ final class RingChangeOptions {
     return wait;
   }
 
-  /** To ask the node that carries out the change. */
+  /** Queries for the node that carries out the change. */
   ClusterQueries questions() {
     return new ClusterQueries(node);
   }

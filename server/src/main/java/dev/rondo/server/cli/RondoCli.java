@@ -65,8 +65,8 @@ public final class RondoCli implements Runnable {
   }
 
   /**
-   * Runs a command and returns its exit code. A node starts sooner without the other commands,
-   * whose options are found by reflection.
+   * Runs a command and returns its exit code. To start a node faster, the other commands are not
+   * loaded, because their options are found by reflection.
    */
   public static int execute(
       NodeStarter starter, Map<String, String> environment, String... arguments) {

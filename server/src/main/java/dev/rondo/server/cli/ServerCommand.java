@@ -81,7 +81,7 @@ final class ServerCommand implements Callable<Integer> {
     out.flush();
     systemd.ready();
     if (inBackground) {
-      // the JVM puts /dev/null in their place
+      // the JVM redirects the closed streams to /dev/null
       System.out.close();
       System.err.close();
     }

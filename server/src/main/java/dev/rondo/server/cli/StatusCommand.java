@@ -101,7 +101,7 @@ final class StatusCommand implements Callable<Integer> {
         : Optional.empty();
   }
 
-  /** The keys are the node's own count, with copies; unreachable nodes are not asked. */
+  /** A member's table row. Its key count includes replicas; unreachable nodes are not queried. */
   private static Map<String, Object> row(Map<String, Object> member, ClusterQueries questions)
       throws InterruptedException {
     String host = String.valueOf(member.get("ip"));

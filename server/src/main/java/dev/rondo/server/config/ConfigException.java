@@ -60,7 +60,7 @@ public final class ConfigException extends RuntimeException {
         "cannot change setting \"" + name + "\": " + reason, setFailed(name, reason), null);
   }
 
-  /** A value that is valid for its setting but conflicts with the rest of the node. */
+  /** A well-formed value that the node cannot use, such as the path of an unreadable file. */
   public static ConfigException unusable(Setting<?> setting, String reason) {
     return new ConfigException(
         "setting \"%s\" cannot be used: %s".formatted(setting.name(), reason),

@@ -5,7 +5,7 @@ import dev.rondo.cluster.keyspace.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A choice of consistency levels; without one, the next source decides.
+ * Optional read and write levels. An unset level comes from the source that is next in precedence.
  *
  * @param read the level of reads; null for no choice
  * @param write the level of writes; null for no choice

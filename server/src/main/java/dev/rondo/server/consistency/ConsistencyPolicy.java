@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * safe if all requests use that level.
  */
 public final class ConsistencyPolicy {
-  /** The source when there is no other choice. */
+  /** The source name of a level that comes from the server's defaults. */
   public static final String SERVER = "server";
 
   /**
@@ -39,9 +39,9 @@ public final class ConsistencyPolicy {
   private final boolean hasSerialKeys;
 
   /**
-   * @param server the levels without any other choice
+   * @param server the default levels
    * @param users the choices of users by their names
-   * @param patterns the choices of keys, the first match first
+   * @param patterns the choices of key patterns; the first match wins
    * @param replicas N
    */
   public ConsistencyPolicy(

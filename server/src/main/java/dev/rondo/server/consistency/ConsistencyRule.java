@@ -1,7 +1,7 @@
 package dev.rondo.server.consistency;
 
 /**
- * A choice made for some keys or for a user.
+ * The consistency levels configured for a key pattern or a user.
  *
  * @param subject a glob pattern of keys, or a user's name
  */

@@ -35,7 +35,8 @@ public final class ClusterExpiryPublisher implements ExpiryPublisher {
   static final long MEMORY_MILLIS = 60_000;
 
   /**
-   * The limit on remembered expiries of other coordinators. Twice as many published ones are kept.
+   * The limit on remembered expiries of other coordinators. Up to twice as many published ones are
+   * kept.
    */
   static final int MAX_REMEMBERED = 100_000;
 

@@ -53,7 +53,10 @@ final class Evictor {
   /** How often a scope without evictable keys is searched again. */
   private static final long RETRY_MILLIS = 1000;
 
-  /** Writes are delayed when a limit is exceeded by this fraction, or by this many bytes. */
+  /**
+   * Writes are delayed when a limit is exceeded by more than {@code limit / SLACK_SHARE} or {@code
+   * MAX_SLACK_BYTES}, whichever is less.
+   */
   private static final int SLACK_SHARE = 16;
 
   private static final long MAX_SLACK_BYTES = 4L << 20;

@@ -18,7 +18,10 @@ import party.iroiro.luajava.LuaNatives;
  * binding. Never runs a metamethod.
  */
 final class LuaStack {
-  /** The maximum number of values per read, so that reading self-referencing tables terminates. */
+  /**
+   * The maximum number of values per read, so that tables with cyclic or repeated references cannot
+   * expand without bound.
+   */
   private static final int MAX_VALUES = 4_000_000;
 
   private static final int NIL = 0;
@@ -29,7 +32,7 @@ final class LuaStack {
   private static final int TABLE = 5;
   private static final String[] OTHERS = {"function", "userdata", "thread"};
 
-  /** Stack slots per nesting level: the table, a key, a value, and one temporary. */
+  /** Stack slots per nesting level: the table, a key, a value, and temporaries. */
   private static final int SLOTS_A_LEVEL = 5;
 
   private final LuaNatives natives;

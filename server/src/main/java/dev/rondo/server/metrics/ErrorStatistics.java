@@ -14,7 +14,7 @@ public final class ErrorStatistics {
   static final int MAX_PREFIXES = 128;
   static final String OVERFLOW = "ERRORSTATS_OVERFLOW";
 
-  /** Redis searches only this many characters for the end of the first word. */
+  /** The maximum length of the first word, as in Redis; a longer one is counted as ERR. */
   private static final int MAX_PREFIX_CHARS = 31;
 
   private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();

@@ -92,7 +92,7 @@ final class EventFeed implements ChangeFeed {
     return false;
   }
 
-  /** Events cannot confirm this, so all keys are compared at the end. */
+  /** Always true: events cannot confirm this, so all keys are compared at the end. */
   @Override
   public boolean hasReached(ServerInfo then) {
     return true;

@@ -10,7 +10,7 @@ import java.util.Map;
  * @param fields all lines of the default sections
  */
 record ServerInfo(Map<String, String> fields) {
-  /** Higher than any RDB version, because Rondo's RESTORE checks only the type of a value. */
+  /** Higher than any RDB version, because Rondo's RESTORE decides support by the value's type. */
   private static final int ANY_RDB_VERSION = Integer.MAX_VALUE;
 
   private static final int VALKEY_9_RDB_VERSION = 80;

@@ -27,7 +27,7 @@ final class ClientLimit {
   private ClientLimit() {}
 
   /**
-   * Lowers the setting if it is too high, and refuses later changes that are.
+   * Lowers {@code maxclients} if it is too high, and rejects later values that are too high.
    *
    * @param maxOpenFiles the limit of the process
    */
@@ -57,7 +57,7 @@ final class ClientLimit {
     }
   }
 
-  /** How many clients leave enough files for the node itself: at least half of a low limit. */
+  /** The client limit after reserving files for the node, which gets at most half of them. */
   static int maxClients(long maxOpenFiles, boolean isCluster) {
     long own = Math.min(ownFiles(isCluster), maxOpenFiles / 2);
     return (int) Math.min(Integer.MAX_VALUE, maxOpenFiles - own);

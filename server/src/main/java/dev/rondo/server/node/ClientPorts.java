@@ -40,7 +40,7 @@ final class ClientPorts {
             clients.pause(),
             new CountedTraffic(statistics),
             new PayloadPool(base.memory().payloadBytes()),
-            // half of it, because buffers are not full
+            // half of the direct memory, because buffers are only partly filled
             new NetworkMemory(base.memory().directBytes() / 2),
             clients.waiting(),
             limits.requestLimits(),

@@ -20,7 +20,7 @@ import java.time.InstantSource;
  *
  * @param blocked clients that wait in commands such as BLPOP
  * @param tracked the keys that clients have cached
- * @param waiting bounds the memory of requests that have not run yet
+ * @param waiting bounds the memory of unsent replies and queued requests
  * @param housekeeping ends pauses and disconnects idle clients
  */
 record Clients(

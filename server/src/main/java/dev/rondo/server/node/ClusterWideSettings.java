@@ -21,7 +21,7 @@ import java.util.Optional;
  * cluster.
  */
 final class ClusterWideSettings implements SharedSettings {
-  /** How long CONFIG SET waits at most until all nodes have another ring. */
+  /** The maximum time that CONFIG SET waits for all nodes to have the new ring. */
   private static final int RING_CHANGE_MILLIS = 10_000;
 
   private static final int RING_CHECK_MILLIS = 20;

@@ -29,7 +29,8 @@ final class NetworkConfig {
   }
 
   /**
-   * How large a request may be. Asked for each argument, so it is computed when a setting changes.
+   * The request size limits. They are read for each argument, so they are cached and recomputed
+   * only when a setting changes.
    */
   Supplier<RequestLimits> requestLimits() {
     AtomicReference<RequestLimits> limits =

@@ -38,11 +38,11 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
   private static final int MAX_PORT = 65_535;
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** Any but 0. */
+  /** An arbitrary nonzero port for route lookups. */
   private static final int ANY_PORT = 9;
 
   /**
-   * Linux's routes of IPv4: interface and destination of each, the latter in hexadecimal digits.
+   * Linux's IPv4 routing table. Each line starts with an interface and a hexadecimal destination.
    */
   private static final Path ROUTES = Path.of("/proc/net/route");
 
@@ -74,7 +74,7 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
         first.host(), new NodeAddress(announced, busPort), new NodeAddress(announced, port));
   }
 
-  /** Whether a list of buses names this node's, under whichever of its addresses. */
+  /** Whether the list contains this node's bus, under any of this machine's addresses. */
   boolean isAmong(List<NodeAddress> buses) {
     return buses.stream()
         .anyMatch(
@@ -107,8 +107,8 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
   }
 
   /**
-   * The address under which other nodes most likely reach this machine. A machine has several:
-   * those of container bridges are its own, and the same on every machine.
+   * The address at which other nodes most likely reach this machine. Not every local address works:
+   * those of container bridges are private to a machine, and the same on every machine.
    */
   private static String ofThisMachine(List<NodeAddress> seeds) {
     List<InetAddress> known =
@@ -143,7 +143,7 @@ record NodeAddresses(String bindHost, NodeAddress bus, NodeAddress client) {
     }
   }
 
-  /** An address of the network interface that leads to all other networks. */
+  /** An address of the network interface that has the default route. */
   private static @Nullable InetAddress onDefaultRoute() {
     try (Stream<String> routes = Files.lines(ROUTES)) {
       Optional<String> name =

@@ -47,7 +47,7 @@ record NodeBase(
     MemoryPlan memory =
         MemoryPlan.of(config, ProcessProbe.machineBytes())
             .withinHeap(Runtime.getRuntime().maxMemory());
-    // a mistake is found before anything is opened
+    // validates the limits before anything is opened
     var unused = MaxMemoryConfig.limits(config);
     if (memory.nodeBytes() > ProcessProbe.machineBytes()) {
       LOG.warn(

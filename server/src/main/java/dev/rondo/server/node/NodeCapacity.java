@@ -46,7 +46,7 @@ final class NodeCapacity {
         registry);
   }
 
-  /** What is used now. */
+  /** The current utilization. */
   Capacity now() {
     StoreStatistics statistics = store.statistics();
     return new Capacity(disk(statistics), memory(statistics), operations());
@@ -59,7 +59,10 @@ final class NodeCapacity {
     return left == 0 ? 1 : data / (data + left);
   }
 
-  /** What the last collection left on the heap, without the cache, which fills whatever it may. */
+  /**
+   * The share of the heap in use after the last garbage collection. Excludes the cache, which
+   * always grows to its limit.
+   */
   private static double memory(StoreStatistics statistics) {
     long left =
         ManagementFactory.getMemoryPoolMXBeans().stream()

@@ -49,7 +49,7 @@ final class NodeReport {
   void sample() {
     parts.metrics().load().tick();
     server.sampleRates();
-    // to ask the system and the store for their memory ten times a second would keep them busy
+    // only once a second, because measuring the memory of the process and store is expensive
     if (samples++ % HZ == 0) {
       server.sampleMemory(process.usedBytes() + NodeFigures.rocksBytes(store.statistics()));
     }

@@ -88,8 +88,8 @@ interface OtherNodes {
   void bindMeters(MeterRegistry registry);
 
   /**
-   * Begins to take part; commands that other nodes forward get the same checks as in this
-   * dispatcher.
+   * Starts participating in the cluster. Commands that other nodes forward get the same checks as
+   * in this dispatcher.
    */
   void start(Dispatcher dispatcher);
 }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Native libraries that were unpacked to the temporary directory. RocksDB unpacks its own, 17 MB,
- * at every start, and deletes it when the process ends in order: one that is killed would leave it.
+ * at every start, and deletes it on a normal exit. A killed process would leave the file behind.
  *
  * <p>Linux needs the file no more once the library is loaded. Only files that this process itself
  * has loaded are deleted, so nodes that start at the same time do not get in each other's way. On
@@ -42,7 +42,7 @@ final class UnpackedLibraries {
   }
 
   /**
-   * The libraries among the files in memory that were unpacked.
+   * Finds the unpacked libraries among the memory-mapped files.
    *
    * @param maps lines whose sixth field is a file's path
    */

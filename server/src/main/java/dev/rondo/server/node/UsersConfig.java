@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads the ACL users from the settings or from the ACL file. */
 final class UsersConfig {
-  /** Settings are text; names and rules are bytes, each one a character. */
+  /** Settings are Unicode text, but user names and rules have one character per byte. */
   private static final Charset BYTES = StandardCharsets.ISO_8859_1;
 
   private final Config config;

@@ -51,7 +51,7 @@ final class RdbCollections {
 
   /**
    * A few payload bytes can expand to a whole element, so the element count is limited by the heap
-   * size. DUMP had to build the payload in that much memory, too.
+   * size. DUMP also had to build the payload in memory.
    */
   private static final long MAX_ELEMENTS =
       Math.max(2_000_000, Runtime.getRuntime().maxMemory() / ELEMENT_BYTES);
@@ -89,8 +89,8 @@ final class RdbCollections {
   }
 
   /**
-   * For a type that starts with a count of elements or containers: returns a function that reads a
-   * given number of them. Null for other types.
+   * For a type with a count of elements or containers: reads any header before the count, and
+   * returns a function that reads a given number of them. Null for other types.
    */
   private static @Nullable LongFunction<RestoredValue> counted(int type, RdbReader from) {
     return switch (type) {

@@ -31,7 +31,7 @@ final class Attempts {
     /** Whether it may run twice. */
     boolean isRepeatable();
 
-    /** What the next node has to know of earlier attempts; null for nothing. */
+    /** The earlier attempts to report to the next node; null if they are not tracked. */
     default @Nullable EarlierAttempts earlier() {
       return null;
     }
@@ -42,7 +42,7 @@ final class Attempts {
     /** The other node answered. */
     void answered(byte[] reply);
 
-    /** It does not belong to another node any more. */
+    /** Called when the request's route no longer leads to another node. */
     void belongsElsewhere(Route route);
 
     /** It failed. */
@@ -52,7 +52,7 @@ final class Attempts {
   /**
    * The parts that all attempts use.
    *
-   * @param repetitions limits them to a share of the first attempts
+   * @param repetitions limits retries to a share of the first attempts
    */
   record Dependencies(
       Forwarder forwarder,

@@ -24,7 +24,7 @@ public final class CatalogExchange implements Exchange {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogExchange.class);
   private static final long PAUSE_MILLIS = 1000;
 
-  /** While no other node is known to be live. */
+  /** The pause while no other node is known to be live, and during the first round. */
   private static final long SHORT_PAUSE_MILLIS = 100;
 
   private static final byte[] NOTHING = {};
@@ -34,7 +34,7 @@ public final class CatalogExchange implements Exchange {
    *
    * @param level the message level of nodes that understand the requests
    * @param shown the request that sends a catalog
-   * @param missed the request that asks for one by the digest of the node's own
+   * @param missed the request that asks for a catalog, given the digest of the local one
    */
   private record Kind(
       String name,
@@ -102,7 +102,7 @@ public final class CatalogExchange implements Exchange {
     return new CatalogExchange(USERS, state, forwarder, scheduler, background, users);
   }
 
-  /** Begins to ask. */
+  /** Starts polling the other nodes for their catalogs. */
   public void start() {
     askAfter(SHORT_PAUSE_MILLIS);
   }
@@ -177,7 +177,7 @@ public final class CatalogExchange implements Exchange {
     }
   }
 
-  /** One of several nodes that received the catalog; a node that failed will ask for it. */
+  /** Completes the delivery to one node. After a failure, that node gets the catalog by polling. */
   private record Delivery(String name, NodeId node, AtomicInteger missing, Runnable done)
       implements Completion<byte[]> {
     @Override
@@ -216,7 +216,7 @@ public final class CatalogExchange implements Exchange {
     }
   }
 
-  /** What another node with this digest does not know: nothing, or the whole catalog. */
+  /** The whole catalog if another node's digest differs from the local one; otherwise empty. */
   byte[] missedBy(String digest) {
     return digest.equals(catalog.digest()) ? NOTHING : catalog.bytes();
   }

@@ -25,7 +25,7 @@ public final class ClusterBroadcast implements Broadcast {
   private final Attempts.Dependencies dependencies;
   private volatile Known known = new Known(-1, List.of());
 
-  /** The other nodes of a ring, which are expensive to find. */
+  /** The other nodes of a ring, cached because they are expensive to compute. */
   private record Known(long epoch, List<NodeId> others) {}
 
   public ClusterBroadcast(

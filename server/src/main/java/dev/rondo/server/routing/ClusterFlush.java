@@ -94,8 +94,8 @@ final class ClusterFlush {
    *
    * @param failure the kind of failure if one node does not succeed
    * @param message its text, with the node and the reason
-   * @param least a number
-   * @param next receives the highest of that number and the replies
+   * @param least the lower bound of the result
+   * @param next receives the highest of {@code least} and the replies
    */
   private void askAll(
       ForwardRequest request, Kind failure, String message, long least, LongConsumer next) {

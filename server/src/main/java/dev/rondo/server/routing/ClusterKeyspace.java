@@ -165,7 +165,7 @@ public final class ClusterKeyspace implements Keyspace {
         });
   }
 
-  /** The last of the neighbouring slots that a node has. */
+  /** The last of the consecutive slots, starting at {@code slot}, that a node replicates. */
   private int lastSlotOf(NodeId node, int slot) {
     int last = slot;
     while (last + 1 < Slots.COUNT && state.replicas(last + 1).contains(node)) {

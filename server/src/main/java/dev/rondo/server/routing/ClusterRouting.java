@@ -70,7 +70,7 @@ public final class ClusterRouting implements CommandRouting {
       }
     }
     if (spec.hasLargePayload(arguments) && dispatcher.keyspace().worksInSteps(consistency)) {
-      return false; // forwarded, it would fill the room of all requests to the coordinator
+      return false; // forwarding would use up the buffer for all requests to the coordinator
     }
     RoutedCall call = new RoutedCall(dispatcher, spec, arguments, session, consistency, target);
     return exec ? takeOverExec(call) : takeOver(call);
@@ -112,7 +112,7 @@ public final class ClusterRouting implements CommandRouting {
     return new EarlierAttempts(state, local, call.session().otherAttempt());
   }
 
-  /** Whether a node checks what scripts do for a user. */
+  /** Whether the target node can enforce the user's permissions in scripts, or need not. */
   private boolean understands(Route.Forward forward, Caller caller) {
     return caller.user().isEmpty() || state.messageLevelOf(forward.to()) >= Caller.USER_LEVEL;
   }
@@ -159,7 +159,7 @@ public final class ClusterRouting implements CommandRouting {
     return false;
   }
 
-  /** A command on its way. */
+  /** A forwarded command that is in flight. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record ForwardedCommand(
       RoutedCall call, Router router, byte[] request, EarlierAttempts earlier)

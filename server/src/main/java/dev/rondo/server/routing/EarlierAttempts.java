@@ -20,8 +20,8 @@ final class EarlierAttempts {
   private volatile long since;
 
   /**
-   * @param local knows the time
-   * @param first that may have run; null for none
+   * @param local provides the hybrid time
+   * @param first the first attempt that may have run; null for none
    */
   EarlierAttempts(ClusterState state, Replica local, @Nullable OtherAttempt first) {
     this.state = state;
@@ -34,14 +34,14 @@ final class EarlierAttempts {
     return since == 0 ? null : new OtherAttempt(since, false);
   }
 
-  /** An attempt that began so long ago may have run. */
+  /** Records that an attempt that began {@code millisAgo} ago may have run. */
   void mayHaveRun(long millisAgo) {
     if (since == 0) {
       since = timeBefore(local, millisAgo);
     }
   }
 
-  /** A hybrid time before anything that another node has done since so many milliseconds. */
+  /** A hybrid time before anything that another node did in the last {@code millisAgo} ms. */
   static long timeBefore(Replica local, long millisAgo) {
     return HybridClock.plusMillis(local.nextHybridTime(), -(millisAgo + CLOCKS_DIFFER_MILLIS));
   }

@@ -50,7 +50,7 @@ final class FieldReader {
     throw new MalformedForwardException("malformed number");
   }
 
-  /** A varint that is not beyond a bound. */
+  /** Reads a varint of at most {@code max}. */
   int varint(long max) {
     long value = varint();
     if (value < 0 || value > Math.min(max, Integer.MAX_VALUE)) {
@@ -60,7 +60,7 @@ final class FieldReader {
     return (int) value;
   }
 
-  /** How many things follow, of at least so many bytes each: never more than can be there. */
+  /** Reads an item count; rejects one above {@code max} or too large for the remaining bytes. */
   int count(int minBytesEach, long max) {
     return varint(Math.min(max, (bytes.length - at) / minBytesEach));
   }
@@ -69,14 +69,14 @@ final class FieldReader {
     return raw(varint(max));
   }
 
-  /** So many bytes. */
+  /** Reads {@code length} bytes. */
   byte[] raw(int length) {
     require(length);
     at += length;
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
-  /** A text of at most so many bytes. */
+  /** Reads a UTF-8 string of at most {@code maxBytes} bytes. */
   String text(int maxBytes) {
     return new String(bytes(maxBytes), StandardCharsets.UTF_8);
   }

@@ -39,12 +39,12 @@ final class FieldWriter {
     return u8((int) rest);
   }
 
-  /** A length and so many bytes. */
+  /** Writes bytes with a length prefix. */
   FieldWriter bytes(byte[] value) {
     return varint(value.length).raw(value);
   }
 
-  /** Bytes whose length is known otherwise. */
+  /** Writes bytes without a length prefix. */
   FieldWriter raw(byte[] value) {
     return raw(value, value.length);
   }

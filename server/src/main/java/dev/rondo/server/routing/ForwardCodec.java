@@ -49,7 +49,7 @@ final class ForwardCodec {
   private static final int LONG_READ = 20;
   private static final int NEXT_PART = 21;
 
-  /** Their places are their codes; new ones go to the end. */
+  /** A level's index is its wire code, so new levels must be appended. */
   private static final List<Level.Named> NAMED_LEVELS =
       List.of(
           Level.Named.ONE,
@@ -62,7 +62,7 @@ final class ForwardCodec {
           Level.Named.EACH_QUORUM,
           Level.Named.SERIAL);
 
-  /** Their places are their codes; new ones go to the end. */
+  /** A kind's index is its wire code, so new kinds must be appended. */
   private static final List<SubscriptionKind> SUBSCRIPTION_KINDS =
       List.of(SubscriptionKind.CHANNEL, SubscriptionKind.SHARD_CHANNEL, SubscriptionKind.PATTERN);
 

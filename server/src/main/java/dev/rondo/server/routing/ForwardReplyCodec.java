@@ -48,7 +48,7 @@ final class ForwardReplyCodec {
   /**
    * A transaction that ran.
    *
-   * @param replies of all commands, one behind the other
+   * @param replies of all commands, concatenated
    * @param lengths the length of each
    */
   static byte[] done(byte[] replies, List<Long> lengths) {
@@ -101,7 +101,7 @@ final class ForwardReplyCodec {
     return out.done();
   }
 
-  /** Reads a page of a database; its entries are unloaded. */
+  /** Decodes a scan page; its entries have versions but no values. */
   static ScanPage decodePage(int database, byte[] bytes) {
     FieldReader in = begin(bytes);
     long next = in.i64();

@@ -22,8 +22,8 @@ sealed interface ForwardRequest {
    * @param respVersion in which its reply is encoded
    * @param clientName what CLIENT SETNAME set, for the slow log
    * @param clientAddress {@code host:port}, for MONITOR and the slow log
-   * @param user what scripts may do for it, see {@link ForeignAccounts#textOf}; empty for
-   *     everything
+   * @param user the permissions of its scripts, see {@link ForeignAccounts#textOf}; empty if
+   *     unrestricted
    * @param repeatedSince a hybrid time before an earlier attempt that may have run; 0 for none
    */
   record Caller(
@@ -34,7 +34,7 @@ sealed interface ForwardRequest {
       String clientAddress,
       String user,
       long repeatedSince) {
-    /** The message level of nodes that understand a user. */
+    /** The message level of nodes that support the {@code user} field. */
     static final int USER_LEVEL = 2;
 
     /** The message level of nodes that understand a repeated command. */
@@ -51,7 +51,7 @@ sealed interface ForwardRequest {
           0);
     }
 
-    /** One whose scripts may do no more than the client's user. */
+    /** A caller whose scripts are limited to the permissions of the client's user. */
     static Caller withUser(Session session, Consistency consistency) {
       Caller caller = of(session, consistency);
       return session.account().isUnrestricted()
@@ -127,11 +127,11 @@ sealed interface ForwardRequest {
    * Whether a key that the node has a copy of holds something; answered with a number, see {@link
    * dev.rondo.server.blocking.AwaitedKeys}.
    *
-   * @param seen the answer to the question before; 0 when there was none
+   * @param seen the answer to the previous poll; 0 when there was none
    */
   record Await(WaitTarget waitTarget, long seen, int timeoutMillis) implements ForwardRequest {}
 
-  /** What happened to keys, for the clients of the node that subscribed to that; no answer. */
+  /** Keyspace notifications for the node's subscribers; no answer. */
   record Events(List<KeyNotification> notifications) implements ForwardRequest {
     public Events {
       notifications = List.copyOf(notifications);
@@ -139,8 +139,7 @@ sealed interface ForwardRequest {
   }
 
   /**
-   * What {@code notify-keyspace-events} is from now on, unless the node has a later value; no
-   * answer.
+   * Sets {@code notify-keyspace-events}, unless the node has a later value; no answer.
    *
    * @param setting as CONFIG GET shows it
    * @param time when it was set, a hybrid time
@@ -165,8 +164,8 @@ sealed interface ForwardRequest {
   record Libraries(byte[] catalog) implements ForwardRequest {}
 
   /**
-   * Asks for the libraries of functions that the node knows; answered with nothing when their
-   * digest is this, else with their bytes.
+   * Asks for the node's function libraries. The answer is empty if their digest matches, otherwise
+   * it is the encoded catalog.
    */
   record MissedLibraries(String digest) implements ForwardRequest {}
 
@@ -178,8 +177,8 @@ sealed interface ForwardRequest {
   }
 
   /**
-   * Asks for the changes of users that the node knows; answered with nothing when their digest is
-   * this, else with their bytes. Of the same message level as {@link Users}.
+   * Asks for the node's changes of users. The answer is empty if their digest matches, otherwise it
+   * is the encoded catalog. Has the same message level as {@link Users}.
    */
   record MissedUsers(String digest) implements ForwardRequest {}
 

@@ -73,15 +73,15 @@ public final class ForwardService implements ForwardHandler {
    * @param coordinating runs commands on the cluster's keyspace; without routing
    * @param local runs commands on this node's own copies; without routing
    * @param replica this node's own copies
-   * @param pause the one that both dispatchers know
+   * @param pause the CLIENT PAUSE state that both dispatchers share
    * @param subscriptions of this node's clients
-   * @param awaited answers for this node's copies
+   * @param awaited serves long polls for this node's copies
    * @param eventSetting receives {@code notify-keyspace-events} from other nodes
    * @param remoteTracking for clients that cache what they read
-   * @param libraries of functions
-   * @param users what commands changed of them
+   * @param libraries exchanges function libraries
+   * @param users exchanges the changes that commands made to users
    * @param databases how many there are
-   * @param limits what one command may take, as if it came from a client
+   * @param limits the size limits of a command, as if it came from a client
    */
   public ForwardService(
       Dispatcher coordinating,
@@ -121,9 +121,9 @@ public final class ForwardService implements ForwardHandler {
   }
 
   /**
-   * Runs a request of another front end; see {@link ForwardHandler}. Fails with UNAVAILABLE when
-   * nothing was done and another node may be asked: the request was not understood, this node does
-   * not hold the keys any more, too few replicas can be reached.
+   * Runs a request of another node; see {@link ForwardHandler}. Fails with UNAVAILABLE when nothing
+   * was done and another node may be asked: the request was not understood, this node does not hold
+   * the keys any more, too few replicas can be reached.
    */
   @Override
   public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
@@ -415,7 +415,7 @@ public final class ForwardService implements ForwardHandler {
     return ForwardReplyCodec.done(replies.buffer().takeBytes(), replies.lengths());
   }
 
-  // Everything.
+  // Flushing databases.
 
   private void flush(ForwardRequest.Flush request, long deadlineMillis, Completion<byte[]> done) {
     if (pause.mode() == ClientPause.Mode.NONE) {
@@ -426,7 +426,7 @@ public final class ForwardService implements ForwardHandler {
     }
   }
 
-  // For all.
+  // Shared helpers.
 
   private Session session(Caller caller) {
     checkDatabase(caller.database());

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A read that the coordinator of its slot answers. If that node fails, or takes longer than usual,
- * this node answers from the replicas instead: a read may run twice. Without a copy of its own it
- * would need a whole collection for that, so it asks another replica first.
+ * this node answers from the replicas instead: a read may run twice. A node without a copy would
+ * have to fetch a whole collection, so it first forwards such a read to another replica.
  */
 final class ForwardedRead implements Completion<byte[]> {
   private final RoutedCall call;

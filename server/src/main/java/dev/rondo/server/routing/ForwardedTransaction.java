@@ -118,7 +118,7 @@ final class ForwardedTransaction implements Attempts.Task {
     }
   }
 
-  /** A SELECT that the other node has run is for this connection too. */
+  /** Applies each SELECT that succeeded on the other node to the client's session. */
   private void selectAsThere(List<byte[]> replies) {
     List<Queued> commands = forwarded.commands();
     for (int i = 0; i < Math.min(commands.size(), replies.size()); i++) {
@@ -129,7 +129,7 @@ final class ForwardedTransaction implements Attempts.Task {
     }
   }
 
-  /** Runs commands here and answers with their replies, those of the other node between them. */
+  /** Runs the local commands, and interleaves their replies with those of the other node. */
   private void run(QueuedTransaction here, List<byte[]> remote) {
     here.run(
         call.dispatcher(),

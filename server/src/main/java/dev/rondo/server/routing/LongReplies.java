@@ -17,10 +17,10 @@ import java.util.function.LongSupplier;
  */
 final class LongReplies {
 
-  /** Each keeps a snapshot. */
+  /** The maximum number of unfinished replies; each retains a snapshot. */
   static final int MAX_WAITING = 256;
 
-  /** As long as a client may stop reading such a reply. */
+  /** How long a client may stop reading a long reply before the reply is abandoned. */
   static final long IDLE_MILLIS = 120_000;
 
   private final InstantSource clock;
@@ -30,7 +30,7 @@ final class LongReplies {
   private record Waiting(Target target, Consumer<Boolean> next, long sinceMillis) {}
 
   /**
-   * @param numbers never repeat, not after a restart either
+   * @param numbers supplies part numbers that are unique even across restarts
    */
   LongReplies(InstantSource clock, LongSupplier numbers) {
     this.clock = clock;
@@ -75,7 +75,7 @@ final class LongReplies {
   private final class Target implements StreamTarget {
     private final Function<Reply, byte[]> encoder;
 
-    /** Of the request that waits for a part. */
+    /** Completes the request that is waiting for a part. */
     private volatile Completion<byte[]> done;
 
     private boolean isBegun;

@@ -19,15 +19,15 @@ import java.util.function.Predicate;
  * the nearest replica, which answers when the key holds something. Thread-safe.
  */
 public final class RemoteKeys {
-  /** The most open questions; clients of further keys only check regularly. */
+  /** The maximum number of pending long polls. Clients of further keys rely on periodic checks. */
   static final int MAX_QUESTIONS = 128;
 
   private static final int MAX_AWAIT_MILLIS = 1000;
 
-  /** The pause after a question that failed. */
+  /** The pause after a failed poll. */
   private static final long PAUSE_MILLIS = 200;
 
-  /** The pause after a question that let a client try, which may take the element meanwhile. */
+  /** The pause after a poll woke a client, which gives the client time to take the element. */
   private static final long SHORT_PAUSE_MILLIS = 5;
 
   private final ClusterState state;
@@ -40,7 +40,7 @@ public final class RemoteKeys {
 
   /**
    * @param isAwaited whether a client waits for a target
-   * @param wake lets a client try
+   * @param wake makes a blocked client retry its command
    */
   public RemoteKeys(
       ClusterState state,

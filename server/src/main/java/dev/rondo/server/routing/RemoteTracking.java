@@ -128,7 +128,7 @@ public final class RemoteTracking implements PutListener {
   }
 
   /**
-   * Clients begin to cache.
+   * Registers this node as a watcher when a client enables caching.
    *
    * @param done runs when this node is registered with all live nodes
    */

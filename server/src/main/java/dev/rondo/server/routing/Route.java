@@ -20,9 +20,9 @@ public sealed interface Route {
   record Forward(NodeId to) implements Route {}
 
   /**
-   * Nowhere.
+   * The command is refused.
    *
-   * @param error the reply, code first
+   * @param error the reply, starting with its error code
    */
   record Refuse(String error) implements Route {}
 }

@@ -27,12 +27,12 @@ record RoutedCall(
     return ForwardRequest.Caller.of(session, consistency);
   }
 
-  /** The caller of a command that runs others: those are checked where they run. */
+  /** The caller with its permissions, because a script's commands are checked where they run. */
   ForwardRequest.Caller callerOfScripts() {
     return ForwardRequest.Caller.withUser(session, consistency);
   }
 
-  /** Answers with what another front end encoded. */
+  /** Delivers a reply that another node encoded. */
   void answer(byte[] encoded) {
     Reply reply = out -> out.encoded(encoded);
     if (encoded.length == 0) {

@@ -189,7 +189,7 @@ public final class Router {
     return slot;
   }
 
-  /** Redis Cluster's words (Redis source, db.c). */
+  /** Redis Cluster's error message (Redis source, db.c). */
   private static String oneNodeOnly(CommandSpec spec) {
     return spec.name().toUpperCase(Locale.ROOT) + " is not allowed in cluster mode";
   }

@@ -22,7 +22,10 @@ final class ScanRun {
     keyspace.scan(database, cursor, maxKeys, Completions.map(done, page -> clip(page, lastSlot)));
   }
 
-  /** Ends a page with a slot; the next cursor is after it if the page reached its end. */
+  /**
+   * Drops the keys after {@code lastSlot}. If the page covers the end of that slot, its cursor
+   * moves to the next slot.
+   */
   static ScanPage clip(ScanPage page, int lastSlot) {
     boolean over = page.nextCursor() == ScanPage.END || page.nextCursor() >>> 32 > lastSlot;
     if (!over) {

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The setting {@code notify-keyspace-events}, which must be equal on all nodes: a client sets it on
- * its own node and means all keys. CONFIG SET sends it to every live node, and to others when they
- * are live again; the latest one wins. Until then, each node uses its config file. Thread-safe.
+ * its own node but expects events for all keys. CONFIG SET sends it to every live node, and to
+ * others when they are live again; the latest one wins. Until then, each node uses its config file.
+ * Thread-safe.
  */
 public final class SharedEventSetting {
   private static final Logger LOG = LoggerFactory.getLogger(SharedEventSetting.class);
@@ -42,7 +43,7 @@ public final class SharedEventSetting {
   }
 
   /**
-   * A client has set it on this node, where it applies already.
+   * Sends the other nodes a value that a client has already set on this node.
    *
    * @param done runs when all live nodes have received it, or failed
    */

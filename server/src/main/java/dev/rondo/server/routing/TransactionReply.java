@@ -13,7 +13,7 @@ sealed interface TransactionReply {
   /**
    * It was refused, or its result is not known.
    *
-   * @param error code first
+   * @param error the message, starting with its error code
    */
   record Failed(String error) implements TransactionReply {}
 }

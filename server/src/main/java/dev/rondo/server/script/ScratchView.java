@@ -139,8 +139,8 @@ final class ScratchView implements Transaction.View, AutoCloseable {
   /**
    * Applies the changes, unless one of the keys has changed since; returns false then.
    *
-   * @param claimed whether the keys were protected from other writes. A missing key can then only
-   *     have expired, and still exists for the script, as in Redis
+   * @param claimed whether the keys were protected from clients' writes. A missing key can then
+   *     only have expired, and still exists for the script, as in Redis
    */
   boolean apply(Transaction.View view, boolean claimed) {
     for (Map.Entry<Key, ScratchKey> each : keys.entrySet()) {

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One transaction with scripts, with all its attempts; see {@link ScriptTransactions}. */
 final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
-  /** An attempt that claims its keys can only conflict with other nodes and older scripts. */
+  /**
+   * An attempt that claims its keys can only conflict with writes of other nodes and of older
+   * scripts.
+   */
   private static final int MAX_ATTEMPTS = 100;
 
   private static final long MAX_WAIT_SECONDS = 30;

@@ -108,7 +108,7 @@ public final class Session {
     commands++;
   }
 
-  /** Records network activity without a complete command. */
+  /** Resets the idle time while bytes are received or sent, though no new command has started. */
   public void active(long nowMillis) {
     lastInteractionMillis = nowMillis;
   }

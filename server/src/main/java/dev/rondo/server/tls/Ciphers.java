@@ -13,7 +13,7 @@ import javax.net.ssl.SSLParameters;
  * ECDHE-RSA-AES128-GCM-SHA256 is TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.
  */
 final class Ciphers {
-  /** Words of OpenSSL for all ciphers that are worth using. */
+  /** OpenSSL keywords that select all of Java's default ciphers. */
   private static final Set<String> ALL = Set.of("ALL", "DEFAULT", "HIGH");
 
   private Ciphers() {}
@@ -24,7 +24,7 @@ final class Ciphers {
    * @param upTo12 for TLS 1.2; empty for all
    * @param from13 for TLS 1.3; empty for all
    * @param known what Java supports and uses by default
-   * @throws IOException naming the word that is no cipher
+   * @throws IOException naming the unknown cipher
    */
   static List<String> choose(String upTo12, String from13, SSLParameters known) throws IOException {
     List<String> of13 = new ArrayList<>();

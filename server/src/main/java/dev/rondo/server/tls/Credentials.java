@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * A certificate with its private key.
  *
- * @param chain the certificate, and behind it those that lead to an authority
+ * @param chain the certificate, followed by its intermediate certificates
  */
 record Credentials(List<X509Certificate> chain, PrivateKey key) {
   Credentials {
@@ -23,7 +23,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
     return chain.get(0);
   }
 
-  /** Whether the key is that of the certificate: only then does it sign what others can verify. */
+  /** Whether the private key matches the certificate; checked with a test signature. */
   boolean belongTogether() {
     PublicKey certified = certificate().getPublicKey();
     try {

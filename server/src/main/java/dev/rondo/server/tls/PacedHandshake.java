@@ -8,11 +8,11 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Keeps what a client sends from the TLS handler until its turn in the {@link HandshakeQueue}.
- * Leaves the pipeline after the handshake.
+ * Buffers a client's bytes, and passes them to the TLS handler at the client's turn in the {@link
+ * HandshakeQueue}. Removes itself from the pipeline after the handshake.
  */
 final class PacedHandshake extends ChannelInboundHandlerAdapter {
-  /** More is passed on without waiting. A handshake takes a few kilobytes. */
+  /** Above this limit, bytes are passed on without waiting. A handshake takes a few kilobytes. */
   static final int MAX_HELD_BYTES = 16 << 10;
 
   private final HandshakeQueue queue;
@@ -57,7 +57,8 @@ final class PacedHandshake extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Ends the waiting. The TLS handler calls this while it decodes, so nothing is passed on here.
+   * Stops buffering further input. The TLS handler calls this while it decodes, so no bytes are
+   * passed on here.
    */
   void succeeded() {
     hasSucceeded = true;

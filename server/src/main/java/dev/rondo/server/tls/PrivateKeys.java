@@ -107,7 +107,7 @@ final class PrivateKeys {
   private static PKCS8EncodedKeySpec decrypt(byte[] der, String password)
       throws IOException, GeneralSecurityException {
     EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(der);
-    // for all newer methods the name is that of the parameters' text
+    // for PBES2, the parameters' toString() gives the algorithm name
     String method =
         encrypted.getAlgName().equals("PBES2") || encrypted.getAlgName().startsWith("1.")
             ? encrypted.getAlgParameters().toString()
@@ -127,7 +127,7 @@ final class PrivateKeys {
         element(SEQUENCE, join(version, element(SEQUENCE, algorithm), element(OCTETS, key))));
   }
 
-  /** Which curve a key is for: version, key, and then the curve's identifier. */
+  /** Extracts the curve identifier, which follows the version and the key bytes. */
   private static byte[] curve(byte[] key) {
     ByteBuffer fields = content(ByteBuffer.wrap(key), SEQUENCE);
     content(fields, INTEGER);

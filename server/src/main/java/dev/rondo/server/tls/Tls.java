@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class Tls implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
-  /** Everything that a new context is made of. */
+  /** The settings whose change rebuilds the TLS contexts. */
   private static final List<Setting<?>> READ_AGAIN =
       List.of(
           TlsSettings.CERT_FILE,
@@ -65,7 +65,10 @@ public final class Tls implements AutoCloseable {
           TlsSettings.SESSION_CACHE_SIZE,
           TlsSettings.SESSION_CACHE_TIMEOUT);
 
-  /** Includes the wait for a turn. When thousands reconnect, the clients' machines are slow too. */
+  /**
+   * Includes the wait in the handshake queue. When thousands of clients reconnect, their machines
+   * are slow too.
+   */
   private static final Duration CLIENT_HANDSHAKE_TIME = Duration.ofMinutes(2);
 
   private static final int CHECK_SECONDS = 5;
@@ -76,8 +79,8 @@ public final class Tls implements AutoCloseable {
   private final InstantSource clock;
 
   /**
-   * Signs and verifies, which takes a millisecond a handshake: on the event loops, thousands of
-   * clients that reconnect at once would hold up those that are connected. Also watches the files.
+   * Signs and verifies for handshakes, and watches the files. A handshake needs a millisecond, so
+   * on the event loops thousands of reconnecting clients would delay the connected ones.
    */
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "rondo-tls"));
@@ -86,7 +89,7 @@ public final class Tls implements AutoCloseable {
 
   private volatile TlsContexts contexts;
 
-  // What follows is used by one thread at a time.
+  // The following fields are used by one thread at a time.
 
   private TlsFiles files;
 
@@ -128,7 +131,7 @@ public final class Tls implements AutoCloseable {
         thread.scheduleWithFixedDelay(this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** CONFIG SET: takes the settings as they are from here on, or refuses the change. */
+  /** CONFIG SET: rebuilds the contexts from the new settings, or rejects the change. */
   private synchronized void readAgain(Setting<?> changed) {
     try {
       TlsFiles found = TlsFiles.read(config);
@@ -334,7 +337,7 @@ public final class Tls implements AutoCloseable {
     return handler;
   }
 
-  /** For pages over HTTP, which show the certificate in use and ask for none. */
+  /** The context for the HTTP pages: presents the current certificate, requires none of clients. */
   public SSLContext forPages() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -357,7 +360,7 @@ public final class Tls implements AutoCloseable {
             .orElse(null));
   }
 
-  /** Ends the thread for handshakes; after the event loops. */
+  /** Stops the handshake thread. Call it after the event loops have stopped. */
   @Override
   public void close() {
     thread.shutdownNow();

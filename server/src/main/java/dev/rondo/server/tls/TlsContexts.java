@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param fromNodes for connections that other nodes open
  * @param toNodes for connections that this node opens
  * @param own the certificate that this node presents, with its key
- * @param ownAsClient the same where the node is the client
- * @param authorities whose signature on other certificates is accepted
+ * @param ownAsClient the certificate and key for connections that this node opens
+ * @param authorities the trusted CA certificates
  */
 public record TlsContexts(
     SslContext forClients,
@@ -153,8 +153,7 @@ public record TlsContexts(
   /**
    * For a program that connects to nodes.
    *
-   * @param authority whose signature on a node's certificate is accepted; null for those that Java
-   *     knows
+   * @param authority the trusted CA certificates; null for Java's default ones
    * @param certificate the one to present; null for none
    * @param key its private key; null for none
    * @throws IOException naming the file that cannot be used
@@ -192,14 +191,14 @@ public record TlsContexts(
     return builder;
   }
 
-  /** Nodes are known by their authority, not by their host names, which may be any. */
+  /** A node is verified by its certificate's CA only, because it may have any host name. */
   private static SslContextBuilder connecting(List<X509Certificate> authorities) {
     SslContextBuilder builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm(null);
     return authorities.isEmpty() ? builder : builder.trustManager(authorities);
   }
 
   private static SslContext build(SslContextBuilder builder, Config config) throws IOException {
-    // there is no switch for the session cache: what is kept for a second is hardly ever found
+    // the session cache cannot be disabled; a timeout of one second has almost the same effect
     int sessionSeconds =
         config.get(TlsSettings.SESSION_CACHING) ? config.get(TlsSettings.SESSION_CACHE_TIMEOUT) : 1;
     try {

@@ -49,7 +49,7 @@ record TlsFiles(
   /**
    * Reads one file.
    *
-   * @param setting what names it, for messages
+   * @param setting the setting that names the file, for error messages
    */
   static String read(Path file, String setting) throws IOException {
     try {
@@ -84,7 +84,7 @@ record TlsFiles(
     return all;
   }
 
-  /** The certificates of a file in the order in which they stand there. */
+  /** Parses the certificates of a PEM file, in file order. */
   static List<X509Certificate> certificates(String pem) throws IOException {
     try {
       return CertificateFactory.getInstance("X.509")

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server the one it presents to clients
  * @param client the one it presents where it is the client
- * @param authority the one that expires first of those whose signatures it accepts; null for none
+ * @param authority the trusted CA certificate that expires first; null for none
  */
 public record TlsReport(Certificate server, Certificate client, @Nullable Certificate authority) {
   /**
