@@ -17,7 +17,8 @@ is_fresh() {
 }
 
 # The jar gets the time of the build's beginning: what is edited meanwhile is newer than it.
-build() {
+# A subshell, so that the trap does not replace the one with which the caller ends its servers.
+build() (
   local log begun
   log="$(mktemp)"
   begun="$(mktemp)"
@@ -30,8 +31,7 @@ build() {
   fi
   touch -r "$begun" "$lib"/rondo-server-*.jar
   "$root/scripts/rondo" prepare || true
-  rm -f "$log" "$begun"
-}
+)
 
 # Jars in RONDO_LIB are used as they are.
 build_if_needed() {

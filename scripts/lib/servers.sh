@@ -40,10 +40,10 @@ await() {
   done
 }
 
-# A free port.
+# A free port. Its bus port, 10000 higher, stays below those that Linux gives to outgoing connections.
 free_port() {
   local port
-  while port=$((20000 + RANDOM % 12000)); (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do :; done
+  while port=$((11000 + RANDOM % 10000)); (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do :; done
   echo "$port"
 }
 

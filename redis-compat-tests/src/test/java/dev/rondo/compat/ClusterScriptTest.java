@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +47,20 @@ final class ClusterScriptTest {
       assertThat(started.output()).contains("node 1 has stopped", "cannot listen on");
       assertThat(started.exitCode()).isNotZero();
       assertThat(script("stop", "--dir", directory.toString()).exitCode()).isZero();
+    }
+  }
+
+  @Test
+  void startFailsAtOnceWhenALaterNodeStops() throws IOException {
+    int second = RondoCluster.freePorts(1).get(0);
+    try (ServerSocket taken = new ServerSocket(second, 1, InetAddress.getLoopbackAddress())) {
+      String first = Integer.toString(taken.getLocalPort() - 1);
+
+      Program.Result started = script("start", "2", "--port", first, "--dir", directory.toString());
+
+      assertThat(started.output()).contains("node 2 has stopped", "cannot listen on");
+    } finally {
+      script("stop", "--dir", directory.toString());
     }
   }
 
