@@ -39,14 +39,16 @@ final class TableBatch implements AutoCloseable {
 
   private final RocksFiles files;
   private final TreePages pages;
+  private final Runnable beforePage;
   private final ByteBuffer keyBuffer = ByteBuffer.allocateDirect(KEY_BUFFER_BYTES);
   private final ByteBuffer valueBuffer = ByteBuffer.allocateDirect(VALUE_BUFFER_BYTES);
   private final ByteBuffer noValue = ByteBuffer.allocateDirect(0);
   private WriteBatch into = new WriteBatch();
 
-  TableBatch(RocksFiles files, TreePages pages) {
+  TableBatch(RocksFiles files, TreePages pages, Runnable beforePage) {
     this.files = files;
     this.pages = pages;
+    this.beforePage = beforePage;
   }
 
   /** Work that fails as RocksDB does. */
@@ -198,6 +200,7 @@ final class TableBatch implements AutoCloseable {
 
     @Override
     public long store(Page page) {
+      beforePage.run();
       byte[] encoded = PageCodec.encode(page);
       long id = pages.add(page, encoded);
       add(() -> into.put(files.pages(), TreePages.key(key, collection, id), encoded));

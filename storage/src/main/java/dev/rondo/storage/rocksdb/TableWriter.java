@@ -88,7 +88,7 @@ final class TableWriter implements AutoCloseable {
     this.databases = parts.databases();
     this.horizon = parts.horizon();
     this.pages = parts.pages();
-    this.batch = new TableBatch(files, parts.pages());
+    this.batch = new TableBatch(files, parts.pages(), () -> {});
     this.limits = limits;
     this.backpressure = backpressure;
     this.throttle = parts.throttle();

@@ -35,7 +35,7 @@ final class TreeDraft implements Draft {
     this.physical = parts.databases().physical(key);
     this.collection = parts.pages().newCollection();
     this.pages = parts.pages().now(physical, collection);
-    this.batch = new TableBatch(parts.files(), parts.pages());
+    this.batch = new TableBatch(parts.files(), parts.pages(), new BulkYield()::countPage);
   }
 
   static TreeDraft begin(RocksParts parts, Key key) {

@@ -187,6 +187,7 @@ final class TreePages {
   private final class Pinned implements StoreTransaction.Held, PageSource {
     private final AtomicInteger users = new AtomicInteger(1);
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final BulkYield bulk = new BulkYield();
     private final Snapshot snapshot;
     private final ReadOptions asOfThen;
     private final Source source;
@@ -207,6 +208,7 @@ final class TreePages {
 
     @Override
     public Page load(long id) {
+      bulk.countPage();
       return source.load(id);
     }
 
