@@ -7,7 +7,7 @@ package dev.rondo.storage.rocksdb;
  */
 final class BulkYield {
   /** About a second of work. Shorter work does not yield, because that delays it. */
-  private static final int FREE_PAGES = 20_000;
+  private static final int FREE_PAGES = 50_000;
 
   /** About a tenth of a millisecond. */
   private static final int PAGES_PER_TURN = 8;
