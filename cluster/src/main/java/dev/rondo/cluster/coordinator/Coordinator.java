@@ -25,7 +25,6 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -356,12 +355,7 @@ public final class Coordinator implements Keyspace {
       AppliedTransaction<T> applied,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       Completion<T> done) {
-    Map<Key, EncodedEntry> written = new LinkedHashMap<>();
-    applied
-        .written()
-        .forEach(
-            (key, entry) ->
-                written.put(key, replication.encoded(key, entry, applied.deltas().get(key))));
+    Map<Key, EncodedEntry> written = replication.encoded(applied);
     List<NodeId> flushing = applied.flushed().isEmpty() ? List.of() : otherReplicas(request);
     TransactionWriter writer = new TransactionWriter(client, state, applied.flushed(), written);
     AllOf<T> all = new AllOf<>(written.size() + flushing.size() + 1, applied.result(), done);

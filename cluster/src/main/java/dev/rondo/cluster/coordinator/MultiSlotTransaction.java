@@ -254,13 +254,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   private void replicate(AppliedTransaction<T> applied) {
     replication.doubt(applied.written().keySet());
-    Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
-    applied
-        .written()
-        .forEach(
-            (key, entry) ->
-                rows.put(key, replication.encoded(key, entry, applied.deltas().get(key))));
-    write(rows, true, Completions.map(done, written -> applied.result()));
+    write(replication.encoded(applied), true, Completions.map(done, written -> applied.result()));
   }
 
   private void write(

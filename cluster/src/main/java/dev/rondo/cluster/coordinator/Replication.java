@@ -5,6 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -60,6 +61,15 @@ final class Replication {
     }
     local.recent().add(key, delta, written.elements().weightBytes());
     return EncodedEntry.of(written, delta);
+  }
+
+  /** As the other, for each write of a transaction, in their order. */
+  Map<Key, EncodedEntry> encoded(AppliedTransaction<?> applied) {
+    Map<Key, EncodedEntry> rows = new LinkedHashMap<>();
+    applied
+        .written()
+        .forEach((key, entry) -> rows.put(key, encoded(key, entry, applied.deltas().get(key))));
+    return rows;
   }
 
   /** Sends an entry to the replicas of its key; completes when it has reached the level. */

@@ -42,13 +42,7 @@ class CoordinatorReadTest {
   }
 
   private Coordinator coordinator(int hedgePercent) {
-    return new Coordinator(
-        peers,
-        peers.replica,
-        peers.requests,
-        (target, key, row) -> true,
-        new CoordinatorSettings(2000, false, hedgePercent, 0, FOUR),
-        3);
+    return peers.coordinator(3, hedgePercent, FOUR);
   }
 
   private void read(Coordinator coordinator, Consistency consistency) {

@@ -35,14 +35,7 @@ class CoordinatorTakeoverTest {
   void open() {
     peers = new TestPeers(directory, LIMITS);
     peers.replicas = List.of(new NodeId(1), TestPeers.SELF, new NodeId(2));
-    coordinator =
-        new Coordinator(
-            peers,
-            peers.replica,
-            peers.requests,
-            (target, key, row) -> true,
-            new CoordinatorSettings(2000, false, 0, 0, LIMITS),
-            3);
+    coordinator = peers.coordinator(3, 0, LIMITS);
   }
 
   private void set(String value) {

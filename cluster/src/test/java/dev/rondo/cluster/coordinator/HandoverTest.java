@@ -23,14 +23,7 @@ class HandoverTest {
     try (TestPeers peers = new TestPeers(directory, FOUR)) {
       peers.replicas = List.of(TestPeers.SELF);
       peers.handedOver = slot -> looks.getAndIncrement() == 0;
-      Coordinator coordinator =
-          new Coordinator(
-              peers,
-              peers.replica,
-              peers.requests,
-              (target, key, row) -> true,
-              new CoordinatorSettings(2000, false, 0, 0, FOUR),
-              1);
+      Coordinator coordinator = peers.coordinator(1, 0, FOUR);
       coordinator.update(
           TestPeers.key("k"),
           Consistency.ONE,

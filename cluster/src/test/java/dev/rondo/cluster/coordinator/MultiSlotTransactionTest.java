@@ -40,14 +40,7 @@ class MultiSlotTransactionTest {
   @BeforeEach
   void open() {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
-    coordinator =
-        new Coordinator(
-            peers,
-            peers.replica,
-            peers.requests,
-            (target, key, row) -> true,
-            new CoordinatorSettings(2000, false, 0, 0, InFlightLimits.DEFAULT),
-            3);
+    coordinator = peers.coordinator(3, 0, InFlightLimits.DEFAULT);
   }
 
   @AfterEach

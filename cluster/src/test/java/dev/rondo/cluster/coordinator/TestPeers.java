@@ -182,4 +182,15 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public static Key key(String name) {
     return new Key(0, name.getBytes(StandardCharsets.US_ASCII));
   }
+
+  /** A coordinator on this node, without leases, fallback nodes and retries. */
+  Coordinator coordinator(int replicaCount, int hedgePercent, InFlightLimits limits) {
+    return new Coordinator(
+        this,
+        replica,
+        requests,
+        (target, key, row) -> true,
+        new CoordinatorSettings(2000, false, hedgePercent, 0, limits),
+        replicaCount);
+  }
 }
