@@ -50,7 +50,7 @@ public final class Simulation {
 
   private static final Comparator<Event> ORDER =
       (one, other) -> {
-        // by hand, because chained comparators take a twentieth of a simulation's time
+        // by hand, because this runs several times for each event
         if (one.atNanos != other.atNanos) {
           return Long.compare(one.atNanos, other.atNanos);
         }

@@ -8,7 +8,7 @@ import dev.rondo.server.lua.LuaData.Table;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Writes values as MessagePack , as {@code cmsgpack.pack} does: numbers without fraction as
+ * Writes values as MessagePack, as {@code cmsgpack.pack} does: numbers without fraction as
  * integers, tables that are lists as arrays, others as maps.
  */
 final class MessagePackWriter {

@@ -72,7 +72,7 @@ final class Geohash {
   }
 
   /**
-   * The standard geohash string of a score. A score lacks the last of the 55 bits, so the final
+   * The standard geohash string of a score. A score has only 52 of the 55 bits, so the final
    * character is zero, as in Redis.
    */
   static String text(double score) {
