@@ -226,4 +226,10 @@ public final class BusListener implements AutoCloseable {
       channels.close().awaitUninterruptibly(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
+
+  /** How many connections of other nodes are open. */
+  int openConnections() {
+    return connections.size();
+  }
+
 }

@@ -40,9 +40,6 @@ final class ServedConnection implements Wire.Owner {
   private final long openedMillis;
   private boolean paused;
 
-  /** Whether this node closes the connection itself; then no listener is notified. */
-  private boolean ending;
-
   ServedConnection(
       Channel channel,
       EventLoop loop,
@@ -185,18 +182,14 @@ final class ServedConnection implements Wire.Owner {
 
   @Override
   public void closed(long unsentBytes) {
+        // No sign of a failure: the other node also closes its connections when it suspects this one.
+    // If this node suspected it for that, the suspicions would spread and never end.
     whenClosed.accept(this);
-    if (!ending && remote.connectionClass() != ConnectionClass.BULK) {
-      inbox.disconnected(remote.node(), remote.address());
-    }
+
   }
 
   /** Sends what can be sent and closes. On any thread. */
   void end() {
-    runOnLoop(
-        () -> {
-          ending = true;
-          wire.closeWhenSent();
-        });
+        runOnLoop(wire::closeWhenSent);
   }
 }

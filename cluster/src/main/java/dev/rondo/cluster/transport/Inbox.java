@@ -15,7 +15,7 @@ public interface Inbox {
   /** Receives a message; a request must be answered exactly once. */
   void receive(NodeId from, Message message, ReplyTo replyTo);
 
-  /** An open connection to a node is broken; its process may have ended. */
+  /** A connection that this node opened to another is broken; that process may have ended. */
   void disconnected(NodeId node, NodeAddress address);
 
   /**

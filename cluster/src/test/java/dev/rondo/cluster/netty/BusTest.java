@@ -338,11 +338,26 @@ final class BusTest {
     assertThat(one.disconnected).isEmpty();
   }
 
+    /** Otherwise a suspect would suspect its accusers and reset their connections, without end. */
   @Test
-  void bothEndsNoticeBrokenConnection() {
+  void resetDoesNotLookLikeAFailureToTheOtherNode() {
+    TestNode one = start(node(1));
+    TestNode two = start(node(2));
+    converse(one, two.address, ConnectionClass.GOSSIP);
+    one.transport.reset(two.address);
+    converse(one, two.address, ConnectionClass.GOSSIP);
+    assertThat(one.context.statistics().of(ConnectionClass.GOSSIP).reconnections()).isEqualTo(1);
+    assertThat(two.disconnected).isEmpty();
+    assertThat(one.disconnected).isEmpty();
+  }
+
+  @Test
+  void nodeThatStopsIsNoticedOnce() {
     TestNode one = start(node(1));
     TestNode two = start(node(2));
     connect(one, two, ConnectionClass.GOSSIP);
+    converse(two, one.address, ConnectionClass.GOSSIP);
+
     one.close();
     nodes.remove(one);
     await().until(() -> two.disconnected.size() == 1);
@@ -356,7 +371,7 @@ final class BusTest {
     TestNode two = start(node(2));
     connect(one, two, ConnectionClass.DATA);
     one.transport.forget(two.address);
-    await().until(() -> two.disconnected.contains(one.id));
+    await().until(() -> two.listener.openConnections() == 0);
     assertThat(one.disconnected).isEmpty();
     connect(one, two, ConnectionClass.DATA);
   }

@@ -207,16 +207,13 @@ final class HostileBusTest {
             ByteBuffer.allocate(8).putInt(-1).putInt(-1).array(),
             ByteBuffer.allocate(8).putInt(0).putInt(500 << 20).array(),
             ByteBuffer.allocate(10).putInt(2).putInt(0).putShort((short) 0x0163).array());
-    int closed = 0;
     for (byte[] bytes : garbage) {
       try (RawPeer peer = RawPeer.connect(one.address).greet(9, ConnectionClass.DATA)) {
         peer.send(new HintsDelivered(1));
         peer.send(bytes);
         peer.readToEnd();
       }
-      closed++;
-      int expected = closed;
-      await().until(() -> one.disconnected.size() == expected);
+      await().until(() -> one.listener.openConnections() == 0);
     }
     assertThat(one.received).hasSize(garbage.size());
   }
