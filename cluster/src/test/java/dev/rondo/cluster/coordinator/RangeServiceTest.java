@@ -18,6 +18,7 @@ import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -87,7 +88,7 @@ class RangeServiceTest {
     write(Change.delete(true));
     assertThat(ask(1, snapshot, new byte[] {9}).status()).isEqualTo(Status.FAILED);
     assertThat(ElementRange.decode(ask(1, snapshot, ALL).contents()).get(0).elements())
-        .hasSize(600);
+        .returns(600, ElementRun::size);
   }
 
   @Test

@@ -48,10 +48,19 @@ public final class Varint {
     throw StoreException.corrupt("malformed number");
   }
 
+  /** The position after a number that is known to be well formed. */
+  public static int skip(byte[] bytes, int position) {
+    int last = position;
+    while (bytes[last] < 0) {
+      last++;
+    }
+    return last + 1;
+  }
+
   /** Reads how many things follow, of at least so many bytes each: never more than can be there. */
   public static int readCount(ByteBuffer from, int minBytesEach) {
     long count = read(from);
-    if (count < 0 || count > from.remaining() / minBytesEach) {
+    if (count < 0 || count > from.remaining() || count * minBytesEach > from.remaining()) {
       throw StoreException.corrupt("count of " + Long.toUnsignedString(count) + " is too large");
     }
     return (int) count;

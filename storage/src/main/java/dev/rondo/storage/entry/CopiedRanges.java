@@ -1,11 +1,13 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.bytes.SplitMix;
-import dev.rondo.storage.tree.PageTree;
+import dev.rondo.storage.tree.Edit;
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.version.Dot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the ranges of a collection into those of its copy under another key, in which one write has
@@ -43,22 +45,42 @@ public final class CopiedRanges {
   }
 
   private ElementRange copy(ElementRange range) {
-    List<PageTree.Element> elements = range.elements();
+    ElementRun elements = range.elements();
     if (elements == null) {
       // any digest that the reader does not have makes it ask again
       return new ElementRange(range.from(), range.to(), SplitMix.mix(dot.counter()) | 1, null);
     }
-    List<PageTree.Element> copies = new ArrayList<>(elements.size());
-    for (PageTree.Element stored : elements) {
-      SingleElement element = StoredElement.decode(stored.value());
-      if (type == DataType.STRING && stored.key().length == 0) {
+    ElementRun copies = type == DataType.STRING ? null : overwriteDots(elements);
+    return new ElementRange(range.from(), range.to(), 0, copies == null ? copy(elements) : copies);
+  }
+
+  /** The usual, quick case; null if an element has siblings, or a dot of another length. */
+  private @Nullable ElementRun overwriteDots(ElementRun elements) {
+    byte[] head = StoredElement.head(dot);
+    byte[] bytes = elements.bytes().clone();
+    for (int i = 0; i < elements.size(); i++) {
+      int position = elements.valueStart(i);
+      if (StoredElement.sizeOfHead(bytes, position) != head.length) {
+        return null;
+      }
+      System.arraycopy(head, 0, bytes, position, head.length);
+    }
+    return elements.withBytes(bytes);
+  }
+
+  private ElementRun copy(ElementRun elements) {
+    List<Edit> copies = new ArrayList<>(elements.size());
+    for (int i = 0; i < elements.size(); i++) {
+      byte[] key = elements.key(i);
+      SingleElement element = StoredElement.decode(elements.value(i));
+      if (type == DataType.STRING && key.length == 0) {
         wholeTime = element.latestHybridTime();
       }
       if (element.latestHybridTime() >= wholeTime) {
-        copies.add(new PageTree.Element(stored.key(), StoredElement.encode(copy(element))));
+        copies.add(StoredElement.edit(key, copy(element)));
       }
     }
-    return new ElementRange(range.from(), range.to(), 0, copies);
+    return ElementRun.EMPTY.edit(copies);
   }
 
   /** Clients see all siblings of lists and streams, and only the latest one of other types. */

@@ -1,42 +1,108 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.Summary;
+import dev.rondo.storage.version.Dot;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 
-/** Computes the totals that a tree keeps about a collection's elements. */
+/**
+ * Computes the totals that a tree keeps about a collection's elements. It reads each {@link
+ * StoredElement} in place, without copying its values.
+ */
 record ElementMeasure(DataType type) implements Measure {
   private static final int HASH_BYTES = Integer.BYTES;
 
   @Override
-  public Summary of(byte[] key, byte[] value) {
-    SingleElement element = StoredElement.decode(value);
-    long bytes = key.length;
-    if (TreeElements.isHashed(type)) {
-      bytes -= HASH_BYTES;
+  public Summary of(ElementRun run, int from, int to) {
+    Totals totals = new Totals(type, run);
+    try {
+      for (int i = from; i < to; i++) {
+        totals.add(i);
+      }
+    } catch (BufferUnderflowException tooShort) {
+      throw StoreException.corrupt("element of a tree ends early");
     }
-    for (int i = 0; i < element.siblings(); i++) {
-      bytes += element.value(i).length;
-    }
-    long end = type == DataType.HASH ? HashFields.expireAtMillis(element.value(0)) : Summary.NO_END;
-    return new Summary(
-        1, element.siblings(), element.latestHybridTime(), end, end, bytes, hash(key, element));
+    return totals.summary(to - from);
   }
 
-  /** The values are left out, because key and dot identify them. */
-  private static long hash(byte[] key, SingleElement element) {
-    long hash = SplitMix.mix(key.length);
-    for (int from = 0; from < key.length; from += Long.BYTES) {
-      long word = 0;
-      for (int i = from; i < Math.min(key.length, from + Long.BYTES); i++) {
-        word = word << Byte.SIZE | (key[i] & 0xFF);
+  private static final class Totals {
+    private final DataType type;
+    private final ElementRun run;
+    private final ByteBuffer in;
+    private int values;
+    private long latestHybridTime;
+    private long firstEndMillis = Summary.NO_END;
+    private long lastEndMillis;
+    private long bytes;
+    private long digest;
+
+    Totals(DataType type, ElementRun run) {
+      this.type = type;
+      this.run = run;
+      this.in = ByteBuffer.wrap(run.bytes());
+    }
+
+    /** The digest leaves the values out, because key and dot identify them. */
+    void add(int i) {
+      int keyStart = run.keyStart(i);
+      long hash = hashOfKey(keyStart, run.keyEnd(i));
+      bytes += run.keyEnd(i) - keyStart;
+      int siblings = Varint.readCount(in.position(run.valueStart(i)), 1);
+      for (int sibling = 0; sibling < siblings; sibling++) {
+        Dot dot = StoredElement.readDot(in);
+        int length = Varint.readCount(in, 1);
+        if (sibling == 0) {
+          addLatest(dot.hybridTime(), length);
+        }
+        hash = SplitMix.mix(SplitMix.mix(hash ^ dot.actor()) ^ dot.counter());
+        bytes += length;
+        in.position(in.position() + length);
       }
-      hash = SplitMix.mix(hash ^ word);
+      if (siblings == 0 || in.position() != run.valueEnd(i)) {
+        throw StoreException.corrupt("not an element of a tree");
+      }
+      values += siblings;
+      digest += hash;
     }
-    for (int i = 0; i < element.siblings(); i++) {
-      hash = SplitMix.mix(hash ^ element.dot(i).actor());
-      hash = SplitMix.mix(hash ^ element.dot(i).counter());
+
+    private void addLatest(long hybridTime, int length) {
+      long end =
+          type == DataType.HASH
+              ? HashFields.expireAtMillis(run.bytes(), in.position(), length)
+              : Summary.NO_END;
+      latestHybridTime = Math.max(latestHybridTime, hybridTime);
+      firstEndMillis = Math.min(firstEndMillis, end);
+      lastEndMillis = Math.max(lastEndMillis, end);
     }
-    return hash;
+
+    private long hashOfKey(int start, int end) {
+      long hash = SplitMix.mix(end - start);
+      int position = start;
+      for (; end - position >= Long.BYTES; position += Long.BYTES) {
+        hash = SplitMix.mix(hash ^ in.getLong(position));
+      }
+      int restBits = (end - position) * Byte.SIZE;
+      // a dot follows the key, so there are enough bytes for a whole number
+      return restBits == 0
+          ? hash
+          : SplitMix.mix(hash ^ (in.position(position).getLong() >>> (Long.SIZE - restBits)));
+    }
+
+    Summary summary(int count) {
+      long hashBytes = TreeElements.isHashed(type) ? (long) count * HASH_BYTES : 0;
+      return new Summary(
+          count,
+          values,
+          latestHybridTime,
+          firstEndMillis,
+          lastEndMillis,
+          bytes - hashBytes,
+          digest);
+    }
   }
 }

@@ -2,7 +2,7 @@ package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Varint;
-import dev.rondo.storage.tree.PageTree;
+import dev.rondo.storage.tree.ElementRun;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,22 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param elements all of them, ascending, as the tree has them; null if only the digest is given
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record ElementRange(
-    byte[] from, byte[] to, long digest, @Nullable List<PageTree.Element> elements) {
+public record ElementRange(byte[] from, byte[] to, long digest, @Nullable ElementRun elements) {
   private static final byte VERSION = 1;
   private static final int MIN_RANGE_BYTES = 3;
-  private static final int MIN_ELEMENT_BYTES = 2;
 
   /** How many bytes it takes when it is encoded. */
   public int sizeBytes() {
-    int size = sizeOf(from) + sizeOf(to);
-    if (elements == null) {
-      return size + 1 + Long.BYTES;
-    }
-    for (PageTree.Element element : elements) {
-      size = Math.addExact(size, sizeOf(element.key()) + sizeOf(element.value()));
-    }
-    return size + 1 + Varint.sizeOf(elements.size());
+    return sizeOf(from) + sizeOf(to) + 1 + (elements == null ? Long.BYTES : elements.sizeBytes());
   }
 
   private static int sizeOf(byte[] bytes) {
@@ -54,12 +45,8 @@ public record ElementRange(
     write(to, into);
     if (elements == null) {
       into.put((byte) 0).putLong(digest);
-      return;
-    }
-    Varint.write(elements.size(), into.put((byte) 1));
-    for (PageTree.Element element : elements) {
-      write(element.key(), into);
-      write(element.value(), into);
+    } else {
+      elements.encode(into.put((byte) 1));
     }
   }
 
@@ -69,7 +56,7 @@ public record ElementRange(
   }
 
   /**
-   * Decodes ranges.
+   * Decodes ranges, which share the array.
    *
    * @throws StoreException CORRUPT when the bytes are malformed
    */
@@ -95,14 +82,8 @@ public record ElementRange(
   private static ElementRange read(ByteBuffer in) {
     byte[] from = EntryDeltaCodec.readBytes(in);
     byte[] to = EntryDeltaCodec.readBytes(in);
-    if (in.get() == 0) {
-      return new ElementRange(from, to, in.getLong(), null);
-    }
-    List<PageTree.Element> elements = new ArrayList<>();
-    for (int i = Varint.readCount(in, MIN_ELEMENT_BYTES); i > 0; i--) {
-      elements.add(
-          new PageTree.Element(EntryDeltaCodec.readBytes(in), EntryDeltaCodec.readBytes(in)));
-    }
-    return new ElementRange(from, to, 0, elements);
+    return in.get() == 0
+        ? new ElementRange(from, to, in.getLong(), null)
+        : new ElementRange(from, to, 0, ElementRun.decode(in));
   }
 }

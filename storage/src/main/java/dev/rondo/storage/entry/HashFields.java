@@ -51,7 +51,14 @@ public final class HashFields {
 
   /** The last millisecond at which the field exists, {@link Entry#NO_EXPIRY} for no end. */
   public static long expireAtMillis(byte[] stored) {
-    return offset(stored) == 1 ? Entry.NO_EXPIRY : ByteBuffer.wrap(stored).getLong(1);
+    return expireAtMillis(stored, 0, stored.length);
+  }
+
+  /** As the other method, of a part of an array. */
+  static long expireAtMillis(byte[] bytes, int from, int length) {
+    return offset(bytes, from, length) == 1
+        ? Entry.NO_EXPIRY
+        : ByteBuffer.wrap(bytes).getLong(from + 1);
   }
 
   /**
@@ -60,10 +67,14 @@ public final class HashFields {
    * @throws StoreException if the bytes cannot be decoded
    */
   public static int offset(byte[] stored) {
-    if (stored.length >= 1 && stored[0] == STAYS) {
+    return offset(stored, 0, stored.length);
+  }
+
+  private static int offset(byte[] bytes, int from, int length) {
+    if (length >= 1 && bytes[from] == STAYS) {
       return 1;
     }
-    if (stored.length >= EXPIRES_HEADER_BYTES && stored[0] == EXPIRES) {
+    if (length >= EXPIRES_HEADER_BYTES && bytes[from] == EXPIRES) {
       return EXPIRES_HEADER_BYTES;
     }
     throw StoreException.corrupt("not the value of a hash field");

@@ -1,5 +1,7 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.tree.Edit;
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.PageTree;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,7 +48,8 @@ public final class RangeDifference {
   private final @Nullable RangeReader local;
   private final Deque<ElementRange> different = new ArrayDeque<>();
   private TreeElements tree;
-  private final List<PageTree.Edit> edits = new ArrayList<>();
+  private final List<Edit> edits = new ArrayList<>();
+  private final PendingRanks ranks;
   private long weightBytes;
 
   /** How many more elements the present step may read that only this copy has. */
@@ -60,6 +63,7 @@ public final class RangeDifference {
     this.mine = mine;
     this.theirs = theirs;
     this.limits = limits;
+    this.ranks = new PendingRanks(limits.memoryBytes());
     this.replaces = theirs.clock().covers(mine.clock());
     this.type = theirs.mayBeTree() ? theirs.type() : mine.type();
     this.tree = TreeElements.asTree(type, mine.elementsOf(type));
@@ -133,7 +137,7 @@ public final class RangeDifference {
     Deque<ElementRange> open = new ArrayDeque<>();
     unmatchedLeft = limits.stepElements();
     for (ElementRange range : answer) {
-      List<PageTree.Element> elements = range.elements();
+      ElementRun elements = range.elements();
       byte[] rest =
           elements == null
               ? range.from()
@@ -149,7 +153,12 @@ public final class RangeDifference {
   }
 
   /** Merges one range; returns the key at which the step's limit ended that, or null. */
-  private byte @Nullable [] mergeElements(int start, int end, List<PageTree.Element> others) {
+  private byte @Nullable [] mergeElements(int start, int end, ElementRun others) {
+    if (isCopying() && start == tree.size()) {
+      tree = tree.append(others, ranks::add);
+      weightBytes += others.sizeBytes() + (long) others.size() * bytesPerChange();
+      return null;
+    }
     PageTree own = tree.tree();
     int i = start;
     int j = 0;
@@ -157,19 +166,20 @@ public final class RangeDifference {
       int order =
           i == end
               ? 1
-              : j == others.size()
-                  ? -1
-                  : Arrays.compareUnsigned(own.at(i).key(), others.get(j).key());
-      byte[] key = order <= 0 ? own.at(i).key() : others.get(j).key();
+              : j == others.size() ? -1 : Arrays.compareUnsigned(own.keyAt(i), others.key(j));
+      byte[] key = order <= 0 ? own.keyAt(i) : others.key(j);
       if (order < 0 && unmatchedLeft-- <= 0) {
         return key;
       }
       mergeElement(
-          key,
-          order <= 0 ? own.at(i++).value() : null,
-          order >= 0 ? others.get(j++).value() : null);
+          key, order <= 0 ? own.valueAt(i++) : null, order >= 0 ? others.value(j++) : null);
     }
     return null;
+  }
+
+  /** Whether the tree has only elements of the other copy, which a {@link #flush} put there. */
+  private boolean isCopying() {
+    return replaces && mine.elementsOf(type).isEmpty() && !tree.isEmpty();
   }
 
   private void mergeElement(byte[] key, byte @Nullable [] own, byte @Nullable [] other) {
@@ -192,16 +202,20 @@ public final class RangeDifference {
   }
 
   private void change(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
-    edits.add(new PageTree.Edit(key, after));
+    edits.add(Edit.of(key, after));
     weightBytes +=
         key.length + Math.max(before == null ? 0 : before.length, after == null ? 0 : after.length);
-    weightBytes += TreeElements.isHashed(type) ? SCATTERED_ELEMENT_BYTES : ELEMENT_BYTES;
+    weightBytes += bytesPerChange();
+  }
+
+  private int bytesPerChange() {
+    return TreeElements.isHashed(type) ? SCATTERED_ELEMENT_BYTES : ELEMENT_BYTES;
   }
 
   /** The edits by the keys of their elements. */
   private SortedMap<byte[], SingleElement> changes() {
     SortedMap<byte[], SingleElement> changes = new TreeMap<>(Arrays::compareUnsigned);
-    edits.forEach(edit -> changes.put(tree.keyOf(edit.key()), decode(edit.value())));
+    edits.forEach(edit -> changes.put(tree.keyOf(edit.key()), decode(edit.valueBytes())));
     return changes;
   }
 
@@ -211,16 +225,26 @@ public final class RangeDifference {
   }
 
   /**
-   * Applies the changes that were found, and keeps none of them in memory.
+   * Applies the changes that were found, and keeps little of them in memory. If it is called once,
+   * it must be called after every further step.
    *
    * @param store writes a tree, and returns it as stored
    */
   public void flush(UnaryOperator<TreeElements> store) {
     tree =
         tree.withStored(edits, MapElements.NO_CHANGES) instanceof TreeElements changed
-            ? store.apply(changed)
+            ? storeWithRanks(changed, store)
             : TreeElements.asTree(type, Elements.NONE);
     edits.clear();
+  }
+
+  private TreeElements storeWithRanks(TreeElements changed, UnaryOperator<TreeElements> store) {
+    TreeElements stored = changed;
+    do {
+      stored =
+          store.apply(stored.withEdits(List.of(), ranks.take(limits.stepElements(), isComplete())));
+    } while (ranks.isDue(isComplete()));
+    return stored;
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.PageTree;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,15 +74,12 @@ public final class RangeReader {
     }
 
     private void list(ElementRange asked, int start, int end) {
-      List<PageTree.Element> elements = new ArrayList<>();
-      int next = start;
-      while (next < end && !isFull()) {
-        PageTree.Element element = tree.at(next++);
-        elements.add(element);
-        count++;
-        bytes += element.key().length + element.value().length;
-      }
-      byte[] to = next < end ? tree.at(next).key() : asked.to();
+      int most = Math.min(end - start, limits.stepElements() - count);
+      ElementRun elements = tree.range(start, start + most, limits.stepBytes() - bytes);
+      count += elements.size();
+      bytes += elements.sizeBytes();
+      int next = start + elements.size();
+      byte[] to = next < end ? tree.keyAt(next) : asked.to();
       ranges.add(new ElementRange(asked.from(), to, 0, elements));
       if (next < end) {
         addDigest(to, asked.to());
@@ -92,7 +90,7 @@ public final class RangeReader {
       int parts = Math.min(limits.fanout(), end - start);
       byte[] from = asked.from();
       for (long part = 1; part < parts; part++) {
-        byte[] to = tree.at(start + (int) ((end - start) * part / parts)).key();
+        byte[] to = tree.keyAt(start + (int) ((end - start) * part / parts));
         addDigest(from, to);
         from = to;
       }

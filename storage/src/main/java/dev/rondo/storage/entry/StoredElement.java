@@ -2,10 +2,12 @@ package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.version.Dot;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -16,6 +18,31 @@ final class StoredElement {
   private static final int MIN_SIBLING_BYTES = 11;
 
   private StoredElement() {}
+
+  /** The edit that stores an element under a key of a tree, or removes an empty one. */
+  static Edit edit(byte[] key, SingleElement element) {
+    return new Edit(key, element.isEmpty() ? null : new Unencoded(element, sizeOf(element)));
+  }
+
+  private record Unencoded(SingleElement element, int sizeBytes) implements Edit.Value {
+    @Override
+    public void encode(ByteBuffer into) {
+      StoredElement.encode(element, into);
+    }
+  }
+
+  /** What precedes the length of the value in an element that has only this dot. */
+  static byte[] head(Dot dot) {
+    byte[] empty = encode(SingleElement.of(dot, new byte[0]));
+    return Arrays.copyOf(empty, empty.length - 1);
+  }
+
+  /** The size of the {@link #head} of the element at a position; 0 if it has siblings. */
+  static int sizeOfHead(byte[] bytes, int position) {
+    return bytes[position] == 1
+        ? Varint.skip(bytes, Varint.skip(bytes, position + 1 + Long.BYTES)) - position
+        : 0;
+  }
 
   static int sizeOf(SingleElement element) {
     int size = Varint.sizeOf(element.siblings());
@@ -80,7 +107,7 @@ final class StoredElement {
     return SingleElement.ofSiblings(dots, values);
   }
 
-  private static Dot readDot(ByteBuffer from) {
+  static Dot readDot(ByteBuffer from) {
     long actor = from.getLong();
     long counter = Varint.read(from);
     return new Dot(actor, counter, counter ^ Varint.read(from));

@@ -1,8 +1,8 @@
 package dev.rondo.storage.entry;
 
-import static dev.rondo.storage.tree.PageTree.Edit.BY_KEY;
+import static dev.rondo.storage.tree.Edit.BY_KEY;
 
-import dev.rondo.storage.tree.PageTree;
+import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +26,8 @@ public final class TreeBuilder {
   private final Dot dot;
   private final long maxBytes;
   private final UnaryOperator<TreeElements> store;
-  private final List<PageTree.Edit> edits = new ArrayList<>();
-  private final List<PageTree.Edit> rankEdits = new ArrayList<>();
+  private final List<Edit> edits = new ArrayList<>();
+  private final List<Edit> rankEdits = new ArrayList<>();
   private TreeElements tree;
   private long bytes;
   private boolean isAscending = true;
@@ -61,8 +61,8 @@ public final class TreeBuilder {
     }
   }
 
-  private void collect(List<PageTree.Edit> into, byte[] key, byte[] value) {
-    PageTree.Edit edit = new PageTree.Edit(key, value);
+  private void collect(List<Edit> into, byte[] key, byte[] value) {
+    Edit edit = Edit.of(key, value);
     isAscending &= into.isEmpty() || BY_KEY.compare(into.get(into.size() - 1), edit) < 0;
     into.add(edit);
     bytes += EDIT_BYTES + key.length + value.length;
@@ -81,7 +81,7 @@ public final class TreeBuilder {
   }
 
   /** The edits of one step, each key once. */
-  private static List<PageTree.Edit> step(List<PageTree.Edit> all, int from) {
+  private static List<Edit> step(List<Edit> all, int from) {
     return IntStream.range(from, Math.min(all.size(), from + STEP_ELEMENTS))
         .filter(i -> i == from || BY_KEY.compare(all.get(i - 1), all.get(i)) != 0)
         .mapToObj(all::get)

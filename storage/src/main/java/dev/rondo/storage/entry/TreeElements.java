@@ -1,6 +1,8 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.tree.Edit;
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.tree.PageTree;
@@ -11,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,18 +64,9 @@ public final class TreeElements extends MapElements {
   /** The same elements in a tree. The array knows the orders of both trees. */
   static TreeElements of(DataType type, ArrayElements array) {
     PageTree empty = PageTree.empty(new ElementMeasure(type));
-    PageTree.Edit[] all = new PageTree.Edit[array.size()];
-    SingleElement last = SingleElement.NOTHING;
-    byte[] stored = NO_VALUE;
-    for (int i = 0; i < all.length; i++) {
-      SingleElement element = array.element(i);
-      if (element != last) {
-        stored = StoredElement.encode(element);
-        last = element;
-      }
-      all[i] = new PageTree.Edit(placeKey(type, array.key(i)), stored);
-    }
-    List<PageTree.Edit> inOrder = Arrays.asList(all);
+    Edit[] all = new Edit[array.size()];
+    Arrays.setAll(all, i -> StoredElement.edit(placeKey(type, array.key(i)), array.element(i)));
+    List<Edit> inOrder = Arrays.asList(all);
     if (isHashed(type)) {
       MapElements.Scanned byHash = array.scanned();
       inOrder = IntStream.range(0, all.length).mapToObj(i -> all[byHash.place(i)]).toList();
@@ -87,16 +82,28 @@ public final class TreeElements extends MapElements {
         : of(type, ArrayElements.inMemory(elements));
   }
 
-  /** The same elements with edits of each tree; a {@link TreeBuilder} keeps both consistent. */
-  TreeElements withEdits(List<PageTree.Edit> edits, List<PageTree.Edit> rankEdits) {
+  /** The same elements with edits of each tree; the caller keeps both consistent. */
+  TreeElements withEdits(List<Edit> edits, List<Edit> rankEdits) {
     return with(collection, elements.edit(edits), byValue == null ? null : byValue.edit(rankEdits));
+  }
+
+  /**
+   * The same elements with more at the end of the first tree.
+   *
+   * @param ranks receives the keys that the second tree needs for them
+   */
+  TreeElements append(ElementRun run, Consumer<byte[]> ranks) {
+    for (int i = 0; byValue != null && i < run.size(); i++) {
+      ranks.accept(Objects.requireNonNull(rankKeyOf(run.key(i), run.value(i))));
+    }
+    return with(collection, elements.append(run), byValue);
   }
 
   private static PageTree rankTree(ArrayElements array) {
     MapElements.Ranked ranked = array.ranked();
-    List<PageTree.Edit> all = new ArrayList<>(array.size());
+    List<Edit> all = new ArrayList<>(array.size());
     for (int rank = 0; rank < array.size(); rank++) {
-      all.add(new PageTree.Edit(rankKey(ranked.value(rank), ranked.key(rank)), NO_VALUE));
+      all.add(Edit.of(rankKey(ranked.value(rank), ranked.key(rank)), NO_VALUE));
     }
     return PageTree.empty(Measure.COUNT).edit(all);
   }
@@ -239,12 +246,12 @@ public final class TreeElements extends MapElements {
 
   @Override
   public byte[] key(int i) {
-    return keyOf(elements.at(i).key());
+    return keyOf(elements.keyAt(i));
   }
 
   @Override
   public SingleElement element(int i) {
-    return StoredElement.decode(elements.at(i).value());
+    return StoredElement.decode(elements.valueAt(i));
   }
 
   @Override
@@ -292,13 +299,13 @@ public final class TreeElements extends MapElements {
     return new Ranked() {
       @Override
       public byte[] key(int rank) {
-        byte[] valueAndKey = order.at(rank).key();
+        byte[] valueAndKey = order.keyAt(rank);
         return Arrays.copyOfRange(valueAndKey, Scores.BYTES, valueAndKey.length);
       }
 
       @Override
       public byte[] value(int rank) {
-        return Arrays.copyOf(order.at(rank).key(), Scores.BYTES);
+        return Arrays.copyOf(order.keyAt(rank), Scores.BYTES);
       }
 
       @Override
@@ -366,12 +373,8 @@ public final class TreeElements extends MapElements {
 
   @Override
   Elements with(SortedMap<byte[], SingleElement> changed) {
-    List<PageTree.Edit> edits = new ArrayList<>(changed.size());
-    changed.forEach(
-        (key, after) ->
-            edits.add(
-                new PageTree.Edit(
-                    placeKey(key), after.isEmpty() ? null : StoredElement.encode(after))));
+    List<Edit> edits = new ArrayList<>(changed.size());
+    changed.forEach((key, after) -> edits.add(StoredElement.edit(placeKey(key), after)));
     return withStored(edits, changesWith(changed));
   }
 
@@ -381,8 +384,8 @@ public final class TreeElements extends MapElements {
    * @param edits each key once; the list is sorted here
    * @param allChanges the result of {@link #changesSince} afterwards
    */
-  Elements withStored(List<PageTree.Edit> edits, SortedMap<byte[], SingleElement> allChanges) {
-    edits.sort(PageTree.Edit.BY_KEY);
+  Elements withStored(List<Edit> edits, SortedMap<byte[], SingleElement> allChanges) {
+    edits.sort(Edit.BY_KEY);
     PageTree edited = elements.edit(edits);
     if (edited.size() == 0) {
       return NONE;
@@ -392,22 +395,22 @@ public final class TreeElements extends MapElements {
   }
 
   /** What edits of the first tree mean for the second. */
-  private List<PageTree.Edit> rankEdits(List<PageTree.Edit> edits) {
-    List<PageTree.Edit> rankEdits = new ArrayList<>();
-    for (PageTree.Edit edit : edits) {
+  private List<Edit> rankEdits(List<Edit> edits) {
+    List<Edit> rankEdits = new ArrayList<>();
+    for (Edit edit : edits) {
       byte[] before = rankKeyOf(edit.key(), elements.get(edit.key()));
-      byte[] after = rankKeyOf(edit.key(), edit.value());
+      byte[] after = rankKeyOf(edit.key(), edit.valueBytes());
       if (Arrays.equals(before, after)) {
         continue;
       }
       if (before != null) {
-        rankEdits.add(new PageTree.Edit(before, null));
+        rankEdits.add(Edit.of(before, null));
       }
       if (after != null) {
-        rankEdits.add(new PageTree.Edit(after, NO_VALUE));
+        rankEdits.add(Edit.of(after, NO_VALUE));
       }
     }
-    rankEdits.sort(PageTree.Edit.BY_KEY);
+    rankEdits.sort(Edit.BY_KEY);
     return rankEdits;
   }
 

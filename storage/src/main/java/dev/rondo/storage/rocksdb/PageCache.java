@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Recently used pages of large collections, by their ids. A page never changes, and an id is never
  * used twice, so the cache is never out of date. Thread-safe.
  *
- * <p>Leaves are kept encoded: that takes half the memory, and the collector visits one array
- * instead of two for each element. Inner pages are few and used often, so they are kept decoded.
+ * <p>Leaves are kept as one array each, so the collector has little to visit. Inner pages are few
+ * and used often, so they are kept decoded.
  */
 final class PageCache {
   private static final int OVERHEAD_BYTES = 120;

@@ -11,36 +11,16 @@ public sealed interface Page {
   /** The same page, which does not keep the pages in memory that it refers to; all are stored. */
   Page alone();
 
-  /**
-   * Elements.
-   *
-   * @param keys ascending as unsigned bytes; at least one
-   * @param values as many
-   */
-  record Leaf(byte[][] keys, byte[][] values) implements Page {
-    static final int ELEMENT_BYTES = 40;
-
-    int size() {
-      return keys.length;
-    }
-
+  /** Elements; at least one, unless the tree is empty. */
+  record Leaf(ElementRun elements) implements Page {
     @Override
     public Page alone() {
       return this;
     }
 
-    /** The index of a key, or {@code -(its index if it were added) - 1}. */
-    int indexOf(byte[] key) {
-      return Arrays.binarySearch(keys, key, Arrays::compareUnsigned);
-    }
-
     @Override
     public int weightBytes() {
-      int bytes = 64;
-      for (int i = 0; i < keys.length; i++) {
-        bytes += ELEMENT_BYTES + keys[i].length + values[i].length;
-      }
-      return bytes;
+      return elements.weightBytes();
     }
   }
 

@@ -13,7 +13,7 @@ public final class PageCodec {
   private static final byte LEAF = 0;
   private static final byte OVER_LEAVES = 1;
   private static final byte OVER_INNER = 2;
-  private static final int MIN_ELEMENT_BYTES = 2;
+
   private static final int MIN_CHILD_BYTES = 15;
 
   private PageCodec() {}
@@ -23,12 +23,7 @@ public final class PageCodec {
     ByteBuffer into = ByteBuffer.allocate(sizeOf(page));
     into.put(VERSION);
     if (page instanceof Leaf leaf) {
-      into.put(LEAF);
-      Varint.write(leaf.size(), into);
-      for (int i = 0; i < leaf.size(); i++) {
-        encode(leaf.keys()[i], into);
-        encode(leaf.values()[i], into);
-      }
+      leaf.elements().encode(into.put(LEAF));
     } else if (page instanceof Inner inner) {
       into.put(inner.overLeaves() ? OVER_LEAVES : OVER_INNER);
       Varint.write(inner.children().length, into);
@@ -43,10 +38,7 @@ public final class PageCodec {
   public static int sizeOf(Page page) {
     int size = 2;
     if (page instanceof Leaf leaf) {
-      size += Varint.sizeOf(leaf.size());
-      for (int i = 0; i < leaf.size(); i++) {
-        size += sizeOf(leaf.keys()[i]) + sizeOf(leaf.values()[i]);
-      }
+      size += leaf.elements().sizeBytes();
     } else if (page instanceof Inner inner) {
       size += Varint.sizeOf(inner.children().length);
       for (PageRef child : inner.children()) {
@@ -57,7 +49,7 @@ public final class PageCodec {
   }
 
   /**
-   * Reads a page.
+   * Reads a page. A leaf shares the array.
    *
    * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
@@ -84,30 +76,24 @@ public final class PageCodec {
   }
 
   private static Leaf decodeLeaf(ByteBuffer from) {
-    int size = count(from, MIN_ELEMENT_BYTES);
-    byte[][] keys = new byte[size][];
-    byte[][] values = new byte[size][];
-    for (int i = 0; i < size; i++) {
-      keys[i] = decodeBytes(from);
-      values[i] = decodeBytes(from);
-    }
-    return new Leaf(keys, values);
+    ElementRun elements = ElementRun.decode(from);
+    requireEntries(elements.size());
+    return new Leaf(elements);
   }
 
   private static Inner decodeInner(ByteBuffer from, boolean overLeaves) {
-    PageRef[] children = new PageRef[count(from, MIN_CHILD_BYTES)];
+    PageRef[] children = new PageRef[Varint.readCount(from, MIN_CHILD_BYTES)];
+    requireEntries(children.length);
     for (int i = 0; i < children.length; i++) {
       children[i] = decodeRef(from);
     }
     return new Inner(children, overLeaves);
   }
 
-  private static int count(ByteBuffer from, int minBytesEach) {
-    int count = Varint.readCount(from, minBytesEach);
+  private static void requireEntries(int count) {
     if (count == 0) {
       throw StoreException.corrupt("empty page");
     }
-    return count;
   }
 
   static int sizeOfRef(PageRef ref) {

@@ -3,9 +3,9 @@ package dev.rondo.storage.tree;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PageTree {
   private static final PageRef NOTHING =
-      new PageRef(new byte[0], Summary.NONE, new Leaf(new byte[0][], new byte[0][]));
+      new PageRef(new byte[0], Summary.NONE, new Leaf(ElementRun.EMPTY));
 
   private final PageRef root;
   private final PageSource source;
@@ -28,21 +28,17 @@ public final class PageTree {
   private volatile @Nullable Spot last;
 
   /** A leaf, and the place of its first element. */
-  private record Spot(Leaf leaf, int from) {
+  private record Spot(ElementRun leaf, int from) {
     boolean covers(int place) {
       return place >= from && place - from < leaf.size();
     }
 
     boolean covers(byte[] key) {
       return leaf.size() > 0
-          && Arrays.compareUnsigned(leaf.keys()[0], key) <= 0
-          && Arrays.compareUnsigned(key, leaf.keys()[leaf.size() - 1]) <= 0;
+          && leaf.compare(0, key) <= 0
+          && leaf.compare(leaf.size() - 1, key) >= 0;
     }
   }
-
-  /** An element. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Element(byte[] key, byte[] value) {}
 
   private PageTree(PageRef root, PageSource source, Measure measure, long heldBytes) {
     this.root = root;
@@ -96,9 +92,7 @@ public final class PageTree {
         before += child.summary().count();
       }
     } else if (page instanceof Leaf leaf) {
-      for (int i = Math.max(from, 0); i < Math.min(to, count); i++) {
-        sum = sum.plus(measure.of(leaf.keys()[i], leaf.values()[i]));
-      }
+      sum = measure.of(leaf.elements(), Math.max(from, 0), Math.min(to, count));
     }
     return sum;
   }
@@ -108,10 +102,10 @@ public final class PageTree {
     return root.summary().count();
   }
 
-  /** The value under a key; null when there is none. Must not be changed. */
+  /** The value under a key; null when there is none. */
   public byte @Nullable [] get(byte[] key) {
     int place = indexOf(key);
-    return place < 0 ? null : at(place).value();
+    return place < 0 ? null : valueAt(place);
   }
 
   /** The index of a key, or, when it is missing, {@code -(its index if it were added) - 1}. */
@@ -135,18 +129,47 @@ public final class PageTree {
       }
       page = inner.children()[child].page(source);
     }
-    return new Spot((Leaf) page, before);
+    return new Spot(((Leaf) page).elements(), before);
   }
 
-  /** The element at a place, from 0 on in ascending order of the keys. */
-  public Element at(int place) {
+  /** The key at a place, from 0 on in ascending order of the keys. */
+  public byte[] keyAt(int place) {
+    Spot spot = spotAt(place);
+    return spot.leaf().key(place - spot.from());
+  }
+
+  /** The value at a place. */
+  public byte[] valueAt(int place) {
+    Spot spot = spotAt(place);
+    return spot.leaf().value(place - spot.from());
+  }
+
+  /**
+   * The elements from one place to another, which is not included.
+   *
+   * @param enoughBytes the result ends earlier, with the leaf in which it reaches this size
+   */
+  public ElementRun range(int from, int to, long enoughBytes) {
+    List<ElementRun> parts = new ArrayList<>();
+    long bytes = 0;
+    for (int place = from; place < to && bytes < enoughBytes; ) {
+      Spot spot = spotAt(place);
+      ElementRun part =
+          spot.leaf().slice(place - spot.from(), Math.min(spot.leaf().size(), to - spot.from()));
+      parts.add(part);
+      place += part.size();
+      bytes += part.sizeBytes();
+    }
+    return parts.size() == 1 ? parts.get(0).trimmed() : ElementRun.concat(parts);
+  }
+
+  private Spot spotAt(int place) {
     Spot spot = last;
     if (spot == null || !spot.covers(place)) {
       spot = spotOf(place);
       last = spot;
     }
-    int index = place - spot.from();
-    return new Element(spot.leaf().keys()[index], spot.leaf().values()[index]);
+    return spot;
   }
 
   /** The places of the elements that end before a time, ascending. Reads no other leaves. */
@@ -177,8 +200,8 @@ public final class PageTree {
         place += child.summary().count();
       }
     } else if (page instanceof Leaf leaf) {
-      for (int i = 0; i < leaf.size(); i++) {
-        if (hasAny.test(measure.of(leaf.keys()[i], leaf.values()[i]))) {
+      for (int i = 0; i < leaf.elements().size(); i++) {
+        if (hasAny.test(measure.of(leaf.elements(), i, i + 1))) {
           places.accept(first + i);
         }
       }
@@ -198,7 +221,7 @@ public final class PageTree {
       }
       page = inner.children()[child].page(source);
     }
-    return new Spot((Leaf) page, before);
+    return new Spot(((Leaf) page).elements(), before);
   }
 
   /**
@@ -207,21 +230,18 @@ public final class PageTree {
    * @param edits ascending by key, each key once; without a value the element is removed
    */
   public PageTree edit(List<Edit> edits) {
-    if (edits.isEmpty()) {
-      return this;
-    }
-    TreeEditor editor = new TreeEditor(source, measure);
-    PageRef edited = editor.edit(root, edits);
-    return new PageTree(edited, source, measure, Math.max(0, heldBytes + editor.heldBytes()));
+    return edits.isEmpty() ? this : changed(editor -> editor.edit(root, edits));
   }
 
-  /** What becomes of one key: a value, or null for none. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Edit(byte[] key, byte @Nullable [] value) {
+  /** The tree with more elements, whose keys are above all of its own. Far cheaper than edits. */
+  public PageTree append(ElementRun run) {
+    return run.size() == 0 ? this : changed(editor -> editor.append(root, run));
+  }
 
-    /** The order that {@link #edit} needs. */
-    public static final Comparator<Edit> BY_KEY =
-        (one, other) -> Arrays.compareUnsigned(one.key(), other.key());
+  private PageTree changed(Function<TreeEditor, PageRef> change) {
+    TreeEditor editor = new TreeEditor(source, measure);
+    PageRef newRoot = change.apply(editor);
+    return new PageTree(newRoot, source, measure, Math.max(0, heldBytes + editor.heldBytes()));
   }
 
   // What a store needs.

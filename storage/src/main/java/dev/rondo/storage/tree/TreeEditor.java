@@ -5,7 +5,6 @@ import dev.rondo.storage.tree.Page.Leaf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the new pages of an edited tree. Pages that become too large are split, and those that
@@ -15,10 +14,13 @@ final class TreeEditor {
   /** Elements of a leaf, children of an inner page. */
   static final int MAX_ENTRIES = 32;
 
-  /** What a page takes in memory, unless one element takes more. */
+  /** About what a page takes in memory, unless one element takes more. */
   static final int MAX_BYTES = 4096;
 
   private static final int SMALL_ENTRIES = MAX_ENTRIES / 4;
+
+  /** More bytes for one leaf are divided first, so that they are not all in memory twice. */
+  private static final int MAX_EDIT_BYTES = 256 << 10;
 
   private final PageSource source;
   private final Measure measure;
@@ -30,15 +32,25 @@ final class TreeEditor {
   }
 
   /** The root of the edited tree. */
-  PageRef edit(PageRef root, List<PageTree.Edit> edits) {
-    List<PageRef> top = edited(root, edits);
+  PageRef edit(PageRef root, List<Edit> edits) {
+    return rootOf(root, edited(root, edits));
+  }
+
+  /** The root of the tree with more elements at its end. */
+  PageRef append(PageRef root, ElementRun run) {
+    return rootOf(root, appended(root, run));
+  }
+
+  /** The root above the pages that replace another. */
+  private PageRef rootOf(PageRef root, List<PageRef> pages) {
+    List<PageRef> top = pages;
     boolean overLeaves = !(root.page(source) instanceof Inner);
     while (top.size() > 1) {
       top = innerPages(top, overLeaves);
       overLeaves = false;
     }
     if (top.isEmpty()) {
-      return leaf(List.of(), List.of());
+      return leaf(ElementRun.EMPTY);
     }
     PageRef newRoot = top.get(0);
     while (newRoot.page(source) instanceof Inner inner && inner.children().length == 1) {
@@ -67,63 +79,71 @@ final class TreeEditor {
   }
 
   /** The pages that replace a page: none, one, or several of the same height. */
-  private List<PageRef> edited(PageRef ref, List<PageTree.Edit> edits) {
+  private List<PageRef> edited(PageRef ref, List<Edit> edits) {
     Page page = ref.page(source);
     if (page instanceof Inner inner) {
       return editedInner(ref, inner, edits);
     }
     drop(ref);
-    return editedLeaf(ref.summary(), (Leaf) page, edits);
+    return editedLeaf(ref.summary(), ((Leaf) page).elements(), edits);
   }
 
-  private List<PageRef> editedLeaf(Summary before, Leaf leaf, List<PageTree.Edit> edits) {
-    List<byte[]> keys = new ArrayList<>(leaf.size() + edits.size());
-    List<byte[]> values = new ArrayList<>(leaf.size() + edits.size());
-    int from = 0;
-    for (PageTree.Edit edit : edits) {
-      int found = leaf.indexOf(edit.key());
-      int end = found >= 0 ? found : -found - 1;
-      for (; from < end; from++) {
-        keys.add(leaf.keys()[from]);
-        values.add(leaf.values()[from]);
-      }
-      from = found >= 0 ? end + 1 : end;
-      if (edit.value() != null) {
-        keys.add(edit.key());
-        values.add(edit.value());
-      }
+  private List<PageRef> appended(PageRef ref, ElementRun run) {
+    Page page = ref.page(source);
+    drop(ref);
+    if (page instanceof Inner inner) {
+      List<PageRef> children = new ArrayList<>(Arrays.asList(inner.children()));
+      children.addAll(appended(children.remove(children.size() - 1), run));
+      return innerPages(children, inner.overLeaves());
     }
-    for (; from < leaf.size(); from++) {
-      keys.add(leaf.keys()[from]);
-      values.add(leaf.values()[from]);
-    }
-    if (edits.size() <= SMALL_ENTRIES && !keys.isEmpty() && keys.size() <= MAX_ENTRIES) {
-      Leaf edited = new Leaf(keys.toArray(new byte[0][]), values.toArray(new byte[0][]));
-      Summary after = edited.weightBytes() <= MAX_BYTES ? summaryAfter(before, leaf, edits) : null;
-      if (after != null) {
-        return List.of(held(keys.get(0), after, edited));
-      }
-    }
-    return leaves(keys, values);
+    return leaves(ElementRun.concat(List.of(((Leaf) page).elements(), run)));
   }
 
-  /** Measures only the edited elements; null if that is not enough. */
-  private @Nullable Summary summaryAfter(Summary before, Leaf leaf, List<PageTree.Edit> edits) {
-    Summary removed = Summary.NONE;
-    Summary added = Summary.NONE;
-    for (PageTree.Edit edit : edits) {
-      int found = leaf.indexOf(edit.key());
+  private List<PageRef> editedLeaf(Summary summary, ElementRun before, List<Edit> edits) {
+    if (edits.size() > SMALL_ENTRIES || isLarge(edits)) {
+      return editedLeaves(before, edits);
+    }
+    ElementRun after = before.edit(edits);
+    boolean fits =
+        after.size() > 0 && after.size() <= MAX_ENTRIES && after.sizeBytes() <= MAX_BYTES;
+    Summary changed =
+        fits ? summary.replacing(measure(before, edits), measure(after, edits)) : null;
+    return changed == null ? leaves(after) : List.of(held(after.key(0), changed, new Leaf(after)));
+  }
+
+  private List<PageRef> editedLeaves(ElementRun before, List<Edit> edits) {
+    if (!isLarge(edits)) {
+      return leaves(before.edit(edits));
+    }
+    int half = edits.size() / 2;
+    int found = before.indexOf(edits.get(half).key());
+    int cut = found >= 0 ? found : -found - 1;
+    List<PageRef> pages = editedLeaves(before.slice(0, cut), edits.subList(0, half));
+    pages.addAll(editedLeaves(before.slice(cut, before.size()), edits.subList(half, edits.size())));
+    return pages;
+  }
+
+  private static boolean isLarge(List<Edit> edits) {
+    long bytes = 0;
+    for (int i = 0; i < edits.size() && bytes <= MAX_EDIT_BYTES; i++) {
+      bytes += edits.get(i).sizeBytes();
+    }
+    return edits.size() > 1 && bytes > MAX_EDIT_BYTES;
+  }
+
+  /** Measures only the elements that have the keys of some edits. */
+  private Summary measure(ElementRun run, List<Edit> edits) {
+    Summary sum = Summary.NONE;
+    for (Edit edit : edits) {
+      int found = run.indexOf(edit.key());
       if (found >= 0) {
-        removed = removed.plus(measure.of(edit.key(), leaf.values()[found]));
-      }
-      if (edit.value() != null) {
-        added = added.plus(measure.of(edit.key(), edit.value()));
+        sum = sum.plus(measure.of(run, found, found + 1));
       }
     }
-    return before.replacing(removed, added);
+    return sum;
   }
 
-  private List<PageRef> editedInner(PageRef ref, Inner inner, List<PageTree.Edit> edits) {
+  private List<PageRef> editedInner(PageRef ref, Inner inner, List<Edit> edits) {
     List<PageRef> before = Arrays.asList(inner.children());
     List<PageRef> after = new ArrayList<>(before.size() + 1);
     int child = 0;
@@ -162,7 +182,7 @@ final class TreeEditor {
   }
 
   /** The end of the run of edits, from a given one on, whose keys are below a key. */
-  private static int endOf(List<PageTree.Edit> edits, int from, byte[] key) {
+  private static int endOf(List<Edit> edits, int from, byte[] key) {
     int end = from;
     while (end < edits.size() && Arrays.compareUnsigned(edits.get(end).key(), key) < 0) {
       end++;
@@ -190,21 +210,17 @@ final class TreeEditor {
     Page page = ref.isStored() ? null : ref.held();
     int entries =
         page instanceof Leaf leaf
-            ? leaf.size()
+            ? leaf.elements().size()
             : page instanceof Inner inner ? inner.children().length : MAX_ENTRIES;
     return entries < SMALL_ENTRIES && page != null && page.weightBytes() < MAX_BYTES / 2;
   }
 
   private List<PageRef> joinedLeaves(PageRef one, PageRef other) {
-    List<byte[]> keys = new ArrayList<>();
-    List<byte[]> values = new ArrayList<>();
-    for (PageRef ref : List.of(one, other)) {
-      Leaf leaf = (Leaf) ref.page(source);
-      drop(ref);
-      keys.addAll(Arrays.asList(leaf.keys()));
-      values.addAll(Arrays.asList(leaf.values()));
-    }
-    return leaves(keys, values);
+    Leaf left = (Leaf) one.page(source);
+    Leaf right = (Leaf) other.page(source);
+    drop(one);
+    drop(other);
+    return leaves(ElementRun.concat(List.of(left.elements(), right.elements())));
   }
 
   private List<PageRef> joinedInner(PageRef one, PageRef other) {
@@ -217,27 +233,23 @@ final class TreeEditor {
     return innerPages(children, left.overLeaves());
   }
 
-  private List<PageRef> leaves(List<byte[]> keys, List<byte[]> values) {
-    int[] bytes = new int[keys.size()];
+  private List<PageRef> leaves(ElementRun run) {
+    int[] bytes = new int[run.size()];
     for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = keys.get(i).length + values.get(i).length + Page.Leaf.ELEMENT_BYTES;
+      bytes[i] = run.bytesOf(i, i + 1);
     }
     List<PageRef> pages = new ArrayList<>();
     int from = 0;
     for (int to : ends(bytes)) {
-      pages.add(leaf(keys.subList(from, to), values.subList(from, to)));
+      pages.add(leaf(run.slice(from, to).trimmed()));
       from = to;
     }
     return pages;
   }
 
-  private PageRef leaf(List<byte[]> keys, List<byte[]> values) {
-    Summary summary = Summary.NONE;
-    for (int i = 0; i < keys.size(); i++) {
-      summary = summary.plus(measure.of(keys.get(i), values.get(i)));
-    }
-    Leaf leaf = new Leaf(keys.toArray(new byte[0][]), values.toArray(new byte[0][]));
-    return held(keys.isEmpty() ? new byte[0] : keys.get(0), summary, leaf);
+  private PageRef leaf(ElementRun run) {
+    byte[] firstKey = run.size() == 0 ? new byte[0] : run.key(0);
+    return held(firstKey, measure.of(run, 0, run.size()), new Leaf(run));
   }
 
   private List<PageRef> innerPages(List<PageRef> children, boolean overLeaves) {
@@ -263,7 +275,10 @@ final class TreeEditor {
 
   /** Where to cut entries into pages that are about equally large, and not too large. */
   private static List<Integer> ends(int[] bytes) {
-    long total = Arrays.stream(bytes).asLongStream().sum();
+    long total = 0;
+    for (int each : bytes) {
+      total += each;
+    }
     int pages =
         (int)
             Math.max(

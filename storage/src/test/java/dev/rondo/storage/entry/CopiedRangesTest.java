@@ -2,12 +2,16 @@ package dev.rondo.storage.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.tree.PageTree;
+import dev.rondo.storage.tree.Edit;
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.version.Dot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CopiedRangesTest {
 
@@ -15,8 +19,8 @@ class CopiedRangesTest {
   private static final byte[] EMPTY = {};
 
   /** An element with a sibling for each time, whose value is that time. */
-  private static PageTree.Element element(byte[] key, int... times) {
-    return new PageTree.Element(
+  private static Edit element(byte[] key, int... times) {
+    return Edit.of(
         key,
         StoredElement.encode(
             SingleElement.ofSiblings(
@@ -24,14 +28,28 @@ class CopiedRangesTest {
                 Arrays.stream(times).mapToObj(time -> new byte[] {(byte) time}).toList())));
   }
 
-  private static List<SingleElement> copy(DataType type, PageTree.Element... elements) {
+  private static List<SingleElement> copy(DataType type, Edit... elements) {
     ElementRange copy =
         new CopiedRanges(type, DOT)
-            .ofCopy(List.of(new ElementRange(EMPTY, EMPTY, 0, List.of(elements))))
+            .ofCopy(
+                List.of(
+                    new ElementRange(EMPTY, EMPTY, 0, ElementRun.EMPTY.edit(List.of(elements)))))
             .get(0);
-    return Objects.requireNonNull(copy.elements()).stream()
-        .map(stored -> StoredElement.decode(stored.value()))
+    ElementRun run = Objects.requireNonNull(copy.elements());
+    return IntStream.range(0, run.size())
+        .mapToObj(i -> StoredElement.decode(run.value(i)))
         .toList();
+  }
+
+  /** The dot of the second time is as long as the new one, so it is overwritten in place. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 257, 65_537})
+  void everyElementGetsTheNewDot(int time) {
+    List<SingleElement> copies =
+        copy(DataType.SET, element(new byte[] {1}, 258), element(new byte[] {2}, time));
+
+    assertThat(copies).extracting(copy -> copy.dot(0)).containsExactly(DOT, DOT);
+    assertThat(copies).extracting(copy -> (int) copy.value(0)[0]).containsExactly(2, 1);
   }
 
   @Test

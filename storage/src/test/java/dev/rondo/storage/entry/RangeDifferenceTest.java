@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.tree.Edit;
+import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.tree.Summary;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Merging in ranges gives what merging whole entries gives. */
 class RangeDifferenceTest {
@@ -160,14 +163,30 @@ class RangeDifferenceTest {
         .isEqualTo(bytes(concurrent.merge(popped)));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2000, 1 << 20})
+  void copiedSortedSetHasAllRanks(int memoryBytes) {
+    Random random = new Random(memoryBytes);
+    ElementEdits edits = new ElementEdits();
+    IntStream.range(0, 500).forEach(i -> edits.put(key(i), Scores.encode(random.nextInt(100))));
+    Entry original = edited(ABSENT, 1, DataType.SORTED_SET, edits);
+
+    Entry copy =
+        compare(ABSENT, original, new RangeLimits(0, 3, 8, 300, memoryBytes), true).result();
+
+    assertThat(bytes(copy)).isEqualTo(bytes(original));
+    MapElements.Ranked expected = ((MapElements) original.elements()).ranked();
+    MapElements.Ranked ranked = ((MapElements) copy.elements()).ranked();
+    for (int rank = 0; rank < 500; rank++) {
+      assertThat(ranked.key(rank)).isEqualTo(expected.key(rank));
+    }
+  }
+
   @Test
   void treeOfAnEarlierFormatHasTheSameDigest() {
     PageTree tree =
         ((TreeElements) edited(ABSENT, 1, DataType.LIST, putting(0, 4)).elements()).tree();
-    Page leaf =
-        new Page.Leaf(
-            IntStream.range(0, 4).mapToObj(i -> tree.at(i).key()).toArray(byte[][]::new),
-            IntStream.range(0, 4).mapToObj(i -> tree.at(i).value()).toArray(byte[][]::new));
+    Page leaf = new Page.Leaf(tree.range(0, 4, Long.MAX_VALUE));
     byte[] root = HexFormat.of().parseHex("00" + "0000000000000001" + "0404010000a003");
     PageTree earlier =
         PageTree.decodeRoot(ByteBuffer.wrap(root), id -> leaf, new ElementMeasure(DataType.LIST));
@@ -195,7 +214,7 @@ class RangeDifferenceTest {
                     middle,
                     new byte[0],
                     0,
-                    List.of(new PageTree.Element(middle, new byte[] {6})))));
+                    ElementRun.EMPTY.edit(List.of(Edit.of(middle, new byte[] {6}))))));
     assertThat(HexFormat.of().formatHex(bytes))
         .isEqualTo("0102" + "000105" + "000000000000000009" + "010500" + "0101" + "01050106");
     for (int length = 0; length < bytes.length; length++) {

@@ -18,6 +18,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageCodec;
@@ -359,9 +360,9 @@ class LargeCollectionTest {
   /** A cached page must not keep all pages below it in memory, which the cache does not count. */
   @Test
   void cachedPagesHoldNoOthers() {
-    List<PageTree.Edit> edits = new ArrayList<>();
+    List<Edit> edits = new ArrayList<>();
     for (int i = 10_000; i < 12_000; i++) {
-      edits.add(new PageTree.Edit(bytes("e" + i), new byte[100]));
+      edits.add(Edit.of(bytes("e" + i), new byte[100]));
     }
     TreePages pages = store.store.parts().pages();
     List<Long> ids = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -59,26 +60,31 @@ class PageTreeTest {
     return "%06d".formatted(number).getBytes(US_ASCII);
   }
 
-  private static PageTree.Edit put(int number, String value) {
-    return new PageTree.Edit(key(number), value.getBytes(US_ASCII));
+  private static Edit put(int number, String value) {
+    return Edit.of(key(number), value.getBytes(US_ASCII));
+  }
+
+  private static Page leaf(Edit... elements) {
+    return new Page.Leaf(ElementRun.EMPTY.edit(List.of(elements)));
   }
 
   @Test
   void summaryEqualsThatOfAllElementsAfterEachEdit() {
+    Function<byte[], Summary> ofValue =
+        value -> new Summary(1, 1, value[0], value[1], value[1], value.length, 1 + value[0]);
     Measure measure =
-        (key, value) -> new Summary(1, 1, value[0], value[1], value[1], value.length, 1 + value[0]);
+        (run, from, to) ->
+            IntStream.range(from, to)
+                .mapToObj(run::value)
+                .map(ofValue)
+                .reduce(Summary.NONE, Summary::plus);
     Random random = new Random(1);
     PageTree tree = PageTree.empty(measure);
     for (int step = 0; step < 3000; step++) {
       byte[] value = {(byte) random.nextInt(128), (byte) random.nextInt(128)};
-      tree =
-          tree.edit(
-              List.of(new PageTree.Edit(key(random.nextInt(200)), step % 3 == 2 ? null : value)));
+      tree = tree.edit(List.of(Edit.of(key(random.nextInt(200)), step % 3 == 2 ? null : value)));
       List<Summary> all =
-          IntStream.range(0, tree.size())
-              .mapToObj(tree::at)
-              .map(each -> measure.of(each.key(), each.value()))
-              .toList();
+          IntStream.range(0, tree.size()).mapToObj(tree::valueAt).map(ofValue).toList();
       assertThat(tree.summary()).isEqualTo(all.stream().reduce(Summary.NONE, Summary::plus));
       assertThat(tree.endedBefore(3))
           .containsExactly(
@@ -90,12 +96,12 @@ class PageTreeTest {
 
   @Test
   void keysMayBeLongerThanPages() {
-    List<PageTree.Edit> edits =
+    List<Edit> edits =
         IntStream.range(0, 200)
-            .mapToObj(i -> new PageTree.Edit(Arrays.copyOf(key(i), 5000), key(i)))
+            .mapToObj(i -> Edit.of(Arrays.copyOf(key(i), 5000), key(i)))
             .toList();
     PageTree tree = PageTree.empty(Measure.COUNT).edit(edits);
-    edits.forEach(edit -> assertThat(tree.get(edit.key())).isEqualTo(edit.value()));
+    edits.forEach(edit -> assertThat(tree.get(edit.key())).isEqualTo(edit.valueBytes()));
   }
 
   @Test
@@ -131,7 +137,7 @@ class PageTreeTest {
                   .map(
                       edit ->
                           edit.getValue().isEmpty()
-                              ? new PageTree.Edit(key(edit.getKey()), null)
+                              ? Edit.of(key(edit.getKey()), null)
                               : put(edit.getKey(), edit.getValue()))
                   .toList());
       model.putAll(edits);
@@ -146,11 +152,39 @@ class PageTreeTest {
     }
   }
 
+  @Test
+  void appendedRangesMakeTheSameTree() {
+    Random random = new Random(3);
+    NavigableMap<Integer, String> model = new TreeMap<>();
+    PageTree original = PageTree.empty(Measure.COUNT);
+    // the second edit puts megabytes between the elements of one leaf
+    for (int distance : new int[] {300, 1}) {
+      List<Edit> edits = new ArrayList<>();
+      for (int i = 0; i < 3000; i += distance) {
+        String value = "x".repeat(random.nextInt(i % 500 == 7 ? 600_000 : 200));
+        model.put(i, value);
+        edits.add(put(i, value));
+      }
+      original = original.edit(edits);
+    }
+    PageTree copy = PageTree.empty(Measure.COUNT);
+    PageTree stored = null;
+    while (copy.size() < original.size()) {
+      copy = copy.append(original.range(copy.size(), original.size(), 1 + random.nextInt(50_000)));
+      copy.replace(stored, disk);
+      copy = reopened(copy);
+      stored = copy;
+    }
+    assertSame(copy, model, random);
+    assertThat(copy.summary()).isEqualTo(original.summary());
+    assertThat(reachable(copy)).isEqualTo(disk.pages.size());
+  }
+
   private int reachable(PageTree tree) {
     // storing a copy that shares nothing frees exactly what the tree has
-    List<PageTree.Edit> all = new ArrayList<>();
+    List<Edit> all = new ArrayList<>();
     for (int i = 0; i < tree.size(); i++) {
-      all.add(new PageTree.Edit(tree.at(i).key(), tree.at(i).value()));
+      all.add(Edit.of(tree.keyAt(i), tree.valueAt(i)));
     }
     int[] freed = {0};
     PageTree.empty(Measure.COUNT)
@@ -177,8 +211,8 @@ class PageTreeTest {
     assertThat(tree.size()).isEqualTo(model.size());
     int place = 0;
     for (Map.Entry<Integer, String> each : model.entrySet()) {
-      assertThat(tree.at(place).key()).isEqualTo(key(each.getKey()));
-      assertThat(tree.at(place).value()).isEqualTo(each.getValue().getBytes(US_ASCII));
+      assertThat(tree.keyAt(place)).isEqualTo(key(each.getKey()));
+      assertThat(tree.valueAt(place)).isEqualTo(each.getValue().getBytes(US_ASCII));
       place++;
     }
     for (int i = 0; i < 50; i++) {
@@ -191,7 +225,7 @@ class PageTreeTest {
 
   @Test
   void changeWritesFewPagesInAnyTree() {
-    List<PageTree.Edit> all = new ArrayList<>();
+    List<Edit> all = new ArrayList<>();
     for (int i = 0; i < 200_000; i++) {
       all.add(put(2 * i, "value"));
     }
@@ -212,7 +246,7 @@ class PageTreeTest {
   @Test
   void olderDeltaChangesNothing() {
     PageTree before = PageTree.empty(Measure.COUNT).edit(List.of(put(1, "a"), put(2, "b")));
-    PageTree after = before.edit(List.of(new PageTree.Edit(key(1), null), put(3, "c")));
+    PageTree after = before.edit(List.of(Edit.of(key(1), null), put(3, "c")));
     assertThat(before.size()).isEqualTo(2);
     assertThat(after.size()).isEqualTo(2);
     assertThat(before.get(key(1))).isNotNull();
@@ -221,7 +255,8 @@ class PageTreeTest {
 
   @Test
   void bytesOfALeaf() {
-    Page leaf = new Page.Leaf(new byte[][] {{1, 2}, {3}}, new byte[][] {{}, {9}});
+    Page leaf =
+        leaf(Edit.of(new byte[] {1, 2}, new byte[0]), Edit.of(new byte[] {3}, new byte[] {9}));
     assertThat(PageCodec.encode(leaf)).containsExactly(1, 0, 2, 2, 1, 2, 0, 1, 3, 1, 9);
   }
 
@@ -240,7 +275,7 @@ class PageTreeTest {
 
   @Test
   void refusesBytesThatAreNoPage() {
-    byte[] good = PageCodec.encode(new Page.Leaf(new byte[][] {{1, 2}}, new byte[][] {{3}}));
+    byte[] good = PageCodec.encode(leaf(Edit.of(new byte[] {1, 2}, new byte[] {3})));
     for (int length = 0; length < good.length; length++) {
       byte[] cut = Arrays.copyOf(good, length);
       assertThatThrownBy(() -> PageCodec.decode(cut)).isInstanceOf(StoreException.class);
