@@ -17,7 +17,7 @@ public record RangeLimits(
           256 << 10,
           16,
           2048,
-          512 << 10,
+          480 << 10, // G1 gives an array of 512 KB a region of its own
           Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32));
 
   /** Whether a loaded entry is exchanged in ranges. */

@@ -10,6 +10,11 @@ public final class RangeReader {
   /** Dividing a smaller range would save less than its digests take. */
   private static final int MIN_DIVIDED_BYTES = 2048;
 
+  /**
+   * Elements of a range that is empty in the other copy need no comparison: so many count as one.
+   */
+  private static final int NEW_PER_COMPARED = 4;
+
   private final PageTree tree;
   private final RangeLimits limits;
 
@@ -74,9 +79,10 @@ public final class RangeReader {
     }
 
     private void list(ElementRange asked, int start, int end) {
-      int most = Math.min(end - start, limits.stepElements() - count);
+      int perCounted = asked.digest() == 0 ? NEW_PER_COMPARED : 1;
+      int most = Math.min(end - start, perCounted * (limits.stepElements() - count));
       ElementRun elements = tree.range(start, start + most, limits.stepBytes() - bytes);
-      count += elements.size();
+      count += (elements.size() + perCounted - 1) / perCounted;
       bytes += elements.sizeBytes();
       int next = start + elements.size();
       byte[] to = next < end ? tree.keyAt(next) : asked.to();
