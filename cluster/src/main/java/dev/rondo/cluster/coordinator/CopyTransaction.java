@@ -156,7 +156,7 @@ final class CopyTransaction<T extends @Nullable Object> {
 
   private void run() {
     local.observe(local.nextHybridTime() + CopiedRanges.RESERVED_DOTS);
-    DetachedView view = new DetachedView(local, local.copyingActor(), stored);
+    DetachedView view = new DetachedView(local, local.actors().copying(), stored);
     T result;
     try {
       result = work.run(view);

@@ -52,6 +52,11 @@ final class KeyQueue {
     return ended.get();
   }
 
+  /** Whether a new turn would have to wait. */
+  synchronized boolean isBusy(List<Key> keys) {
+    return keys.stream().anyMatch(lastByKey::containsKey);
+  }
+
   /**
    * Waits for all earlier turns of some keys.
    *

@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * memory.
  *
  * <p>Work that does not run on the own copies, and changes what it has read, waits for its turn, so
- * that it sees the earlier work of that kind. It writes under another name in vector clocks,
- * because it may have missed a write that this node has coordinated.
+ * that it sees the earlier work of that kind. All work that does not run on the own copies writes
+ * under {@linkplain dev.rondo.cluster.replica.Actors other names}, because it may have missed a
+ * write that this node has coordinated.
  */
 final class MultiSlotTransaction<T extends @Nullable Object> {
   /** The extra time for each byte of a large value in memory: a second for 8 MB. */
@@ -82,7 +83,6 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     this.replication = coordinator.replication();
     this.local = local;
     this.keys = keys;
-
     this.consistency = consistency;
     this.work = work;
     this.readOnly = readOnly;
@@ -157,7 +157,11 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   }
 
   private long deadline() {
-    return deadlineNanos + Math.min(MAX_MORE_NANOS, weightBytes() * NANOS_PER_BYTE);
+    return deadlineNanos + moreNanos();
+  }
+
+  private long moreNanos() {
+    return Math.min(MAX_MORE_NANOS, weightBytes() * NANOS_PER_BYTE);
   }
 
   private void runSoon() {
@@ -174,7 +178,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       view = new View(mayRunHere);
       result = work.run(view);
     } catch (NeedsTurn needed) {
-      coordinator.detachedWrites().join(keys, Completions.then(done, this::runInTurn));
+      awaitTurn();
       return;
     } catch (NeedsElements needed) {
       if (!mayRunHere) {
@@ -195,6 +199,14 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       view.written().forEach((key, entry) -> rows.put(key, EncodedEntry.whole(entry, local)));
       write(rows, false, Completions.map(view.notifying(done), written -> result));
     }
+  }
+
+  private void awaitTurn() {
+    if (coordinator.detachedWrites().isBusy(keys)) {
+      // they are read again anyway, and thousands may wait with a large value each
+      stored.replaceAll((key, entry) -> entry == null ? null : entry.unloaded());
+    }
+    coordinator.detachedWrites().join(keys, Completions.then(done, this::runInTurn));
   }
 
   private void runInTurn(KeyQueue.Turn granted) {
@@ -259,7 +271,9 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   private void write(
       Map<Key, EncodedEntry> rows, boolean areStoredHere, Completion<Boolean> written) {
-    replication.writeAll(rows, stored, areStoredHere, consistency.write(), deadline(), written);
+    // a move that has used up its time in the queue would write its first key and not its second
+    long deadline = turn.get() == null ? deadline() : coordinator.deadline() + moreNanos();
+    replication.writeAll(rows, stored, areStoredHere, consistency.write(), deadline, written);
   }
 
   /** Ends a run of the work that cannot use the elements of a key in memory. */
@@ -290,7 +304,10 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     private final Set<Key> wereRead = new HashSet<>();
 
     View(boolean mayRunHere) {
-      super(local, turn.get() == null ? local.store().actor() : local.detachedActor(), stored);
+      super(
+          local,
+          turn.get() == null ? local.actors().replacing() : local.actors().editing(),
+          stored);
       this.mayRunHere = mayRunHere;
     }
 

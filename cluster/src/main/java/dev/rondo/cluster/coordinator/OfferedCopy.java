@@ -46,7 +46,7 @@ final class OfferedCopy implements CopyOffer.RangeReading {
   OfferedCopy(Replica local, CopyOffer.RangeReading original, Entry version) {
     this.local = local;
     this.original = original;
-    long actor = local.copyingActor();
+    long actor = local.actors().copying();
     this.ranges =
         new CopiedRanges(
             version.type(),

@@ -231,5 +231,4 @@ public final class BusListener implements AutoCloseable {
   int openConnections() {
     return connections.size();
   }
-
 }

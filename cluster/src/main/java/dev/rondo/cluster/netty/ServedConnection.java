@@ -1,6 +1,5 @@
 package dev.rondo.cluster.netty;
 
-import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Lateness;
@@ -182,14 +181,13 @@ final class ServedConnection implements Wire.Owner {
 
   @Override
   public void closed(long unsentBytes) {
-        // No sign of a failure: the other node also closes its connections when it suspects this one.
+    // No sign of a failure: the other node also closes its connections when it suspects this one.
     // If this node suspected it for that, the suspicions would spread and never end.
     whenClosed.accept(this);
-
   }
 
   /** Sends what can be sent and closes. On any thread. */
   void end() {
-        runOnLoop(wire::closeWhenSent);
+    runOnLoop(wire::closeWhenSent);
   }
 }

@@ -14,7 +14,6 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -560,18 +559,9 @@ public final class Replica implements Keyspace {
     return versioned;
   }
 
-  /**
-   * The name in vector clocks under which this node copies large collections. A copy is stored long
-   * after it got its version, or only on other nodes. A write of this node meanwhile must not count
-   * as having seen it.
-   */
-  public long copyingActor() {
-    return SplitMix.mix(versioning.actor()) | 1;
-  }
-
-  /** As {@link #copyingActor}, for changes of entries that were read from other replicas. */
-  public long detachedActor() {
-    return SplitMix.mix(copyingActor()) | 1;
+  /** This node's names in vector clocks. */
+  public Actors actors() {
+    return new Actors(versioning.actor());
   }
 
   /** A recorder for the events of a transaction; null when no listener wants events. */

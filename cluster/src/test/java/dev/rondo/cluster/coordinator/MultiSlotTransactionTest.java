@@ -7,6 +7,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
@@ -15,6 +16,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -156,5 +158,36 @@ class MultiSlotTransactionTest {
     add("one").forEach(write -> peers.answerWrite(write, Message.Status.FAILED));
 
     assertThat(add("other")).isNotEmpty();
+  }
+
+  @Test
+  void changeThatWaitedLongHasTimeToWrite() {
+    List<Sent> first = add("one");
+    assertThat(add("other")).isEmpty();
+    peers.pass(1900);
+    first.forEach(write -> peers.answerWrite(write, Message.Status.OK));
+    peers.takeSent().forEach(read -> peers.answerRead(read, null));
+    peers.pass(300);
+    peers.takeSent().forEach(write -> peers.answerWrite(write, Message.Status.OK));
+    assertThat(answers).containsExactly("one", "other");
+  }
+
+  @Test
+  void replacementIsConcurrentWithALaterWriteToTheOwnCopy() {
+    coordinator.transact(
+        List.of(OLD_NAME, NEW_NAME),
+        Consistency.QUORUM,
+        view ->
+            view.update(
+                NEW_NAME,
+                Update.ofVersion((current, now) -> Change.putString("stored", new byte[1]))),
+        Completions.<String>of(answers::add, cause -> answers.add(cause.toString())));
+    peers.takeSent().forEach(read -> peers.answerRead(read, null));
+    VectorClock replacement = entryOf(peers.takeSent()).clock();
+
+    VectorClock later =
+        VectorClock.EMPTY.advance(peers.replica.actors().own(), replacement.latest() + 1);
+
+    assertThat(later.compare(replacement)).isEqualTo(VectorClock.Order.CONCURRENT);
   }
 }

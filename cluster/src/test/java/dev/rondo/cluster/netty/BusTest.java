@@ -338,7 +338,7 @@ final class BusTest {
     assertThat(one.disconnected).isEmpty();
   }
 
-    /** Otherwise a suspect would suspect its accusers and reset their connections, without end. */
+  /** Otherwise a suspect would suspect its accusers and reset their connections, without end. */
   @Test
   void resetDoesNotLookLikeAFailureToTheOtherNode() {
     TestNode one = start(node(1));
