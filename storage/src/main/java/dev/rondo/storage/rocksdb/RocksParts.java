@@ -85,7 +85,7 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     databases = new PhysicalDatabases(MetaRows.readDatabases(files, settings.databases()));
     unreadable = new UnreadableRows(databases, new QuarantineFile(directory.path(), clock));
     long opens = prepare();
-    pages = new TreePages(files, unreadable, pageCache, opens);
+    pages = new TreePages(files, unreadable, pageCache, opens, this::lookUps);
     lookup = new RowLookup(cache, changed, files, locks, databases, pages, unreadable);
     long logEnd = LogReplay.run(directory.log(), this);
     databases.use(databases.current().resized(settings.databases()));
@@ -245,6 +245,11 @@ final class RocksParts implements CommitQueue.Outcomes, AutoCloseable {
     cache.resize(limits.cacheBytes(changed));
     long unusedBytes = limits.rowBytes() - changed.uncachedBytes() - cache.weightBytes();
     pageCache.resize(minPageBytes + Math.max(0, unusedBytes));
+  }
+
+  /** How often a row was looked up. */
+  long lookUps() {
+    return lookup.hits() + lookup.misses();
   }
 
   /** Forces the log to disk, unless the disk has failed. */

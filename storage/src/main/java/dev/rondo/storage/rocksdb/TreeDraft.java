@@ -35,7 +35,8 @@ final class TreeDraft implements Draft {
     this.physical = parts.databases().physical(key);
     this.collection = parts.pages().newCollection();
     this.pages = parts.pages().now(physical, collection);
-    this.batch = new TableBatch(parts.files(), parts.pages(), new BulkYield()::countPage);
+    this.batch =
+        new TableBatch(parts.files(), parts.pages(), new BulkYield(parts::lookUps)::countPage);
   }
 
   static TreeDraft begin(RocksParts parts, Key key) {

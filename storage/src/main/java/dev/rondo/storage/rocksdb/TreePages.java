@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
@@ -41,17 +42,25 @@ final class TreePages {
   private final RocksFiles files;
   private final UnreadableRows unreadable;
   private final PageCache cache;
+  private final LongSupplier requests;
   private final AtomicLong lastId;
   private final Map<Long, TreeDraft> drafts = new ConcurrentHashMap<>();
 
   /**
    * @param opens how often the store was opened, this time included
+   * @param requests counts the look-ups of rows
    */
-  TreePages(RocksFiles files, UnreadableRows unreadable, PageCache cache, long opens) {
+  TreePages(
+      RocksFiles files,
+      UnreadableRows unreadable,
+      PageCache cache,
+      long opens,
+      LongSupplier requests) {
     this.files = files;
     this.unreadable = unreadable;
     this.lastId = new AtomicLong(opens << COUNTER_BITS);
     this.cache = cache;
+    this.requests = requests;
   }
 
   /** A page is about to be written to the table; returns its id. */
@@ -187,7 +196,7 @@ final class TreePages {
   private final class Pinned implements StoreTransaction.Held, PageSource {
     private final AtomicInteger users = new AtomicInteger(1);
     private final AtomicBoolean isClosed = new AtomicBoolean();
-    private final BulkYield bulk = new BulkYield();
+    private final BulkYield bulk = new BulkYield(requests);
     private final Snapshot snapshot;
     private final ReadOptions asOfThen;
     private final Source source;
