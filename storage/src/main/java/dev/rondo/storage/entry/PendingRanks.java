@@ -16,18 +16,20 @@ final class PendingRanks {
   /** The memory of a key besides its bytes. */
   private static final int KEY_BYTES = 24;
 
-  private final long maxBatchBytes;
+  private final long maxBytes;
   private final List<byte[]> collected = new ArrayList<>();
   private final Deque<byte[]> sorted = new ArrayDeque<>();
-  private long collectedBytes;
 
-  PendingRanks(long maxBatchBytes) {
-    this.maxBatchBytes = maxBatchBytes;
+  /** Of both. */
+  private long bytes;
+
+  PendingRanks(long maxBytes) {
+    this.maxBytes = maxBytes;
   }
 
   void add(byte[] key) {
     collected.add(key);
-    collectedBytes += KEY_BYTES + key.length;
+    bytes += KEY_BYTES + key.length;
   }
 
   /**
@@ -36,7 +38,7 @@ final class PendingRanks {
    * @param isEnd whether all keys were added
    */
   boolean isDue(boolean isEnd) {
-    return isEnd ? !collected.isEmpty() || !sorted.isEmpty() : collectedBytes > maxBatchBytes;
+    return bytes > (isEnd ? 0 : maxBytes);
   }
 
   /** The next keys of the sorted batch; none while a batch is only being collected. */
@@ -45,10 +47,10 @@ final class PendingRanks {
       collected.sort(Arrays::compareUnsigned);
       sorted.addAll(collected);
       collected.clear();
-      collectedBytes = 0;
     }
     List<Edit> edits = new ArrayList<>();
     while (edits.size() < most && !sorted.isEmpty()) {
+      bytes -= KEY_BYTES + sorted.element().length;
       edits.add(Edit.of(sorted.remove(), TreeElements.NO_VALUE));
     }
     return edits;

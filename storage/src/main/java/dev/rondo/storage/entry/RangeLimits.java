@@ -5,7 +5,7 @@ package dev.rondo.storage.entry;
  *
  * @param largeBytes lighter collections are sent whole
  * @param fanout into how many parts a range that differs is divided; at least 2
- * @param stepElements about the most elements or digests in one step
+ * @param stepElements about the most elements or digests that one step compares
  * @param stepBytes about the most bytes in one step
  * @param memoryBytes a larger difference is collected on the disk
  */

@@ -31,6 +31,7 @@ public final class ElementRun {
    * @throws dev.rondo.storage.StoreException CORRUPT if the bytes are malformed
    * @throws java.nio.BufferUnderflowException if they end early
    */
+  @SuppressWarnings("ByteBufferBackingArray")
   public static ElementRun decode(ByteBuffer from) {
     int[] offsets = new int[2 * Varint.readCount(from, MIN_ELEMENT_BYTES) + 1];
     offsets[0] = from.position();
@@ -97,6 +98,18 @@ public final class ElementRun {
   /** Compares the i-th key with another, as unsigned bytes. */
   int compare(int i, byte[] key) {
     return Arrays.compareUnsigned(bytes, keyStart(i), keyEnd(i), key, 0, key.length);
+  }
+
+  /** Whether the keys are in order, which {@link #decode} does not check. */
+  boolean isAscending() {
+    for (int i = 1; i < size(); i++) {
+      if (Arrays.compareUnsigned(
+              bytes, keyStart(i - 1), keyEnd(i - 1), bytes, keyStart(i), keyEnd(i))
+          >= 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   // Reading without copies.

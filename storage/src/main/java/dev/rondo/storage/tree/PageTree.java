@@ -1,5 +1,6 @@
 package dev.rondo.storage.tree;
 
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.nio.ByteBuffer;
@@ -147,18 +148,21 @@ public final class PageTree {
   /**
    * The elements from one place to another, which is not included.
    *
-   * @param enoughBytes the result ends earlier, with the leaf in which it reaches this size
+   * @param maxBytes the result ends before a further leaf that would exceed this
    */
-  public ElementRun range(int from, int to, long enoughBytes) {
+  public ElementRun range(int from, int to, long maxBytes) {
     List<ElementRun> parts = new ArrayList<>();
     long bytes = 0;
-    for (int place = from; place < to && bytes < enoughBytes; ) {
+    for (int place = from; place < to; ) {
       Spot spot = spotAt(place);
       ElementRun part =
           spot.leaf().slice(place - spot.from(), Math.min(spot.leaf().size(), to - spot.from()));
+      bytes += part.sizeBytes();
+      if (bytes > maxBytes && !parts.isEmpty()) {
+        break;
+      }
       parts.add(part);
       place += part.size();
-      bytes += part.sizeBytes();
     }
     return parts.size() == 1 ? parts.get(0).trimmed() : ElementRun.concat(parts);
   }
@@ -233,9 +237,19 @@ public final class PageTree {
     return edits.isEmpty() ? this : changed(editor -> editor.edit(root, edits));
   }
 
-  /** The tree with more elements, whose keys are above all of its own. Far cheaper than edits. */
+  /**
+   * The tree with more elements at its end. Far cheaper than edits.
+   *
+   * @throws StoreException CORRUPT unless their keys ascend, and are above all keys of the tree
+   */
   public PageTree append(ElementRun run) {
-    return run.size() == 0 ? this : changed(editor -> editor.append(root, run));
+    if (run.size() == 0) {
+      return this;
+    }
+    if (!run.isAscending() || indexOf(run.key(0)) != -size() - 1) {
+      throw StoreException.corrupt("elements are out of order");
+    }
+    return changed(editor -> editor.append(root, run));
   }
 
   private PageTree changed(Function<TreeEditor, PageRef> change) {

@@ -4,6 +4,7 @@ import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -84,19 +85,44 @@ final class TreeEditor {
     if (page instanceof Inner inner) {
       return editedInner(ref, inner, edits);
     }
+    ElementRun elements = ((Leaf) page).elements();
+    int found =
+        isHuge(ref)
+            ? Collections.binarySearch(edits, Edit.of(elements.key(0), null), Edit.BY_KEY)
+            : 0;
+    if (found < 0) {
+      return around(ref, edits, -found - 1);
+    }
     drop(ref);
-    return editedLeaf(ref.summary(), ((Leaf) page).elements(), edits);
+    return editedLeaf(ref.summary(), elements, edits);
+  }
+
+  /** Whether a leaf is one element that is too large to copy it whenever its neighbours change. */
+  private static boolean isHuge(PageRef leaf) {
+    return leaf.summary().count() == 1 && leaf.summary().bytes() > MAX_EDIT_BYTES;
+  }
+
+  /** An unchanged leaf, with new leaves for the edits before and after it. */
+  private List<PageRef> around(PageRef leaf, List<Edit> edits, int before) {
+    List<PageRef> pages = editedLeaves(ElementRun.EMPTY, edits.subList(0, before));
+    pages.add(leaf);
+    pages.addAll(editedLeaves(ElementRun.EMPTY, edits.subList(before, edits.size())));
+    return pages;
   }
 
   private List<PageRef> appended(PageRef ref, ElementRun run) {
     Page page = ref.page(source);
-    drop(ref);
     if (page instanceof Inner inner) {
+      drop(ref);
       List<PageRef> children = new ArrayList<>(Arrays.asList(inner.children()));
       children.addAll(appended(children.remove(children.size() - 1), run));
       return innerPages(children, inner.overLeaves());
     }
-    return leaves(ElementRun.concat(List.of(((Leaf) page).elements(), run)));
+    List<PageRef> pages = leaves(run);
+    if (ref.summary().count() > 0) {
+      pages.add(0, ref);
+    }
+    return joined(pages, true);
   }
 
   private List<PageRef> editedLeaf(Summary summary, ElementRun before, List<Edit> edits) {
@@ -216,6 +242,9 @@ final class TreeEditor {
   }
 
   private List<PageRef> joinedLeaves(PageRef one, PageRef other) {
+    if (isHuge(one) || isHuge(other)) {
+      return List.of(one, other);
+    }
     Leaf left = (Leaf) one.page(source);
     Leaf right = (Leaf) other.page(source);
     drop(one);
@@ -236,7 +265,7 @@ final class TreeEditor {
   private List<PageRef> leaves(ElementRun run) {
     int[] bytes = new int[run.size()];
     for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = run.bytesOf(i, i + 1);
+      bytes[i] = Math.min(MAX_BYTES, run.bytesOf(i, i + 1));
     }
     List<PageRef> pages = new ArrayList<>();
     int from = 0;
@@ -273,7 +302,10 @@ final class TreeEditor {
     return pages;
   }
 
-  /** Where to cut entries into pages that are about equally large, and not too large. */
+  /**
+   * Where to cut entries into pages that are about equally large, and not too large. An entry that
+   * fills a page is alone in it.
+   */
   private static List<Integer> ends(int[] bytes) {
     long total = 0;
     for (int each : bytes) {
@@ -287,12 +319,16 @@ final class TreeEditor {
     List<Integer> ends = new ArrayList<>();
     long passed = 0;
     int begin = 0;
+    int pageBytes = 0;
     for (int i = 0; i < bytes.length; i++) {
       passed += bytes[i];
-      boolean reached = passed * pages >= total * (ends.size() + 1) || i + 1 - begin == MAX_ENTRIES;
-      if (reached || i + 1 == bytes.length) {
+      pageBytes += bytes[i];
+      boolean hasItsShare = passed * pages >= total * (ends.size() + 1);
+      boolean isFull = i + 1 - begin == MAX_ENTRIES || pageBytes >= MAX_BYTES;
+      if (hasItsShare || isFull || i + 1 == bytes.length || bytes[i + 1] == MAX_BYTES) {
         ends.add(i + 1);
         begin = i + 1;
+        pageBytes = 0;
       }
     }
     return ends;

@@ -180,6 +180,33 @@ class PageTreeTest {
     assertThat(reachable(copy)).isEqualTo(disk.pages.size());
   }
 
+  @Test
+  void hugeElementIsNotWrittenAgainWithItsNeighbours() {
+    List<Edit> edits = new ArrayList<>(List.of(put(10, "x".repeat(4 << 20))));
+    IntStream.range(100, 1100).forEach(i -> edits.add(put(i, "small")));
+    PageTree tree = PageTree.empty(Measure.COUNT).append(ElementRun.EMPTY.edit(edits));
+    tree.replace(null, disk);
+    assertThat(disk.stored).isLessThan(50);
+    long lastId = disk.lastId;
+
+    PageTree edited = reopened(tree).edit(List.of(put(9, "before"), put(11, "after")));
+    edited.replace(reopened(tree), disk);
+
+    disk.pages.forEach((id, page) -> assertThat(id <= lastId || page.length < 5000).isTrue());
+    assertThat(List.of(edited.keyAt(0), edited.keyAt(1), edited.keyAt(2)))
+        .containsExactly(key(9), key(10), key(11));
+    assertThat(reachable(edited)).isEqualTo(disk.pages.size());
+  }
+
+  @Test
+  void appendRefusesKeysOutOfOrder() {
+    PageTree tree = PageTree.empty(Measure.COUNT).edit(List.of(put(2, "v")));
+    for (List<Edit> edits : List.of(List.of(put(2, "v")), List.of(put(4, "v"), put(3, "v")))) {
+      assertThatThrownBy(() -> tree.append(ElementRun.EMPTY.edit(edits)))
+          .hasMessageContaining("out of order");
+    }
+  }
+
   private int reachable(PageTree tree) {
     // storing a copy that shares nothing frees exactly what the tree has
     List<Edit> all = new ArrayList<>();
