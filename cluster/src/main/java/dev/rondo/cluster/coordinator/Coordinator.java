@@ -275,7 +275,7 @@ public final class Coordinator implements Keyspace {
       Completion<T> done) {
     new MultiSlotTransaction<>(
             this,
-            local,
+            client,
             keys,
             atLeastMajorities(consistency),
             work,

@@ -296,7 +296,11 @@ final class CoordinatorTakeover {
               if (stored == null) {
                 next.run();
               } else {
-                local.merges().merge(key, stored, Completions.then(done, changed -> next.run()));
+                client.mergeHere(
+                    key,
+                    stored,
+                    request.deadlineNanos(),
+                    Completions.then(done, changed -> next.run()));
               }
             }));
   }

@@ -81,12 +81,7 @@ final class LargeRead {
             Completions.then(answer, repaired -> local.store().execute(() -> true, answer)));
     for (NodeId node : stale) {
       client.writeOwn(
-          node,
-          key,
-          null,
-          Message.Write.NO_CLIENT,
-          deadlineNanos,
-          RowWriter.Outcome.of(client.until(deadlineNanos, all)));
+          node, key, null, Message.Write.NO_CLIENT, deadlineNanos, RowWriter.Outcome.of(all));
     }
   }
 

@@ -50,6 +50,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
 
   private final Coordinator coordinator;
   private final Replication replication;
+  private final ReplicaClient client;
   private final Replica local;
   private final List<Key> keys;
   private final Consistency consistency;
@@ -72,7 +73,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
    */
   MultiSlotTransaction(
       Coordinator coordinator,
-      Replica local,
+      ReplicaClient client,
       List<Key> keys,
       Consistency consistency,
       Transaction<T> work,
@@ -81,7 +82,8 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       Completion<T> done) {
     this.coordinator = coordinator;
     this.replication = coordinator.replication();
-    this.local = local;
+    this.client = client;
+    this.local = client.local();
     this.keys = keys;
     this.consistency = consistency;
     this.work = work;
@@ -234,7 +236,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
       if (read == null) {
         all.success(true);
       } else if (read.isLoaded()) {
-        local.merges().merge(key, read, all);
+        client.mergeHere(key, read, deadline(), all);
       } else {
         requireSeen(key, read.clock(), all);
       }

@@ -20,7 +20,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +31,8 @@ final class ReplicaClient implements RowWriter {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
-  private final SharedWrites shared = new SharedWrites();
-  private final SharedWrites fetches = new SharedWrites();
+  private final SharedWrites shared;
+  private final SharedWrites fetches;
   private final MissedChanges missed;
 
   ReplicaClient(ClusterState state, Replica local, Requests requests) {
@@ -41,6 +40,8 @@ final class ReplicaClient implements RowWriter {
     this.state = state;
     this.local = local;
     this.requests = requests;
+    this.shared = new SharedWrites(requests);
+    this.fetches = new SharedWrites(requests);
   }
 
   Replica local() {
@@ -185,12 +186,18 @@ final class ReplicaClient implements RowWriter {
       local.runBySize(
           entry.bytes().length,
           () ->
-              local
-                  .merges()
-                  .merge(
-                      key, entry.entry(), Completions.map(writtenHere(outcome), changed -> true)),
+              mergeHere(
+                  key,
+                  entry.entry(),
+                  deadlineNanos,
+                  Completions.map(writtenHere(outcome), changed -> true)),
           cause -> outcome.failed());
     }
+  }
+
+  /** Merges an entry into this node's copy; a merge that misses the deadline continues. */
+  void mergeHere(Key key, Entry entry, long deadlineNanos, Completion<Boolean> done) {
+    local.merges().merge(key, entry, merged -> until(deadlineNanos, merged), done);
   }
 
   /**
@@ -208,10 +215,19 @@ final class ReplicaClient implements RowWriter {
     if (hintFor != null) {
       writeWhole(node, key, hintFor, lease, deadlineNanos, outcome);
     } else if (local.recent().has(key)) {
-      shared.write(node, key, end -> writeMissed(node, key, lease, deadlineNanos, end), outcome);
+      shared.write(
+          node,
+          key,
+          deadlineNanos,
+          end -> writeMissed(node, key, lease, deadlineNanos, end),
+          outcome);
     } else {
       shared.write(
-          node, key, end -> writeWhole(node, key, null, lease, deadlineNanos, end), outcome);
+          node,
+          key,
+          deadlineNanos,
+          end -> writeWhole(node, key, null, lease, deadlineNanos, end),
+          outcome);
     }
   }
 
@@ -251,20 +267,18 @@ final class ReplicaClient implements RowWriter {
     fetches.write(
         node,
         key,
+        deadlineNanos,
         end ->
             fetchNow(
                 node,
                 key,
                 deadlineNanos,
                 Completions.of(merged -> end.written(), cause -> end.failed())),
-        Outcome.of(until(deadlineNanos, done)));
+        Outcome.of(done));
   }
 
-  /**
-   * A completion that fails at a deadline: a request may share work with others, which have more
-   * time.
-   */
-  Completion<Boolean> until(long deadlineNanos, Completion<Boolean> done) {
+  /** A completion that fails at a deadline, even if its work continues. */
+  private Completion<Boolean> until(long deadlineNanos, Completion<Boolean> done) {
     AtomicBoolean ended = new AtomicBoolean();
     Completion<Boolean> once =
         new Completion<>() {
@@ -282,8 +296,7 @@ final class ReplicaClient implements RowWriter {
             }
           }
         };
-    long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - requests.deadlineIn(0));
-    requests.later(leftMillis, () -> once.failure(unavailable()));
+    requests.at(deadlineNanos, () -> once.failure(unavailable()));
     return once;
   }
 

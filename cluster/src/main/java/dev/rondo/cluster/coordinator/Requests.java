@@ -299,7 +299,12 @@ public final class Requests {
    * of open requests, whose number is limited.
    */
   void later(long delayMillis, Runnable task) {
-    delayed.add(new Delayed(deadlineIn(delayMillis), task));
+    at(deadlineIn(delayMillis), task);
+  }
+
+  /** As {@link #later}, at a deadline. */
+  void at(long dueNanos, Runnable task) {
+    delayed.add(new Delayed(dueNanos, task));
   }
 
   private record Delayed(long dueNanos, Runnable task) {}

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +19,41 @@ import org.jspecify.annotations.Nullable;
 final class SharedWrites {
   private final Map<Target, Waiting> underWay = new ConcurrentHashMap<>();
 
+  private final Requests requests;
+
+  SharedWrites(Requests requests) {
+    this.requests = requests;
+  }
+
+  /** An outcome that the transfer or the deadline ends, whichever comes first. */
+  private record Waiter(AtomicReference<@Nullable Outcome> open) {
+    void end(Consumer<Outcome> result) {
+      Outcome outcome = open.getAndSet(null);
+      if (outcome != null) {
+        result.accept(outcome);
+      }
+    }
+  }
+
   private record Target(NodeId node, Key key) {}
 
   /** The writes that need a transfer which begins later than the present one. */
   private static final class Waiting {
-    List<Outcome> outcomes = new ArrayList<>();
+    List<Waiter> waiters = new ArrayList<>();
     @Nullable Consumer<Outcome> transfer;
   }
 
   /**
    * Transfers the entry, or waits for another transfer that begins after this call.
    *
+   * @param deadlineNanos the outcome fails then; the transfer may have the later deadline of
+   *     another write
    * @param transfer sends the present entry
    */
-  void write(NodeId node, Key key, Consumer<Outcome> transfer, Outcome outcome) {
+  void write(
+      NodeId node, Key key, long deadlineNanos, Consumer<Outcome> transfer, Outcome outcome) {
+    Waiter waiter = new Waiter(new AtomicReference<>(outcome));
+    requests.at(deadlineNanos, () -> waiter.end(Outcome::failed));
     Target target = new Target(node, key);
     boolean[] isFirst = {false};
     underWay.compute(
@@ -41,12 +63,12 @@ final class SharedWrites {
             isFirst[0] = true;
             return new Waiting();
           }
-          waiting.outcomes.add(outcome);
+          waiting.waiters.add(waiter);
           waiting.transfer = transfer;
           return waiting;
         });
     if (isFirst[0]) {
-      transfer.accept(new Shared(target, List.of(outcome)));
+      transfer.accept(new Shared(target, List.of(waiter)));
     }
   }
 
@@ -55,23 +77,23 @@ final class SharedWrites {
     underWay.computeIfPresent(
         target,
         (same, waiting) -> {
-          next.outcomes = waiting.outcomes;
+          next.waiters = waiting.waiters;
           next.transfer = waiting.transfer;
-          return waiting.outcomes.isEmpty() ? null : new Waiting();
+          return waiting.waiters.isEmpty() ? null : new Waiting();
         });
     if (next.transfer != null) {
-      next.transfer.accept(new Shared(target, next.outcomes));
+      next.transfer.accept(new Shared(target, next.waiters));
     }
   }
 
   /** The outcome of a transfer for all writes that need it. */
   private final class Shared implements Outcome {
     private final Target target;
-    private final List<Outcome> outcomes;
+    private final List<Waiter> waiters;
 
-    Shared(Target target, List<Outcome> outcomes) {
+    Shared(Target target, List<Waiter> waiters) {
       this.target = target;
-      this.outcomes = outcomes;
+      this.waiters = waiters;
     }
 
     @Override
@@ -96,7 +118,7 @@ final class SharedWrites {
 
     private void end(Consumer<Outcome> result) {
       ended(target);
-      outcomes.forEach(result);
+      waiters.forEach(waiter -> waiter.end(result));
     }
   }
 }

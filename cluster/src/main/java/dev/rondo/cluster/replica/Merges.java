@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Merges what other replicas have written into this node's copies. Thread-safe. */
 public final class Merges {
@@ -101,6 +102,20 @@ public final class Merges {
   }
 
   /**
+   * As {@link #merge(Key, Entry, Completion)}, for a request with a deadline.
+   *
+   * @param withDeadline wraps {@code done} if the merge needs ranges, and so may wait for a
+   *     transfer
+   */
+  public void merge(
+      Key key,
+      Entry incoming,
+      UnaryOperator<Completion<Boolean>> withDeadline,
+      Completion<Boolean> done) {
+    mergeEntry(key, incoming, EntryMerge.UNKNOWN, false, withDeadline, done);
+  }
+
+  /**
    * As {@link #merge(Key, Entry, Completion)}, for an entry that was found to be live by comparing
    * replicas, although it may be older than the event up to which its slot is settled.
    *
@@ -108,12 +123,17 @@ public final class Merges {
    *     dev.rondo.storage.store.MerkleStore#settledUpTo(int)}
    */
   public void mergeLive(Key key, Entry incoming, long settledUpTo, Completion<Boolean> done) {
-    replica.observe(incoming.latestHybridTime());
-    mergeEntry(key, incoming, settledUpTo, false, done);
+    mergeEntry(key, incoming, settledUpTo, false, UnaryOperator.identity(), done);
   }
 
   private void mergeEntry(
-      Key key, Entry incoming, long settledUpTo, boolean needsElements, Completion<Boolean> done) {
+      Key key,
+      Entry incoming,
+      long settledUpTo,
+      boolean needsElements,
+      UnaryOperator<Completion<Boolean>> withDeadline,
+      Completion<Boolean> done) {
+    replica.observe(incoming.latestHybridTime());
     write(
         key,
         new EntryMerge(
@@ -123,9 +143,15 @@ public final class Merges {
             result -> {
               switch (result) {
                 case CHANGED, UNCHANGED -> done.success(EntryMerge.changed(result));
-                case NEEDS_ELEMENTS -> mergeEntry(key, incoming, settledUpTo, true, done);
+                case NEEDS_ELEMENTS ->
+                    mergeEntry(key, incoming, settledUpTo, true, withDeadline, done);
                 case NEEDS_RANGES ->
-                    mergeRanges(key, RangeSource.of(incoming), incoming.clock(), settledUpTo, done);
+                    mergeRanges(
+                        key,
+                        RangeSource.of(incoming),
+                        incoming.clock(),
+                        settledUpTo,
+                        withDeadline.apply(done));
               }
             }));
   }
