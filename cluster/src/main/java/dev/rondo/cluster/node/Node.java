@@ -89,7 +89,7 @@ public final class Node implements Inbox {
   private final RingKeeper keeper;
   private final MemberLifecycle lifecycle;
   private final NodeRemoval forgetting;
-  private final Plans plans;
+  private final RingAdmin admin;
   private final PlanDriver driver;
   private final SlotReceiver receiver;
   private final SlotSender sender;
@@ -238,7 +238,7 @@ public final class Node implements Inbox {
             state, local, requests, hints, receiver::writtenEarly, leases, unconfirmed);
     this.ranges = new RangeService(local, world.nanoClock());
     this.sender = new SlotSender(world.store(), local);
-    this.plans = new Plans(self, rings);
+    Plans plans = new Plans(self, rings);
     this.driver =
         new PlanDriver(
             self,
@@ -261,6 +261,7 @@ public final class Node implements Inbox {
             world.transport(),
             settings.foundingDelayMillis() * NANOS_PER_MILLI);
     this.forgetting = new NodeRemoval(membership, rings, keeper, world.hints());
+    this.admin = new RingAdmin(membership, rings, plans, forgetting);
     this.repair =
         new AntiEntropy(
             state,
@@ -549,58 +550,9 @@ public final class Node implements Inbox {
 
   // Used by the server module.
 
-  /** Removes a node that is gone for good, at an operator's command. */
-  public ForgetResult forget(NodeId node) {
-    return forgetting.forget(node);
-  }
-
-  /**
-   * Starts to take a node out of the ring: its data move to the others first.
-   *
-   * @throws PlanRefusedException when that is not possible now
-   */
-  public void leave(NodeId node) {
-    plans.leave(membership.view(), node);
-  }
-
-  /**
-   * Starts to replace a lost node by one that waits to join.
-   *
-   * @throws PlanRefusedException when that is not possible now
-   */
-  public void replace(NodeId lost, NodeId fresh) {
-    plans.replace(membership.view(), lost, fresh);
-  }
-
-  /**
-   * Starts to give a node another weight.
-   *
-   * @throws PlanRefusedException when that is not possible now
-   */
-  public void reweigh(NodeId node, int weight) {
-    plans.reweigh(membership.view(), node, weight);
-  }
-
-  /**
-   * Lets one node coordinate all slots, or ends that. Does nothing if it is so already, or will be
-   * after the plan under way; the first ring follows {@link NodeSettings#keepsTogether}.
-   *
-   * @throws PlanRefusedException when that is not possible now
-   */
-  public void keepTogether(boolean together) {
-    Topology topology = rings.topology();
-    if (topology != null && topology.target().keepsTogether() != together) {
-      plans.keepTogether(membership.view(), together);
-    }
-  }
-
-  /**
-   * Cancels the change of the ring that is under way.
-   *
-   * @throws PlanRefusedException when there is none, or it is nearly done
-   */
-  public void cancelPlan() {
-    plans.cancel(membership.view());
+  /** Changes the ring at an operator's command. */
+  public RingAdmin admin() {
+    return admin;
   }
 
   /** The ring with the plan that changes it; null before this node has one. */

@@ -203,7 +203,7 @@ final class CentresSimulationTest {
           cluster.history.checkNoReaderGoesBack();
           SimMember survivor = cluster.in(WEST).get(0);
           for (SimMember member : lost) {
-            assertThat(survivor.node().forget(member.id())).isEqualTo(ForgetResult.DONE);
+            assertThat(survivor.node().admin().forget(member.id())).isEqualTo(ForgetResult.DONE);
             cluster.left.add(member);
           }
           cluster.heal();

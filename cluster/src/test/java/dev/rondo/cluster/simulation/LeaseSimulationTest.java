@@ -257,7 +257,7 @@ final class LeaseSimulationTest {
         4,
         s -> {
           s.demandOneHolder();
-          s.b.node().leave(s.a.id());
+          s.b.node().admin().leave(s.a.id());
           for (int i = 0;
               i < 60_000
                   && s.cluster.members.stream()

@@ -73,7 +73,7 @@ final class MovementSimulationTest {
 
   private static void leave(SimCluster cluster, SimMember leaving, RandomGenerator random) {
     SimMember teller = cluster.present().get(random.nextInt(cluster.present().size()));
-    teller.node().leave(leaving.id());
+    teller.node().admin().leave(leaving.id());
     cluster.left.add(leaving);
     cluster.awaitService(MOVED_WITHIN);
     cluster.simulation.runUntil(
@@ -165,9 +165,9 @@ final class MovementSimulationTest {
             cluster.add().start();
           }
         }
-        case 2 -> teller.node().leave(other.id());
-        case 3 -> teller.node().reweigh(other.id(), 50 + random.nextInt(100));
-        default -> teller.node().cancelPlan();
+        case 2 -> teller.node().admin().leave(other.id());
+        case 3 -> teller.node().admin().reweigh(other.id(), 50 + random.nextInt(100));
+        default -> teller.node().admin().cancelPlan();
       }
     } catch (PlanRefusedException refused) {
       cluster.simulation.trace("refused: " + refused.getMessage(), 0);

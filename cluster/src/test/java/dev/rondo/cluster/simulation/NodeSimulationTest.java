@@ -422,7 +422,7 @@ final class NodeSimulationTest {
           SimMember survivor = cluster.member(random.nextInt(3));
           List<SimMember> gone =
               cluster.members.stream().filter(member -> member != survivor).toList();
-          assertThat(survivor.node().forget(gone.get(0).id())).isEqualTo(ForgetResult.LIVE);
+          assertThat(survivor.node().admin().forget(gone.get(0).id())).isEqualTo(ForgetResult.LIVE);
           gone.forEach(SimMember::vanish);
           gone.forEach(member -> member.disk.wipe());
           if (random.nextBoolean()) {
@@ -430,10 +430,10 @@ final class NodeSimulationTest {
             survivor.start();
           }
           simulation.runFor(Duration.ofSeconds(20));
-          assertThat(survivor.node().forget(survivor.id())).isEqualTo(ForgetResult.SELF);
+          assertThat(survivor.node().admin().forget(survivor.id())).isEqualTo(ForgetResult.SELF);
           for (SimMember member : gone) {
-            assertThat(survivor.node().forget(member.id())).isEqualTo(ForgetResult.DONE);
-            assertThat(survivor.node().forget(member.id())).isEqualTo(ForgetResult.UNKNOWN);
+            assertThat(survivor.node().admin().forget(member.id())).isEqualTo(ForgetResult.DONE);
+            assertThat(survivor.node().admin().forget(member.id())).isEqualTo(ForgetResult.UNKNOWN);
           }
           simulation.runUntil(
               "the survivor is UP",
@@ -470,7 +470,7 @@ final class NodeSimulationTest {
           cluster.left.add(gone);
           simulation.runFor(Duration.ofSeconds(5));
           SimMember teller = cluster.running().get(0);
-          assertThat(teller.node().forget(gone.id())).isEqualTo(ForgetResult.DONE);
+          assertThat(teller.node().admin().forget(gone.id())).isEqualTo(ForgetResult.DONE);
           simulation.runFor(Duration.ofSeconds(12));
           for (SimMember member : cluster.running()) {
             Ring ring = member.node().ring();

@@ -267,7 +267,8 @@ final class RepairSimulationTest {
           SimMember lost = cluster.member(1 + random.nextInt(3)); // the first is the only seed
           lost.vanish();
           simulation.runFor(Duration.ofSeconds(5));
-          assertThat(cluster.member(0).node().forget(lost.id())).isEqualTo(ForgetResult.DONE);
+          assertThat(cluster.member(0).node().admin().forget(lost.id()))
+              .isEqualTo(ForgetResult.DONE);
           cluster.left.add(lost);
           Workload deleting = new Workload(List.of(Kind.DEL), keys, Duration.ofMillis(10));
           SimClient.start(cluster, List.of(deleting, deleting), Duration.ofSeconds(4));

@@ -176,7 +176,7 @@ final class SimCluster {
         Duration.ofSeconds(20),
         () -> {
           try {
-            asked.node().replace(lost.id(), fresh.id());
+            asked.node().admin().replace(lost.id(), fresh.id());
             return true;
           } catch (PlanRefusedException notYet) {
             return false;

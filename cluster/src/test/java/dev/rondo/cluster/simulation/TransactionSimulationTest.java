@@ -57,7 +57,7 @@ final class TransactionSimulationTest {
           SimCluster cluster = together(simulation);
           SimClient.start(cluster, transactions(), STORM);
           for (int i = 0; i < 6; i++) {
-            cluster.member(i % SimCluster.REPLICAS).node().keepTogether(i % 2 != 0);
+            cluster.member(i % SimCluster.REPLICAS).node().admin().keepTogether(i % 2 != 0);
             simulation.runUntil(
                 "the ring does not change",
                 Duration.ofSeconds(10),

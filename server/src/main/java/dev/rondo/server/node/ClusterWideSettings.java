@@ -78,7 +78,7 @@ final class ClusterWideSettings implements SharedSettings {
   /** Begins to change the ring as the setting says. */
   private void keepTogether(boolean together) {
     try {
-      node.keepTogether(together);
+      node.admin().keepTogether(together);
     } catch (PlanRefusedException refused) {
       throw ConfigException.rejected(
           ClusterSettings.KEEP_TOGETHER.name(), Objects.toString(refused.getMessage()));

@@ -12,27 +12,27 @@ import org.jspecify.annotations.Nullable;
 record NodeRingChanges(Node node) implements RingChanges {
   @Override
   public ForgetResult forget(NodeId gone) {
-    return node.forget(gone);
+    return node.admin().forget(gone);
   }
 
   @Override
   public void leave(NodeId leaving) {
-    node.leave(leaving);
+    node.admin().leave(leaving);
   }
 
   @Override
   public void replace(NodeId lost, NodeId fresh) {
-    node.replace(lost, fresh);
+    node.admin().replace(lost, fresh);
   }
 
   @Override
   public void reweigh(NodeId weighed, int weight) {
-    node.reweigh(weighed, weight);
+    node.admin().reweigh(weighed, weight);
   }
 
   @Override
   public void cancel() {
-    node.cancelPlan();
+    node.admin().cancelPlan();
   }
 
   @Override
