@@ -39,7 +39,7 @@ final class QuickStart {
     }
     return List.of(
         QUICK_COMPILER,
-        "-XX:CompileThresholdScaling=0.5",
+        "-XX:CompileThresholdScaling=0.3",
         // otherwise compiling takes a quarter of a short life
         "-XX:C1MaxInlineSize=12",
         "-XX:C1MaxInlineLevel=2",

@@ -2,6 +2,7 @@ package dev.rondo.compat.support;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 public final class RondoProcess extends ServerProcess {
 
   private static final String MAIN = "dev.rondo.server.Main";
+  private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
   private static final Pattern READY = Pattern.compile("(?m)^.*\\bready\\b.*$");
   private static final Duration PLAN_LIMIT = Duration.ofSeconds(60);
   private static final Map<String, List<String>> OPTIONS_BY_MEMORY = new ConcurrentHashMap<>();
@@ -61,7 +63,12 @@ public final class RondoProcess extends ServerProcess {
    * because a test waits for that more often than for anything else.
    */
   public static List<String> jvmOptions(String heap) {
-    return withQuickStart(List.of("-Xmx" + heap, "-XX:+UseSerialGC"));
+    // a small young generation touches few new pages
+    List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-Xmn16m", "-XX:+UseSerialGC"));
+    if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES)) {
+      options.add(HUGE_PAGES);
+    }
+    return withQuickStart(options);
   }
 
   private static List<String> withQuickStart(List<String> jvmOptions) {
