@@ -142,6 +142,11 @@ final class RedisConnection implements AutoCloseable {
 
   @Override
   public void close() {
+    if (loop.isShuttingDown()) {
+      return;
+    }
+    // a loop that is shut down at the wrong moment leaves its channels open
+    var unusedClose = loop.submit(conversation::close).awaitUninterruptibly(1, TimeUnit.SECONDS);
     var unused =
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
   }
@@ -171,6 +176,12 @@ final class RedisConnection implements AutoCloseable {
             .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
       }
       open.flush();
+    }
+
+    void close() {
+      if (context != null) {
+        var unused = context.close();
+      }
     }
 
     @Override
