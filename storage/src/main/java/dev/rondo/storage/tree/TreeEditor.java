@@ -265,7 +265,9 @@ final class TreeEditor {
   private List<PageRef> leaves(ElementRun run) {
     int[] bytes = new int[run.size()];
     for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = Math.min(MAX_BYTES, run.bytesOf(i, i + 1));
+      // a long key is not forced to begin a leaf, because the parent would have to store it
+      boolean hasLongKey = run.keyEnd(i) - run.keyStart(i) > MAX_BYTES / 4;
+      bytes[i] = Math.min(hasLongKey ? MAX_BYTES - 1 : MAX_BYTES, run.bytesOf(i, i + 1));
     }
     List<PageRef> pages = new ArrayList<>();
     int from = 0;

@@ -199,6 +199,16 @@ class PageTreeTest {
   }
 
   @Test
+  void hugeKeyStaysOutOfTheInnerPage() {
+    Edit huge = Edit.of(Arrays.copyOf(key(1), 1 << 20), new byte[0]);
+    PageTree.empty(Measure.COUNT)
+        .edit(List.of(put(1, "v"), put(2, "v")))
+        .edit(List.of(huge))
+        .replace(null, disk);
+    assertThat(disk.pages.values()).filteredOn(page -> page.length > 1 << 20).hasSize(1);
+  }
+
+  @Test
   void appendRefusesKeysOutOfOrder() {
     PageTree tree = PageTree.empty(Measure.COUNT).edit(List.of(put(2, "v")));
     for (List<Edit> edits : List.of(List.of(put(2, "v")), List.of(put(4, "v"), put(3, "v")))) {
