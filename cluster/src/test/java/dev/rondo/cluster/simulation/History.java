@@ -165,7 +165,7 @@ final class History {
     }
   }
 
-  /** Something that kept replicas equal was lost with a process; anti-entropy has to find it. */
+  /** Neither a write nor a hint keeps the replicas of these keys equal; anti-entropy has to. */
   void onlyRepairFinds(Collection<Key> keys) {
     onlyRepair.addAll(keys);
   }

@@ -321,7 +321,10 @@ final class SimMember implements Inbox {
   @Override
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
     if (message instanceof Message.WriteReply reply) {
-      unanswered.remove(reply.id());
+      Sent sent = unanswered.remove(reply.id());
+      if (sent != null && reply.status() == Message.Status.SUPERSEDED) {
+        history.onlyRepairFinds(List.of(sent.key())); // such a refusal leaves no hint
+      }
     }
     node().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));
   }
