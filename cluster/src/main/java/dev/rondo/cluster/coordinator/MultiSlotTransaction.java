@@ -171,6 +171,10 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
   }
 
   private void runDetached() {
+    if (work.isIsolated() && readOnly == null && turn.get() == null) {
+      awaitTurn(); // it cannot be stopped and run again
+      return;
+    }
     boolean mayRunHere =
         readOnly == null && !work.isIsolated() && keys.stream().allMatch(replication::isReplicaOf);
     View view;
@@ -216,7 +220,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
     if (coordinator.detachedWrites().ended() == turnsEndedAtStart) {
       runSoon();
     } else {
-      read(keys, hasLoaded);
+      read(keys, hasLoaded || work.isIsolated());
     }
   }
 
@@ -329,7 +333,7 @@ final class MultiSlotTransaction<T extends @Nullable Object> {
         throw new NeedsElements(key, true);
       }
       boolean dependsOnRead = update.needsElements() || wereRead.contains(key);
-      if (dependsOnRead && turn.get() == null && readOnly == null && !work.isIsolated()) {
+      if (dependsOnRead && turn.get() == null && readOnly == null) {
         throw new NeedsTurn();
       }
       return super.update(key, update);

@@ -296,7 +296,7 @@ public final class Requests {
 
   /**
    * Runs a task after some time, rounded to the next {@link #tick}, on its thread. Only for tasks
-   * of open requests, whose number is limited.
+   * of recent requests, because each tick visits all of them.
    */
   void later(long delayMillis, Runnable task) {
     at(deadlineIn(delayMillis), task);

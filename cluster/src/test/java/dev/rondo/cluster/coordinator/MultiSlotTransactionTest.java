@@ -7,6 +7,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
@@ -189,5 +190,27 @@ class MultiSlotTransactionTest {
         VectorClock.EMPTY.advance(peers.replica.actors().own(), replacement.latest() + 1);
 
     assertThat(later.compare(replacement)).isEqualTo(VectorClock.Order.CONCURRENT);
+  }
+
+  @Test
+  void execOfOneKeyWaitsForAnEarlierChange() {
+    List<Sent> first = add("one");
+    ElementEdits edits = new ElementEdits().put(new byte[1], new byte[0]);
+    coordinator.transact(
+        List.of(NEW_NAME),
+        Consistency.QUORUM,
+        Transaction.isolated(
+            1,
+            null,
+            view ->
+                view.update(NEW_NAME, (current, now) -> Change.edit("exec", DataType.SET, edits))),
+        Completions.<String>of(answers::add, cause -> answers.add(cause.toString())));
+    peers.takeSent().forEach(read -> peers.answerRead(read, null));
+    assertThat(peers.takeSent()).isEmpty();
+
+    first.forEach(write -> peers.answerWrite(write, Message.Status.OK));
+    peers.takeSent().forEach(read -> peers.answerRead(read, entryOf(first)));
+
+    assertThat(((MapElements) entryOf(peers.takeSent()).elements()).size()).isEqualTo(2);
   }
 }
