@@ -10,9 +10,7 @@ import java.util.Set;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/**
- * Limits each address to a few logins and registrations per minute.
- */
+/** Limits each address to a few logins and registrations per minute. */
 final class LimitFilter extends OncePerRequestFilter {
   private static final Set<String> LIMITED = Set.of("/login", "/register");
   private static final int ATTEMPTS_A_MINUTE = 10;

@@ -6,9 +6,7 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/**
- * The login page; Spring Security handles its form. Provides the logged-in user to all pages.
- */
+/** The login page; Spring Security handles its form. Provides the logged-in user to all pages. */
 @Controller
 @ControllerAdvice
 class LoginController {

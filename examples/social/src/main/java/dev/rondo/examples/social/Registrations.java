@@ -13,9 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Registrations that wait for the code from an e-mail, and expire. */
 @Service
 class Registrations {
-  /**
-   * The outcome of a code.
-   */
+  /** The outcome of a code. */
   enum Result {
     DONE,
     WRONG_CODE,

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 
 /**
  * Lets users visit the application as its standard input says, one command a line:
+ *
  * <pre>
  * open FILE URL ...   new users register at the application, which has these addresses, and log
  *                     in; the file is written when all have
@@ -28,7 +29,9 @@ import java.util.stream.IntStream;
  * night               no visitors until the next hour
  * close               the day is over
  * </pre>
- *  Then it prints a report and draws a picture. Arguments: the seconds after which sessions expire, and the file of the picture. Ends with status 1 if a request failed or a session was lost.
+ *
+ * Then it prints a report and draws a picture. Arguments: the seconds after which sessions expire,
+ * and the file of the picture. Ends with status 1 if a request failed or a session was lost.
  */
 final class Day {
   private static final int USERS = 40;

@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The outcomes of all requests, hour by hour. Safe for use by several threads.
- */
+/** The outcomes of all requests, hour by hour. Safe for use by several threads. */
 final class Journal {
   /**
    * A request that was answered.

@@ -33,9 +33,7 @@ final class Loss {
     }
   }
 
-  /**
-   * Records that the data centre is being lost.
-   */
+  /** Records that the data centre is being lost. */
   void happens() {
     atMillis = System.currentTimeMillis();
   }

@@ -101,9 +101,7 @@ final class Visitor {
     read();
   }
 
-  /**
-   * Five of six requests read, and occasionally a user logs out.
-   */
+  /** Five of six requests read, and occasionally a user logs out. */
   private void browse() throws Client.Failure {
     int what = random.nextInt(60);
     if (what == 0) {
