@@ -20,7 +20,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes one replica's copy of a key, on this node or another. Thread-safe. */
@@ -279,23 +278,11 @@ final class ReplicaClient implements RowWriter {
 
   /** A completion that fails at a deadline, even if its work continues. */
   private Completion<Boolean> until(long deadlineNanos, Completion<Boolean> done) {
-    AtomicBoolean ended = new AtomicBoolean();
+    Waiter<Completion<Boolean>> waiter = new Waiter<>(done);
     Completion<Boolean> once =
-        new Completion<>() {
-          @Override
-          public void success(Boolean merged) {
-            if (ended.compareAndSet(false, true)) {
-              done.success(merged);
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            if (ended.compareAndSet(false, true)) {
-              done.failure(cause);
-            }
-          }
-        };
+        Completions.of(
+            merged -> waiter.end(open -> open.success(merged)),
+            cause -> waiter.end(open -> open.failure(cause)));
     requests.at(deadlineNanos, () -> once.failure(unavailable()));
     return once;
   }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,21 +24,11 @@ final class SharedWrites {
     this.requests = requests;
   }
 
-  /** An outcome that the transfer or the deadline ends, whichever comes first. */
-  private record Waiter(AtomicReference<@Nullable Outcome> open) {
-    void end(Consumer<Outcome> result) {
-      Outcome outcome = open.getAndSet(null);
-      if (outcome != null) {
-        result.accept(outcome);
-      }
-    }
-  }
-
   private record Target(NodeId node, Key key) {}
 
   /** The writes that need a transfer which begins later than the present one. */
   private static final class Waiting {
-    List<Waiter> waiters = new ArrayList<>();
+    List<Waiter<Outcome>> waiters = new ArrayList<>();
     @Nullable Consumer<Outcome> transfer;
   }
 
@@ -52,7 +41,7 @@ final class SharedWrites {
    */
   void write(
       NodeId node, Key key, long deadlineNanos, Consumer<Outcome> transfer, Outcome outcome) {
-    Waiter waiter = new Waiter(new AtomicReference<>(outcome));
+    Waiter<Outcome> waiter = new Waiter<>(outcome);
     requests.at(deadlineNanos, () -> waiter.end(Outcome::failed));
     Target target = new Target(node, key);
     boolean[] isFirst = {false};
@@ -89,9 +78,9 @@ final class SharedWrites {
   /** The outcome of a transfer for all writes that need it. */
   private final class Shared implements Outcome {
     private final Target target;
-    private final List<Waiter> waiters;
+    private final List<Waiter<Outcome>> waiters;
 
-    Shared(Target target, List<Waiter> waiters) {
+    Shared(Target target, List<Waiter<Outcome>> waiters) {
       this.target = target;
       this.waiters = waiters;
     }
