@@ -35,8 +35,14 @@ public final class Command {
   private final String text;
   private final boolean overwrites;
   private final Function function;
+  private final @Nullable String compared;
 
   private Command(String text, boolean overwrites, Function function) {
+    this(text, overwrites, null, function);
+  }
+
+  private Command(String text, boolean overwrites, @Nullable String compared, Function function) {
+    this.compared = compared;
     this.text = text;
     this.overwrites = overwrites;
     this.function = function;
@@ -64,6 +70,38 @@ public final class Command {
         set.text + " NX",
         false,
         (key, now) -> key.value() == null ? set.apply(key, now) : new Result(NIL, key));
+  }
+
+  /** SET with IFEQ: only if the key holds this value. */
+  public static Command setIfEqual(String value, Command set) {
+    return conditional(set.text + " IFEQ " + value, value, true, set, NIL);
+  }
+
+  /** SET with IFNE: only if the key is absent or holds another value. */
+  public static Command setIfNotEqual(String value, Command set) {
+    return conditional(set.text + " IFNE " + value, value, false, set, NIL);
+  }
+
+  /** DELEX with IFEQ, or DELIFEQ. */
+  public static Command delIfEqual(String value) {
+    return conditional("DELEX IFEQ " + value, value, true, del(), "0");
+  }
+
+  /** DELEX with IFNE. */
+  public static Command delIfNotEqual(String value) {
+    return conditional("DELEX IFNE " + value, value, false, del(), "0");
+  }
+
+  private static Command conditional(
+      String text, String value, boolean ifEqual, Command then, String otherwise) {
+    return new Command(
+        text,
+        false,
+        value,
+        (key, now) ->
+            value.equals(key.value()) == ifEqual
+                ? then.apply(key, now)
+                : new Result(otherwise, key));
   }
 
   public static Command incr() {
@@ -97,10 +135,7 @@ public final class Command {
 
   /** A script that runs a command if the key holds a value, and otherwise replies 0. */
   public static Command ifEqual(String value, Command then) {
-    return new Command(
-        "if %s then %s".formatted(value, then.text),
-        false,
-        (key, now) -> value.equals(key.value()) ? then.apply(key, now) : new Result("0", key));
+    return conditional("if %s then %s".formatted(value, then.text), value, true, then, "0");
   }
 
   /** MULTI, some commands, EXEC. The reply is that of all, with commas. */
@@ -149,6 +184,11 @@ public final class Command {
   /** What an absent key holds after this; null for nothing. */
   @Nullable String valueIfAbsent() {
     return apply(KeyState.ABSENT, Window.ANY_TIME).after().value();
+  }
+
+  /** The value that this compares the key with; null for none. */
+  @Nullable String compared() {
+    return compared;
   }
 
   /** Whether this and another command do the same. */

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,11 @@ public final class Linearizability {
     history.stream()
         .filter(Call::isAnswered)
         .forEach(call -> replies.addAll(List.of(call.shownReply().split(", "))));
+    // the reply of a conditional write may show that the key held the value of its condition
+    history.stream()
+        .map(call -> call.command().compared())
+        .filter(Objects::nonNull)
+        .forEach(replies::add);
     return history.stream()
         .filter(call -> call.isAnswered() || isSeen(call.command().valueIfAbsent(), replies))
         .toList();

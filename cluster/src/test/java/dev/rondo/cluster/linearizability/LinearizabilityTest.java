@@ -2,12 +2,16 @@ package dev.rondo.cluster.linearizability;
 
 import static dev.rondo.cluster.linearizability.Command.NIL;
 import static dev.rondo.cluster.linearizability.Command.del;
+import static dev.rondo.cluster.linearizability.Command.delIfEqual;
+import static dev.rondo.cluster.linearizability.Command.delIfNotEqual;
 import static dev.rondo.cluster.linearizability.Command.expire;
 import static dev.rondo.cluster.linearizability.Command.get;
 import static dev.rondo.cluster.linearizability.Command.ifAbsent;
 import static dev.rondo.cluster.linearizability.Command.ifEqual;
 import static dev.rondo.cluster.linearizability.Command.incr;
 import static dev.rondo.cluster.linearizability.Command.set;
+import static dev.rondo.cluster.linearizability.Command.setIfEqual;
+import static dev.rondo.cluster.linearizability.Command.setIfNotEqual;
 import static dev.rondo.cluster.linearizability.Command.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,6 +83,55 @@ final class LinearizabilityTest {
     accepts(call(0, 5, ifAbsent(set("a")), "OK"), call(0, 5, ifAbsent(set("b")), NIL));
     rejects(call(0, 5, ifAbsent(set("a")), "OK"), call(0, 5, ifAbsent(set("b")), "OK"));
     rejects(call(0, 5, ifAbsent(set("a")), NIL));
+  }
+
+  @Test
+  void oneSetIfEqualSucceeds() {
+    Call before = call(0, 1, set("a"), "OK");
+    Command toB = setIfEqual("a", set("b"));
+    Command toC = setIfEqual("a", set("c"));
+    accepts(before, call(2, 5, toB, NIL), call(2, 5, toC, "OK"), call(6, 7, get(), "c"));
+    rejects(before, call(2, 5, toB, NIL), call(2, 5, toC, "OK"), call(6, 7, get(), "b"));
+    rejects(before, call(2, 5, toB, "OK"), call(2, 5, toC, "OK"));
+    rejects(before, call(2, 5, toB, NIL), call(2, 5, toC, NIL));
+    rejects(call(2, 5, toB, "OK"));
+  }
+
+  @Test
+  void setIfNotEqualAlsoCreatesTheKey() {
+    Command unlessA = setIfNotEqual("a", set("a"));
+    accepts(call(0, 5, unlessA, "OK"), call(0, 5, unlessA, NIL));
+    rejects(call(0, 5, unlessA, "OK"), call(0, 5, unlessA, "OK"));
+    rejects(call(0, 1, set("b"), "OK"), call(2, 3, unlessA, NIL));
+  }
+
+  @Test
+  void delexDeletesOnlyIfItsConditionHolds() {
+    Call before = call(0, 1, set("a"), "OK");
+    accepts(before, call(2, 3, delIfEqual("b"), "0"), call(4, 5, delIfEqual("a"), "1"));
+    rejects(before, call(2, 3, delIfEqual("b"), "1"));
+    rejects(before, call(2, 5, delIfEqual("a"), "1"), call(2, 5, delIfEqual("a"), "1"));
+    rejects(before, call(2, 3, delIfEqual("a"), "1"), call(4, 5, get(), "a"));
+    accepts(before, call(2, 3, delIfNotEqual("a"), "0"), call(4, 5, delIfNotEqual("b"), "1"));
+    rejects(before, call(2, 3, delIfNotEqual("a"), "1"));
+    rejects(call(2, 3, delIfNotEqual("a"), "1"));
+  }
+
+  /** A node that repeats a conditional write after a failover would give these replies. */
+  @Test
+  void conditionalWriteThatWasAppliedMustNotReportFailure() {
+    Call before = call(0, 1, set("a"), "OK");
+    rejects(before, call(2, 9, setIfEqual("a", set("b")), NIL), call(10, 11, get(), "b"));
+    rejects(before, call(2, 9, delIfEqual("a"), "0"), call(10, 11, get(), NIL));
+    accepts(before, lost(2, setIfEqual("a", set("b"))), call(10, 11, get(), "b"));
+    accepts(before, lost(2, delIfEqual("a")), call(10, 11, get(), NIL));
+    rejects(before, lost(2, setIfEqual("x", set("b"))), call(10, 11, get(), "b"));
+  }
+
+  @Test
+  void conditionShowsThatUnansweredWriteHappened() {
+    accepts(lost(0, set("a")), call(2, 3, setIfEqual("a", set("b")), "OK"));
+    rejects(lost(0, set("x")), call(2, 3, setIfEqual("a", set("b")), "OK"));
   }
 
   @Test
@@ -205,7 +258,18 @@ final class LinearizabilityTest {
 
   private static List<Call> randomHistory(RandomGenerator random) {
     List<Command> commands =
-        List.of(get(), get(), set("1"), set("2"), ifAbsent(set("3")), incr(), del());
+        List.of(
+            get(),
+            get(),
+            set("1"),
+            set("2"),
+            ifAbsent(set("3")),
+            incr(),
+            del(),
+            setIfEqual("1", set("4")),
+            setIfNotEqual("2", set("5")),
+            delIfEqual("2"),
+            delIfNotEqual("1"));
     List<Call> history = new ArrayList<>();
     KeyState state = KeyState.ABSENT;
     for (int i = 0; i < 6; i++) {
