@@ -43,10 +43,10 @@ public record Member(
    * 2: also the requests <i>users</i>, <i>missed users</i> and <i>for a user</i>. 3: also {@code
    * ClientWrite} and {@code LeaseRequest}, and the level SERIAL. 4: also {@code ReadChanges} and
    * strings in parts. 5: also the request <i>repeated</i>. 6: also offers and {@code ReadRanges}.
-   * 7: also copies, and the requests <i>long read</i> and <i>next part</i>. A message is sent only
-   * to members of its level.
+   * 7: also copies, and the requests <i>long read</i> and <i>next part</i>. 8: also the request
+   * <i>no loop</i>. A message is sent only to members of its level.
    */
-  public static final int MESSAGE_LEVEL = 7;
+  public static final int MESSAGE_LEVEL = 8;
 
   /**
    * The level of nodes that can read strings in parts and row version 3; see {@code

@@ -68,6 +68,12 @@ public interface PutListener {
         one.changed(key, origin);
         other.changed(key, origin);
       }
+
+      @Override
+      public void changed(Key key, long origin, @Nullable Entry entry) {
+        one.changed(key, origin, entry);
+        other.changed(key, origin, entry);
+      }
     };
   }
 
@@ -109,4 +115,9 @@ public interface PutListener {
    *     dev.rondo.cluster.keyspace.Update#origin}; 0 when it is not known
    */
   default void changed(Key key, long origin) {}
+
+  /** As {@link #changed(Key, long)}, with the new entry; null if none is left. */
+  default void changed(Key key, long origin, @Nullable Entry entry) {
+    changed(key, origin);
+  }
 }

@@ -137,7 +137,7 @@ final class RowTransaction<T extends @Nullable Object>
 
     private void publish(PutListener listener, KeyEventListener eventListener, long origin) {
       written.forEach((key, entry) -> listener.written(key, entry.orElse(null)));
-      written.keySet().forEach(key -> listener.changed(key, origin));
+      written.forEach((key, entry) -> listener.changed(key, origin, entry.orElse(null)));
       if (flushed) {
         listener.flushed();
       }

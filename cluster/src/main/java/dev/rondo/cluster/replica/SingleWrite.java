@@ -83,7 +83,7 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
   public void success(T result) {
     if (notifies) {
       replica.listener().written(key, write.written());
-      replica.listener().changed(key, origin);
+      replica.listener().changed(key, origin, write.written());
     }
     write.publish(key, replica.events());
     done.success(result);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -60,6 +61,7 @@ public final class CommandSpec {
   private @Nullable Deprecation deprecation;
   private @Nullable TransactionRunner transactionRunner;
   private UnaryOperator<byte[][]> forwarded = arguments -> arguments;
+  private BiConsumer<byte[][], byte[]> ranElsewhere = (arguments, reply) -> {};
   private Function<byte[][], List<Integer>> secrets = args -> List.of();
   private @Nullable Waiting waiting;
   private @Nullable ChannelSpec channels;
@@ -237,6 +239,15 @@ public final class CommandSpec {
     return this;
   }
 
+  /**
+   * For a command that leaves state on the client's node: receives the arguments and the encoded
+   * reply of a call that another node ran.
+   */
+  public CommandSpec afterForwarding(BiConsumer<byte[][], byte[]> listener) {
+    ranElsewhere = listener;
+    return this;
+  }
+
   /** Marks the command as deprecated, with the version and the replacement. */
   public CommandSpec deprecated(String sinceVersion, String replacedBy) {
     deprecation = new Deprecation(sinceVersion, replacedBy);
@@ -329,6 +340,11 @@ public final class CommandSpec {
     byte[][] named = args.clone();
     named[0] = firstWord;
     return forwarded.apply(named);
+  }
+
+  /** See {@link #afterForwarding}. */
+  void ranElsewhere(byte[][] args, byte[] reply) {
+    ranElsewhere.accept(args, reply);
   }
 
   /** The deprecation notice, or null. */

@@ -371,6 +371,19 @@ public final class Dispatcher {
     }
   }
 
+  /**
+   * Shows to the monitors a client's command that another node ran. The statistics count it on that
+   * node only.
+   *
+   * @param reply as that node encoded it
+   */
+  public void ranElsewhere(CommandSpec spec, byte[][] arguments, Session session, byte[] reply) {
+    spec.ranElsewhere(arguments, reply);
+    if (!monitors.isEmpty() && !spec.is(ADMIN)) {
+      monitors.feed(session, spec.shown(arguments));
+    }
+  }
+
   /** Records in the statistics that a script's command was rejected. */
   public void rejected(@Nullable CommandSpec spec, String error) {
     observer.rejected(spec, error);

@@ -31,6 +31,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,9 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final ReplyQueue replies;
   private final ReplySender sender;
   private final FlowControl flow;
+
+  /** Messages that other threads have pushed; each has a task on the event loop. */
+  private final Queue<Runnable> pushes = new ConcurrentLinkedQueue<>();
 
   /** A decoded request that must wait before it runs. */
   private byte @Nullable [] @Nullable [] waiting;
@@ -110,6 +115,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     ByteBuf bytes = (ByteBuf) message;
     session.countInput(bytes.readableBytes());
     context.traffic().received(bytes.readableBytes());
+    writePushes(); // the client may have learned of their cause before it sent these bytes
     if (session.closing()) {
       bytes.release();
     } else if (decoding || stopped || !flow.mayRunMore()) {
@@ -210,6 +216,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     return spec != null
         && !isBarrier(spec)
         && session.transaction() == null
+        && flow.mayOverlap(spec)
         && spec.accepts(arguments.length)
         && replies.isIndependent(keys(spec, arguments));
   }
@@ -504,22 +511,29 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void enqueue(Runnable push) {
-    channel
-        .eventLoop()
-        .execute(
-            () -> {
-              if (!channel.isActive()) {
-                return;
-              }
-              push.run();
-              enterGate();
-              if (context.pushLimit(session).isExceededBy(outputBufferBytes())) {
-                LOG.warn(
-                    "client {} reads too slowly for client-output-buffer-limit and is disconnected",
-                    remoteAddress());
-                closeNow();
-              }
-            });
+    pushes.add(push);
+    executeLater(this::writeOldestPush);
+  }
+
+  private void writePushes() {
+    for (int i = pushes.size(); i > 0; i--) {
+      writeOldestPush();
+    }
+  }
+
+  private void writeOldestPush() {
+    Runnable push = pushes.poll();
+    if (push == null || !channel.isActive()) {
+      return;
+    }
+    push.run();
+    enterGate();
+    if (context.pushLimit(session).isExceededBy(outputBufferBytes())) {
+      LOG.warn(
+          "client {} reads too slowly for client-output-buffer-limit and is disconnected",
+          remoteAddress());
+      closeNow();
+    }
   }
 
   @Override

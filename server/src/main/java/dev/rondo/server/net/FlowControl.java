@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.session.Session;
 import io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,9 @@ final class FlowControl {
 
   /** The most open requests of a client. */
   static final int MAX_PENDING = 1024;
+
+  /** The same limit for a script. Few threads run scripts, so more would only wait on the heap. */
+  static final int MAX_PENDING_BEFORE_SCRIPT = 32;
 
   /** With more unsent bytes of replies, a client's requests wait. */
   static final long MAX_UNSENT_BYTES = 8L << 20;
@@ -74,6 +78,11 @@ final class FlowControl {
   /** Whether another request may run. */
   boolean mayRunMore() {
     return !session.closing() && replies.pending() < MAX_PENDING && hasRoomForReplies();
+  }
+
+  /** Whether a command may start beside the client's open requests. */
+  boolean mayOverlap(CommandSpec spec) {
+    return spec.transactionRunner() == null || replies.pending() < MAX_PENDING_BEFORE_SCRIPT;
   }
 
   private boolean hasRoomForReplies() {

@@ -74,6 +74,10 @@ final class Attempts {
           settings,
           new RetryBudget(settings.retryPercent(), REPETITIONS_AT_ONCE));
     }
+
+    Dependencies with(Forwarder other) {
+      return new Dependencies(other, scheduler, nanoClock, settings, repetitions);
+    }
   }
 
   private final Dependencies dependencies;

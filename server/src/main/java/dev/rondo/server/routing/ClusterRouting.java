@@ -17,8 +17,10 @@ import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.server.session.LastWrite;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The sending side: forwards the commands of this node's clients to the responsible nodes.
@@ -89,7 +91,7 @@ public final class ClusterRouting implements CommandRouting {
       byte[] request = ForwardCodec.encode(new ForwardRequest.Command(caller, arguments));
       if (call.spec().changesData()) {
         Attempts.start(
-            dependencies,
+            ofWrite(call, () -> call.spec().keysOf(call.session().database(), call.arguments())),
             forward.to(),
             new ForwardedCommand(call, router, request, earlierAttempts(call)));
       } else {
@@ -106,6 +108,13 @@ public final class ClusterRouting implements CommandRouting {
       return true;
     }
     return false;
+  }
+
+  private Attempts.Dependencies ofWrite(RoutedCall call, Supplier<Collection<Key>> keys) {
+    return NoLoopForwarder.isFor(call.session(), state)
+        ? dependencies.with(
+            new NoLoopForwarder(dependencies.forwarder(), call.session(), List.copyOf(keys.get())))
+        : dependencies;
   }
 
   private EarlierAttempts earlierAttempts(RoutedCall call) {
@@ -148,7 +157,7 @@ public final class ClusterRouting implements CommandRouting {
       Caller caller = transaction.runsScripts() ? call.callerOfScripts() : call.caller();
       if (understands(forward, caller)) {
         Attempts.start(
-            dependencies,
+            ofWrite(call, transaction::keys),
             forward.to(),
             new ForwardedTransaction(call, router, transaction, caller, earlierAttempts(call)));
       } else {

@@ -48,6 +48,7 @@ final class ForwardCodec {
   private static final int REPEATED = 19;
   private static final int LONG_READ = 20;
   private static final int NEXT_PART = 21;
+  private static final int NO_LOOP = 70;
 
   /** A level's index is its wire code, so new levels must be appended. */
   private static final List<Level.Named> NAMED_LEVELS =
@@ -152,6 +153,8 @@ final class ForwardCodec {
   private static byte[] encodeMore(ForwardRequest request) {
     if (request instanceof ForwardRequest.LongRead read) {
       return command(LONG_READ, read.command());
+    } else if (request instanceof ForwardRequest.NoLoop noLoop) {
+      return begin(NO_LOOP, HEAD_BYTES + noLoop.request().length).bytes(noLoop.request()).done();
     } else if (request instanceof ForwardRequest.NextPart next) {
       return begin(NEXT_PART, HEAD_BYTES).i64(next.number()).done();
     } else if (request instanceof ForwardRequest.Libraries libraries) {
@@ -267,6 +270,7 @@ final class ForwardCodec {
           case LONG_READ ->
               new ForwardRequest.LongRead(
                   new ForwardRequest.Command(caller(in, "", 0), arguments(in, limits)));
+          case NO_LOOP -> new ForwardRequest.NoLoop(in.bytes(bytes.length));
           case NEXT_PART -> new ForwardRequest.NextPart(in.i64());
           case COUNT -> new ForwardRequest.Count(in.u8());
           case PUBLISH ->

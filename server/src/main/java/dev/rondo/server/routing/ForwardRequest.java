@@ -81,6 +81,16 @@ sealed interface ForwardRequest {
     static final int LEVEL = 7;
   }
 
+  /**
+   * An encoded command or transaction of a client with NOLOOP; answered with the changes that it
+   * made, and its own answer.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record NoLoop(byte[] request) implements ForwardRequest {
+    /** The message level of the nodes that know it. */
+    static final int LEVEL = 8;
+  }
+
   /** Continues a {@link LongRead}; answered with a {@link ReplyPart}. */
   record NextPart(long number) implements ForwardRequest {}
 

@@ -139,9 +139,11 @@ public final class ForwardService implements ForwardHandler {
       ForwardRequest request, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
     long deadlineMillis = clock.millis() + timeoutMillis;
     if (request instanceof ForwardRequest.Command command) {
-      command(command, deadlineMillis, lateMillis, done);
+      command(command, 0, deadlineMillis, lateMillis, done);
     } else if (request instanceof ForwardRequest.Transaction transaction) {
-      transaction(transaction, deadlineMillis, lateMillis, done);
+      transaction(transaction, 0, deadlineMillis, lateMillis, done);
+    } else if (request instanceof ForwardRequest.NoLoop noLoop) {
+      noLoop(ForwardCodec.decode(noLoop.request(), limits.get()), deadlineMillis, lateMillis, done);
     } else if (request instanceof ForwardRequest.LongRead read) {
       longRead(read.command(), deadlineMillis, done);
     } else if (request instanceof ForwardRequest.NextPart next) {
@@ -198,10 +200,35 @@ public final class ForwardService implements ForwardHandler {
     }
   }
 
+  private void noLoop(
+      ForwardRequest request, long deadlineMillis, long lateMillis, Completion<byte[]> done) {
+    long origin = remoteTracking.beginOrigin();
+    Completion<byte[]> withChanges =
+        Completions.of(
+            reply -> done.success(NoLoopForwarder.encode(remoteTracking.endOrigin(origin), reply)),
+            cause -> {
+              remoteTracking.endOrigin(origin);
+              done.failure(cause);
+            });
+    try {
+      if (request instanceof ForwardRequest.Command command) {
+        command(command, origin, deadlineMillis, lateMillis, withChanges);
+      } else if (request instanceof ForwardRequest.Transaction transaction) {
+        transaction(transaction, origin, deadlineMillis, lateMillis, withChanges);
+      } else {
+        throw new MalformedForwardException("NOLOOP for a request that is no command");
+      }
+    } catch (MalformedForwardException e) {
+      remoteTracking.endOrigin(origin);
+      throw e;
+    }
+  }
+
   // One command.
 
   private void command(
       ForwardRequest.Command command,
+      long origin,
       long deadlineMillis,
       long lateMillis,
       Completion<byte[]> done) {
@@ -212,6 +239,7 @@ public final class ForwardService implements ForwardHandler {
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(command.caller());
+    session.origin(origin);
     noteOtherAttempt(
         session, command.caller(), spec.changesData() && spec.isRepeatable(arguments), lateMillis);
     dispatch(dispatcher, session, command, deadlineMillis, target(session, done), done);
@@ -329,6 +357,7 @@ public final class ForwardService implements ForwardHandler {
 
   private void transaction(
       ForwardRequest.Transaction request,
+      long origin,
       long deadlineMillis,
       long lateMillis,
       Completion<byte[]> done) {
@@ -349,6 +378,7 @@ public final class ForwardService implements ForwardHandler {
     QueuedTransaction transaction =
         new QueuedTransaction(request.caller().database(), commands, request.watched());
     Session session = session(request.caller());
+    session.origin(origin);
     noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), lateMillis);
     run(transaction, writes, session, request.caller(), deadlineMillis, done);
   }

@@ -98,7 +98,7 @@ final class ForwardedTransaction implements Attempts.Task {
       return;
     }
     if (reply instanceof TransactionReply.Touched) {
-      call.target().deliver(ReplyWriter::nilArray);
+      call.answerExec(ReplyWriter::nilArray);
     } else if (reply instanceof TransactionReply.Failed failed) {
       call.refuse(failed.error());
     } else if (reply instanceof TransactionReply.Done done) {
@@ -108,24 +108,30 @@ final class ForwardedTransaction implements Attempts.Task {
 
   private void complete(List<byte[]> remote) {
 
-    selectAsThere(remote);
+    followThere(remote);
     if (remote.size() != forwarded.commands().size()) {
       call.refuse("TIMEOUT another node answered for other commands");
     } else if (remote.size() == transaction.commands().size()) {
-      call.target().deliver(out -> writeAll(remote, out));
+      call.answerExec(out -> writeAll(remote, out));
     } else {
       call.session().connection().execute(() -> run(transaction.without(isForwarded), remote));
     }
   }
 
-  /** Applies each SELECT that succeeded on the other node to the client's session. */
-  private void selectAsThere(List<byte[]> replies) {
+  /**
+   * Reports the commands that the other node ran, and applies each successful SELECT to the
+   * client's session.
+   */
+  private void followThere(List<byte[]> replies) {
     List<Queued> commands = forwarded.commands();
     for (int i = 0; i < Math.min(commands.size(), replies.size()); i++) {
       boolean isDone = replies.get(i).length > 0 && replies.get(i)[0] == '+';
       if (isDone && commands.get(i).spec().name().equals("select")) {
         call.session().database((int) Numbers.parseLong(commands.get(i).arguments()[1]));
       }
+      call.dispatcher()
+          .ranElsewhere(
+              commands.get(i).spec(), commands.get(i).arguments(), call.session(), replies.get(i));
     }
   }
 
@@ -140,10 +146,10 @@ final class ForwardedTransaction implements Attempts.Task {
           @Override
           public void success(Optional<Replies> replies) {
             if (replies.isEmpty()) {
-              call.target().deliver(ReplyWriter::nilArray);
+              call.answerExec(ReplyWriter::nilArray);
             } else {
               List<byte[]> all = merged(here, split(replies.get()), remote);
-              call.target().deliver(out -> writeAll(all, out));
+              call.answerExec(out -> writeAll(all, out));
             }
           }
 

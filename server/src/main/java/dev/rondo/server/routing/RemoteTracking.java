@@ -4,16 +4,22 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.server.session.OwnChange;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Client-side caching for keys that a node has no copy of. A node with caching clients, a
@@ -37,6 +43,11 @@ public final class RemoteTracking implements PutListener {
   private final PutListener clientsHere;
   private final Runnable forgetAll;
   private final Map<NodeId, Watcher> watchers = new ConcurrentHashMap<>();
+
+  /** The changes of running writes with NOLOOP, by an origin that is no client's id. */
+  private final Map<Long, Queue<OwnChange>> ownChanges = new ConcurrentHashMap<>();
+
+  private final AtomicLong origins = new AtomicLong();
 
   // As a watcher; under the lock of this object.
   private final Set<NodeId> notifiers = new HashSet<>();
@@ -87,7 +98,27 @@ public final class RemoteTracking implements PutListener {
 
   @Override
   public boolean isListening() {
-    return !watchers.isEmpty();
+    return !watchers.isEmpty() || !ownChanges.isEmpty();
+  }
+
+  /** Returns a new origin, whose changes are kept until {@link #endOrigin}. */
+  long beginOrigin() {
+    long origin = origins.decrementAndGet();
+    ownChanges.put(origin, new ConcurrentLinkedQueue<>());
+    return origin;
+  }
+
+  List<OwnChange> endOrigin(long origin) {
+    return List.copyOf(Objects.requireNonNull(ownChanges.remove(origin)));
+  }
+
+  @Override
+  public void changed(Key key, long origin, @Nullable Entry entry) {
+    Queue<OwnChange> own = origin < 0 ? ownChanges.get(origin) : null;
+    if (own != null) {
+      own.add(new OwnChange(key.inDatabase(0), OwnChange.versionOf(entry)));
+    }
+    changed(key, origin);
   }
 
   @Override

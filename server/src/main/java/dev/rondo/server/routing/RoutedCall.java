@@ -2,9 +2,9 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.OtherAttempt;
-import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.Reply;
@@ -34,9 +34,19 @@ record RoutedCall(
 
   /** Delivers a reply that another node encoded. */
   void answer(byte[] encoded) {
-    Reply reply = out -> out.encoded(encoded);
+    Reply reply =
+        out -> {
+          if (encoded.length == 0) {
+            out.nilArray();
+          } else {
+            out.encoded(encoded);
+          }
+          if (!spec.is(CommandFlag.EVERYWHERE)) {
+            dispatcher.ranElsewhere(spec, arguments, session, encoded);
+          }
+        };
     if (encoded.length == 0) {
-      target.deliverNothing(ReplyWriter::nilArray);
+      target.deliverNothing(reply);
     } else if (encoded[0] == '-') {
       String line = Bytes.text(encoded);
       target.deliverFailure(
@@ -44,6 +54,12 @@ record RoutedCall(
     } else {
       target.deliver(reply);
     }
+  }
+
+  /** Delivers the reply of a forwarded EXEC. */
+  void answerExec(Reply reply) {
+    dispatcher.ranElsewhere(spec, arguments, session, new byte[0]);
+    target.deliver(reply);
   }
 
   void refuse(String error) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * does not wait for a slow one that declares other keys. Not thread-safe.
  */
 final class ScriptQueue {
-  private static final int MAX_WAITING = 10_000;
+  /** A last resort: a client has only a few scripts open, and the rest wait in its socket. */
+  private static final int MAX_WAITING = 1_000_000;
 
   /** A task for a script thread. */
   interface Task extends Runnable {

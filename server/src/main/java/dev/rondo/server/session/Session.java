@@ -5,7 +5,9 @@ import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.consistency.ConsistencyChoice;
+import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,7 @@ public final class Session {
   private volatile boolean redirectionBroken;
   private @Nullable OtherAttempt otherAttempt;
   private boolean cachingGiven;
+  private long foreignOrigin;
 
   /**
    * @param id unique among all clients since the node started
@@ -369,12 +372,22 @@ public final class Session {
     }
   }
 
+  /** See {@link ReadTracker#writingElsewhere}; for a client that has had tracking enabled. */
+  public Consumer<List<OwnChange>> writingElsewhere(List<Key> keys) {
+    return Objects.requireNonNull(tracker).writingElsewhere(this, keys);
+  }
+
+  /** Sets the origin of the changes of another node's client. */
+  public void origin(long value) {
+    foreignOrigin = value;
+  }
+
   /**
    * The origin of this client's changes, for client-side caching: its id with NOLOOP, otherwise 0.
    */
   public long origin() {
     TrackingOptions options = tracking;
-    return options != null && options.noLoop() ? id : 0;
+    return options != null && options.noLoop() ? id : foreignOrigin;
   }
 
   /** Another attempt of the next command that may already have been executed; null for none. */

@@ -2,6 +2,7 @@ package dev.rondo.server.tracking;
 
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.ReadTracker;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
@@ -19,7 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which clients of this node must be notified when a key changes. Keys are tracked by name,
@@ -42,6 +46,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
 
   private final Sessions sessions;
   private final Invalidations invalidations;
+  private final ForwardedWrites forwardedWrites;
   private final IntSupplier maxKeys;
   private final LongSupplier nanoClock;
   private final long lateNanos;
@@ -66,6 +71,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     this.sessions = sessions;
     this.invalidations = new Invalidations(sessions);
     this.maxKeys = maxKeys;
+    this.forwardedWrites = new ForwardedWrites(nanoClock, lateNanos);
   }
 
   // The tracked clients.
@@ -131,8 +137,10 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   public void reading(Session session, List<byte[]> keys) {
     long now = nanoClock.getAsLong();
     for (byte[] key : keys) {
+      Key read = new Key(0, key);
+      forwardedWrites.reading(session.id(), read);
       readers.compute(
-          new Key(0, key),
+          read,
           (name, before) -> {
             Map<Long, Long> ids = before == null ? new HashMap<>(2) : before;
             if (ids.put(session.id(), now) == null) {
@@ -156,7 +164,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     Iterator<Key> any = readers.keySet().iterator();
     while (readers.size() > most && any.hasNext()) {
       Key name = any.next();
-      notifyReaders(name, take(name, 0), 0);
+      notifyReaders(name, takeAll(name), 0);
     }
   }
 
@@ -193,7 +201,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   public void forgetAll() {
     Map<Long, List<byte[]>> read = new HashMap<>();
     for (Key name : readers.keySet()) {
-      for (long id : take(name, 0)) {
+      for (long id : takeAll(name)) {
         List<byte[]> keys = read.computeIfAbsent(id, client -> new ArrayList<>());
         keys.add(name.bytes());
         if (keys.size() == MAX_KEYS_A_MESSAGE) {
@@ -221,35 +229,80 @@ public final class TrackedKeys implements PutListener, ReadTracker {
 
   @Override
   public void changed(Key key, long origin) {
+    changed(key, origin, null);
+  }
+
+  @Override
+  public void changed(Key key, long origin, @Nullable Entry entry) {
     if (listening) {
-      changedName(key.inDatabase(0), origin);
+      changedName(key.inDatabase(0), origin, OwnChange.versionOf(entry));
     }
   }
 
-  private void changedName(Key name, long origin) {
-    notifyReaders(name, take(name, lateNanos), origin);
+  @Override
+  public Consumer<List<OwnChange>> writingElsewhere(Session session, List<Key> keys) {
+    List<Key> names = keys.stream().map(key -> key.inDatabase(0)).distinct().toList();
+    names.forEach(name -> forwardedWrites.begin(session.id(), name));
+    return changes -> {
+      Map<Key, List<Long>> versions =
+          changes.stream()
+              .collect(
+                  Collectors.groupingBy(
+                      OwnChange::name,
+                      Collectors.mapping(OwnChange::version, Collectors.toList())));
+      for (Key name : names) {
+        boolean byOthers =
+            forwardedWrites.end(session.id(), name, versions.getOrDefault(name, List.of()));
+        TrackingOptions options = clients.get(session);
+        if (byOthers && options != null) {
+          invalidations.send(session, options, List.of(name.bytes()));
+        }
+      }
+    };
+  }
+
+  private void changedName(Key name, long origin, long version) {
+    LongPredicate isSpared = id -> forwardedWrites.absorbs(id, name, version);
+    notifyReaders(name, take(name, lateNanos, isSpared), origin);
     if (broadcasting) {
       String text = Bytes.text(name.bytes());
       clients.forEach(
           (session, options) -> {
             if (options.prefixes().stream().anyMatch(text::startsWith)
-                && session.account().mayRead(name.bytes())) {
+                && session.account().mayRead(name.bytes())
+                && !isSpared.test(session.id())) {
               invalidate(session, options, name, origin);
             }
           });
     }
   }
 
-  /** Returns a key's readers, and removes those whose read is older than a given time. */
-  private List<Long> take(Key name, long keptNanos) {
+  private List<Long> takeAll(Key name) {
+    return take(name, 0, id -> false);
+  }
+
+  /**
+   * Returns a key's readers, and removes those whose read is older than a given time. Spared
+   * readers are neither returned nor removed.
+   */
+  private List<Long> take(Key name, long keptNanos, LongPredicate isSpared) {
     List<Long> ids = new ArrayList<>();
     readers.computeIfPresent(
         name,
         (key, times) -> {
-          ids.addAll(times.keySet());
           long now = nanoClock.getAsLong();
-          times.values().removeIf(time -> keptNanos == 0 || now - time > keptNanos);
-          items.add(times.size() - ids.size());
+          int before = times.size();
+          times
+              .entrySet()
+              .removeIf(
+                  reader -> {
+                    if (isSpared.test(reader.getKey())) {
+                      return false;
+                    }
+                    ids.add(reader.getKey());
+                    return keptNanos == 0 || now - reader.getValue() > keptNanos;
+                  });
+          items.add(times.size() - before);
           return times.isEmpty() ? null : times;
         });
     return ids;

@@ -503,4 +503,25 @@ final class ConnectionTest {
     assertThat(client.isOpen()).isFalse();
     assertThat(net.memory.heldBytes()).isZero();
   }
+
+  @Test
+  void scriptsOfLongPipelineWaitInTheSocket() {
+    NetFixture.Client client = net.connect();
+    client.send(IntStream.range(0, 500).mapToObj(i -> "SCRIPT k" + i).toArray(String[]::new));
+    for (int i = 0; i < 500; i++) {
+      assertThat(net.unanswered).hasSizeBetween(1, FlowControl.MAX_PENDING_BEFORE_SCRIPT);
+      net.answerNext();
+      net.endIteration();
+      assertThat(client.received()).isEqualTo(bulk("k" + i));
+    }
+  }
+
+  @Test
+  void pushedMessagePrecedesReplyToLaterRequest() {
+    NetFixture.Client client = net.connect();
+    client.connection.pushBehindReplies(out -> out.bulk("invalidate"));
+    client.send("NOW pong");
+    net.endIteration();
+    assertThat(client.received()).isEqualTo(bulk("invalidate") + bulk("pong"));
+  }
 }

@@ -3,6 +3,7 @@ package dev.rondo.server.net;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
@@ -99,6 +100,9 @@ final class NetFixture implements AutoCloseable {
                     row("later", 2, unanswered::add).keys(KeySpec.one("RO", "access")),
                     row("fast", 2, call -> call.reply(out -> out.bulk(call.argument(1))))
                         .keys(KeySpec.one("RO", "access")),
+                    row("script", 2, unanswered::add)
+                        .keys(KeySpec.one("RO", "access"))
+                        .transactionsRunBy(Keyspace::transact),
                     row("exec", 2, unanswered::add).flags(CommandFlag.ENDS_TRANSACTION),
                     row("big", 2, NetFixture::big),
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),

@@ -12,6 +12,7 @@ import dev.rondo.server.blocking.WaitTarget;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.events.KeyNotification;
 import dev.rondo.server.routing.ForwardRequest.Caller;
+import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.entry.DataType;
@@ -143,6 +144,13 @@ final class ForwardCodecTest {
         .isEqualTo("0115" + "0000000000000007");
     assertThat(hex(ForwardReplyCodec.part(new ReplyPart(7, Bytes.of("k")))))
         .isEqualTo("01" + "0000000000000007" + "016b");
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.NoLoop(new byte[] {1, 6}))))
+        .isEqualTo("0146" + "020106");
+    assertThat(
+            hex(
+                NoLoopForwarder.encode(
+                    List.of(new OwnChange(new Key(0, Bytes.of("k")), 7)), Bytes.of("r"))))
+        .isEqualTo("01" + "016b" + "0000000000000007" + "0172");
     assertThat(hex(ForwardCodec.encode(PUBLISH))).isEqualTo("010501" + "026368" + "00");
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.Time()))).isEqualTo("0106");
     assertThat(hex(ForwardCodec.encode(FLUSH))).isEqualTo("0107" + "020005" + "0000000000000102");

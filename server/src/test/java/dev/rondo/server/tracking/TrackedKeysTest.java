@@ -6,6 +6,7 @@ import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.routing.RecordingConnection;
+import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.TrackingOptions;
@@ -203,5 +204,34 @@ final class TrackedKeysTest {
     }
     others.join();
     assertThat(client.told()).hasSize(rounds);
+  }
+
+  @Test
+  void noLoopRecognisesForwardedWriteBeforeAndAfterItsReply() {
+    TrackedKeys inCluster = new TrackedKeys(sessions, () -> 0, () -> 0, 100);
+    Client client = new Client();
+    inCluster.enable(
+        client.session, new TrackingOptions(0, false, false, false, true, List.of()), () -> {});
+    List<Key> keys = List.of(key("k"));
+    List<OwnChange> own = List.of(new OwnChange(key("k").inDatabase(0), 7));
+    client.reads("k");
+
+    var early = client.session.writingElsewhere(keys);
+    inCluster.changed(key("k"), 0);
+    early.accept(own);
+    client.session.writingElsewhere(keys).accept(own);
+    inCluster.changed(key("k"), 0);
+    assertThat(client.told()).isEmpty();
+
+    var withoutEffect = client.session.writingElsewhere(keys);
+    inCluster.changed(key("k"), 0);
+    withoutEffect.accept(List.of());
+    assertThat(client.told()).containsExactly("k");
+
+    var besideAnother = client.session.writingElsewhere(keys);
+    inCluster.changed(key("k"), 0);
+    besideAnother.accept(own);
+    inCluster.changed(key("k"), 0);
+    assertThat(client.told()).containsExactly("k");
   }
 }

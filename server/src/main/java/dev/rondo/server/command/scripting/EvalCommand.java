@@ -19,6 +19,7 @@ import java.util.Set;
 final class EvalCommand {
   private static final int SCRIPT = 1;
   private static final int SHA_LENGTH = 40;
+  private static final String NOT_COMPILED = "ERR Error compiling script (new function): ";
   private static final String NOT_A_NUMBER = "ERR value is not an integer or out of range";
 
   private final ScriptThreads scriptThreads;
@@ -96,7 +97,7 @@ final class EvalCommand {
   private static void compile(LuaState lua, Script script) {
     String mistake = lua.compile(script.sha(), script.code());
     if (mistake != null) {
-      throw new CommandException("ERR Error compiling script (new function): " + mistake);
+      throw new CommandException(NOT_COMPILED + mistake);
     }
   }
 
@@ -126,6 +127,21 @@ final class EvalCommand {
         Bytes.of(Bytes.text(arguments[0]).toLowerCase(Locale.ROOT).replace("evalsha", "eval"));
     eval[SCRIPT] = script.body();
     return eval;
+  }
+
+  /** Caches the script of an EVAL that another node ran, unless it was refused there. */
+  void ranElsewhere(byte[][] arguments, byte[] reply) {
+    boolean isError = reply.length > 0 && reply[0] == '-';
+    if (isError && Bytes.text(reply).startsWith("-" + NOT_COMPILED)) {
+      return;
+    }
+    Script script;
+    try {
+      script = Script.of(arguments[SCRIPT]);
+    } catch (CommandException e) {
+      return; // the reply names the mistake in its first line
+    }
+    cache.evaluated(script);
   }
 
   /** Compiles a script on a script thread, and returns its SHA-1 if that succeeds. */

@@ -90,6 +90,7 @@ public final class ScriptingCommands {
     return List.of(
         writing("eval", call -> eval.eval(call, false))
             .mayWriteWhen(EvalCommand::mayWrite)
+            .afterForwarding(eval::ranElsewhere)
             .keys(keys("RW", "access", "update").withNotes(WORST + "RW and UPDATE"))
             .since("2.6.0")
             .summary("Runs a script."),
@@ -100,9 +101,11 @@ public final class ScriptingCommands {
             .since("2.6.0")
             .summary("Runs a script that the server knows, by its SHA-1."),
         reading("eval_ro", call -> eval.eval(call, true))
+            .afterForwarding(eval::ranElsewhere)
             .keys(keys("RO", "access").withNotes(WORST + "RO and ACCESS"))
             .summary("Runs a script that only reads."),
         reading("evalsha_ro", call -> eval.evalSha(call, true))
+            .forwardedAs(eval::forwarded)
             .keys(keys("RO", "access"))
             .summary("Runs a script that only reads and that the server knows, by its SHA-1."),
         script(),

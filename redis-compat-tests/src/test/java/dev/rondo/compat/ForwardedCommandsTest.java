@@ -1,0 +1,91 @@
+package dev.rondo.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
+import dev.rondo.compat.support.RondoCluster;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a client's node knows of the commands that other nodes run for it. */
+@ReusesCluster
+class ForwardedCommandsTest {
+  /** Enough keys that each node coordinates some. */
+  private static final List<String> KEYS =
+      IntStream.range(0, 40).mapToObj(number -> "k" + number).toList();
+
+  @Test
+  void monitorShowsEachCommandOfItsNodeOnce() {
+    RondoCluster cluster = ReusedCluster.take();
+    try (RawClient monitor = cluster.node(0).connect();
+        RawClient client = cluster.node(0).connect()) {
+      monitor.call("MONITOR");
+      for (String key : KEYS) {
+        for (String line :
+            List.of("SET %s v", "GET %s", "MULTI", "APPEND %s w", "EXEC", "EVAL return 1 %s")) {
+          client.call(line.formatted(key).split(" "));
+        }
+        for (String name : List.of("SET", "GET", "MULTI", "APPEND", "EXEC", "EVAL")) {
+          assertThat(monitor.read().toString()).contains(":" + client.localPort() + "]", name);
+        }
+      }
+    }
+  }
+
+  @Test
+  void evaluatedScriptIsKnownOnTheClientsNode() {
+    RondoCluster cluster = ReusedCluster.take();
+    try (RawClient client = cluster.node(0).connect()) {
+      for (String key : KEYS) {
+        String script = "return 7 --" + key;
+        String sha = sha(script);
+        client.call("EVAL", script, "1", key);
+        assertThat(client.call("SCRIPT", "EXISTS", sha))
+            .isEqualTo(client.call("EVAL", "return {1}", "0"));
+        assertThat(client.call("EVALSHA_RO", sha, "1", "other" + key)).isEqualTo(Reply.line(":7"));
+        client.call("EVAL", "(" + script, "1", key);
+        assertThat(client.call("SCRIPT", "EXISTS", sha("(" + script)))
+            .isEqualTo(client.call("EVAL", "return {0}", "0"));
+      }
+    }
+  }
+
+  private static String sha(String script) {
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-1").digest(script.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CLIENT TRACKING ON NOLOOP", "CLIENT TRACKING ON NOLOOP BCAST"})
+  void noLoopLeavesOutOnlyTheClientsOwnWrites(String tracking) {
+    RondoCluster cluster = ReusedCluster.take();
+    try (RawClient client = cluster.node(0).connect();
+        RawClient other = cluster.node(1).connect()) {
+      client.call("HELLO", "3");
+      client.call(tracking.split(" "));
+      for (String key : KEYS) {
+        client.call("EXISTS", key);
+        assertThat(client.call("AT", "ALL", "SET", key, "own")).isEqualTo(Reply.line("+OK"));
+        assertThat(client.call("EXISTS", key)).isEqualTo(Reply.line(":1"));
+        assertThat(client.call("SETNX", key, "unchanged")).isEqualTo(Reply.line(":0"));
+        other.call("SET", key, "other");
+        assertThat(client.read().toString()).contains("invalidate", key);
+      }
+    }
+  }
+}

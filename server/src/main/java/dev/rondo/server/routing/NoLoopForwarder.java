@@ -1,0 +1,85 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.server.session.OwnChange;
+import dev.rondo.server.session.Session;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Forwards the write of a client with NOLOOP. The coordinator returns the write's changes with its
+ * reply, so that this node sends the client no invalidation for them.
+ */
+record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) implements Forwarder {
+  private static final int MIN_CHANGE_BYTES = 9;
+
+  /** Whether a client needs it, and all nodes know its request: a command may be passed on. */
+  static boolean isFor(Session session, ClusterState state) {
+    return session.origin() != 0
+        && Members.others(state).stream()
+            .allMatch(node -> state.messageLevelOf(node) >= ForwardRequest.NoLoop.LEVEL);
+  }
+
+  @Override
+  public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
+    forwarder.forward(to, request(command), begin(done));
+  }
+
+  @Override
+  public void forwardLong(NodeId to, byte[] command, Completion<byte[]> done) {
+    forwarder.forwardLong(to, request(command), begin(done));
+  }
+
+  private static byte[] request(byte[] command) {
+    return ForwardCodec.encode(new ForwardRequest.NoLoop(command));
+  }
+
+  private Completion<byte[]> begin(Completion<byte[]> done) {
+    Consumer<List<OwnChange>> ended = session.writingElsewhere(keys);
+    Consumer<Throwable> failed =
+        cause -> {
+          ended.accept(List.of());
+          done.failure(cause);
+        };
+    return Completions.of(
+        answer -> {
+          List<OwnChange> changes = new ArrayList<>();
+          byte[] reply;
+          try {
+            reply = decode(answer, changes);
+          } catch (MalformedForwardException e) {
+            failed.accept(
+                new ClusterException(
+                    ClusterException.Kind.TIMEOUT, "the reply of another node cannot be decoded"));
+            return;
+          }
+          ended.accept(changes);
+          done.success(reply);
+        },
+        failed);
+  }
+
+  /** The answer to {@link ForwardRequest.NoLoop}. */
+  static byte[] encode(List<OwnChange> changes, byte[] reply) {
+    FieldWriter out = new FieldWriter(reply.length + 64).varint(changes.size());
+    changes.forEach(change -> out.bytes(change.name().bytes()).i64(change.version()));
+    return out.bytes(reply).done();
+  }
+
+  private static byte[] decode(byte[] answer, List<OwnChange> changes) {
+    FieldReader in = new FieldReader(answer);
+    for (int i = in.count(MIN_CHANGE_BYTES, answer.length); i > 0; i--) {
+      changes.add(new OwnChange(new Key(0, in.bytes(answer.length)), in.i64()));
+    }
+    byte[] reply = in.bytes(answer.length);
+    in.end();
+    return reply;
+  }
+}
