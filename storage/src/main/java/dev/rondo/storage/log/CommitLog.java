@@ -1,12 +1,13 @@
 package dev.rondo.storage.log;
 
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,6 +38,9 @@ public final class CommitLog implements AutoCloseable {
   /** Forcing less than this delays appends too little to be worth another file. */
   static final int MIN_ROLLED_BYTES = 256 << 10;
 
+  /** More than a block of the file system, so that the disk must find room. */
+  private static final int PROBE_BYTES = 8 << 10;
+
   private final Path directory;
   private final LogFile.Factory files;
   private final DiskReserve reserve;
@@ -65,6 +69,9 @@ public final class CommitLog implements AutoCloseable {
   /** Held while files are forced: one that was ended is forced and closed by one thread. */
   private final Object forcing = new Object();
 
+  /** Why the log could not be forced; guarded by {@link #forcing}. */
+  private @Nullable IOException forceFailure;
+
   /** Whether a failed append may have left a part of a frame behind {@link #end}. */
   private boolean torn;
 
@@ -90,7 +97,7 @@ public final class CommitLog implements AutoCloseable {
       Files.createDirectories(directory);
       CommitLog log = new CommitLog(directory, files, reserve, end);
       log.beginFile();
-      DurableFiles.forceDirectory(directory);
+      log.forceDirectory();
       return log;
     } catch (IOException e) {
       throw StoreException.io("cannot begin a log in " + directory, e);
@@ -160,6 +167,21 @@ public final class CommitLog implements AutoCloseable {
         end += size;
       }
     }
+  }
+
+  /**
+   * Checks that the disk accepts writes: appends some bytes, and removes them. After a crash they
+   * look like a part of a frame.
+   *
+   * @throws StoreException when they cannot be written
+   */
+  public void probe() {
+    append(
+        0,
+        file -> {
+          file.append(new byte[PROBE_BYTES], 0, PROBE_BYTES);
+          file.truncate(end - begin);
+        });
   }
 
   private interface Write {
@@ -276,10 +298,14 @@ public final class CommitLog implements AutoCloseable {
 
   /**
    * Waits until everything appended before this call is on the disk. After an exception the content
-   * of the disk is unknown: the system may have dropped what it could not write.
+   * of the disk is unknown: the system may have dropped what it could not write. Linux reports that
+   * only once, so all later calls fail, too.
    */
   public void force() {
     synchronized (forcing) {
+      if (forceFailure != null) {
+        throw notForced(forceFailure);
+      }
       long wanted = end();
       if (wanted - forcedUpTo() >= MIN_ROLLED_BYTES
           && !Thread.currentThread().equals(lastAppender)) {
@@ -319,17 +345,30 @@ public final class CommitLog implements AutoCloseable {
       }
       if (endedFiles > 0) {
         // without this, a machine that crashes may forget that the later files were made
-        DurableFiles.forceDirectory(directory);
+        forceDirectory();
       }
       for (LogFile file : files.subList(0, endedFiles)) {
         file.close();
       }
     } catch (IOException e) {
-      throw StoreException.io("the log cannot be forced to disk: " + e.getMessage(), e);
+      forceFailure = e;
+      throw notForced(e);
     }
     synchronized (lock) {
       ended.removeAll(files.subList(0, endedFiles));
       forced = Math.max(forced, position);
+    }
+  }
+
+  private static StoreException notForced(IOException cause) {
+    return StoreException.io("the log cannot be forced to disk: " + cause.getMessage(), cause);
+  }
+
+  /** Not by a {@code FileChannel}: that fails when its thread is interrupted, as at a shutdown. */
+  private void forceDirectory() throws IOException {
+    try (AsynchronousFileChannel names =
+        AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
+      names.force(true);
     }
   }
 
@@ -356,7 +395,7 @@ public final class CommitLog implements AutoCloseable {
         }
       }
       // an old file that returned after a power loss could delete pages that are not in the log
-      DurableFiles.forceDirectory(directory);
+      forceDirectory();
     } catch (IOException e) {
       throw StoreException.io("cannot delete old files of the log: " + e.getMessage(), e);
     }

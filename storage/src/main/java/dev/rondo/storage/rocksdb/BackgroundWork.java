@@ -19,6 +19,7 @@ final class BackgroundWork {
   private final ExpirySweeper sweeper;
   private final DatabasePurger purger;
   private final SlotCounter slotCounter;
+  private long tableErrors;
 
   BackgroundWork(RocksParts parts, RocksExtras extras) {
     this.parts = parts;
@@ -32,6 +33,9 @@ final class BackgroundWork {
     threads.every(TICK_MILLIS, "sweeping and counting rows", this::tick);
     threads.every(SYNC_MILLIS, "forcing the log to disk", this::syncLog);
     threads.every(DISK_CHECK_MILLIS, "checking the free disk space", parts.guard()::check);
+    threads.every(DISK_CHECK_MILLIS, "checking the table", this::checkTable);
+    threads.every(
+        SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", new SpaceReclaimer(parts)::tick);
     threads.every(RETRY_MILLIS, "writing the log again", parts.commits()::tryAgain);
     threads.every(PURGE_MILLIS, "purging flushed databases", purger::purge);
     threads.every(RECHECK_MILLIS, "reading unreadable rows again", this::readAgain);
@@ -44,6 +48,15 @@ final class BackgroundWork {
       sweeper.tick();
     } finally {
       slotCounter.tick();
+    }
+  }
+
+  /** RocksDB may have stopped after an error on a thread of its own. */
+  private void checkTable() {
+    long errors = parts.files().property("rocksdb.background-errors");
+    if (errors != tableErrors) {
+      tableErrors = errors;
+      parts.table().writeSoon();
     }
   }
 
@@ -98,6 +111,6 @@ final class BackgroundWork {
         parts.openBatch().size(),
         parts.backpressure().parkedEver(),
         parts.syncer().lastSyncMillis(),
-        commits.failure() == null && !parts.guard().isFull());
+        commits.failure() == null && !parts.guard().isFull() && !parts.table().isFailing());
   }
 }

@@ -9,6 +9,9 @@ interface BatchSink {
    */
   void write(OpenBatch.Taken batch);
 
+  /** Fails as {@link #write} would, and leaves nothing behind. */
+  void probe();
+
   /** Forces everything written before to disk; may be called by any thread, while others write. */
   void sync();
 }

@@ -309,6 +309,20 @@ final class CommitQueue implements AutoCloseable {
     failed(cause, NOTHING);
   }
 
+  /** Forces what is written to disk; a failure stops the queue permanently. */
+  void force() {
+    StoreException known = failure;
+    if (isLost && known != null) {
+      throw known;
+    }
+    try {
+      sink.sync();
+    } catch (StoreException e) {
+      failed(e);
+      throw e;
+    }
+  }
+
   /** Accepts changes again if the log can be written again; called periodically. */
   void tryAgain() {
     if (failure == null || isLost) {
@@ -316,7 +330,7 @@ final class CommitQueue implements AutoCloseable {
     }
     lock.lock();
     try {
-      sink.write(NOTHING);
+      sink.probe();
       failure = null;
       open.accept();
       LOG.info("the log can be written again; changes are accepted");

@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
  * A node's data directory: {@code NODE}, a small text file with the format's version and the node's
  * actor id, and {@code db/}, which is RocksDB's.
  *
- * <p>{@code NODE} has two lines: {@code format 2} and {@code actor <16 hexadecimal digits>}. It is
- * made once. A directory without it gets a new actor, whatever is in {@code db/}: so a restored
- * copy never writes under the name of the node it was taken from.
+ * <p>{@code NODE} has two lines: {@code format <number>} and {@code actor <16 hexadecimal digits>}.
+ * It is made once. A directory without it gets a new actor, whatever is in {@code db/}: so a
+ * restored copy never writes under the name of the node it was taken from.
  */
 final class DataDirectory {
   /** The newest format that this program understands. */

@@ -51,6 +51,10 @@ final class DiskGuard {
     return minFreeBytes + (reserve.isMissing() ? reserve.bytes() : 0);
   }
 
+  long freeBytes() {
+    return freeBytes.getAsLong();
+  }
+
   boolean isFull() {
     return full;
   }

@@ -50,6 +50,11 @@ final class LogSink implements BatchSink {
   }
 
   @Override
+  public void probe() {
+    log.probe();
+  }
+
+  @Override
   public void sync() {
     log.force();
   }

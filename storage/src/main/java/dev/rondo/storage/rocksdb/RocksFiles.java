@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
 import org.rocksdb.ReadOptions;
@@ -65,6 +66,14 @@ final class RocksFiles implements AutoCloseable {
   /** A flush waits for the disk, but not for a compaction, for which the disk may have no room. */
   private final FlushOptions andWait =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
+
+  /** The last level is rewritten, too: it may consist of deleted rows. */
+  private final CompactRangeOptions everything =
+      new CompactRangeOptions()
+          .setExclusiveManualCompaction(false)
+          .setBottommostLevelCompaction(
+              CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
+          .setCanceled(false);
 
   private final ReentrantReadWriteLock openLock = new ReentrantReadWriteLock();
   private boolean open = true;
@@ -261,6 +270,29 @@ final class RocksFiles implements AutoCloseable {
         });
   }
 
+  /** Rewrites all table files without their deleted rows; takes long. */
+  void compact() {
+    for (ColumnFamilyHandle family : List.of(entries, pages, expiry, hints, meta)) {
+      call(
+          "compaction",
+          () -> {
+            try {
+              database.compactRange(family, null, null, everything);
+            } catch (RocksDBException e) {
+              if (!everything.canceled()) {
+                throw e;
+              }
+            }
+            return true;
+          });
+    }
+  }
+
+  /** Ends {@link #compact} early, now and in future. */
+  void cancelCompaction() {
+    call("compaction", () -> everything.setCanceled(true));
+  }
+
   /** An iteration over the current rows. */
   interface Walk<T> {
     T over(RocksIterator rows);
@@ -346,6 +378,7 @@ final class RocksFiles implements AutoCloseable {
       notToBeReadAgain.close();
       withoutLog.close();
       andWait.close();
+      everything.close();
       entries.close();
       expiry.close();
       meta.close();

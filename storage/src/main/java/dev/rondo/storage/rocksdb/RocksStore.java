@@ -492,6 +492,7 @@ public final class RocksStore implements Store {
       }
       closed = true;
     }
+    parts.files().cancelCompaction();
     threads.close();
     backpressure.fail(StoreException.closed());
     parts.close();

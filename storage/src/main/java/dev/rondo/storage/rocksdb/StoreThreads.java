@@ -24,8 +24,8 @@ final class StoreThreads implements AutoCloseable {
 
   private static final long CLOSE_SECONDS = 60;
 
-  /** For the purger, the sweeper, and the forcing of the log each second. */
-  private static final int TIMER_THREADS = 3;
+  /** For the purger, the sweeper, the reclaimer, and the forcing of the log each second. */
+  private static final int TIMER_THREADS = 4;
 
   /** An operation, with a method for the case that it cannot run. */
   interface Task {
@@ -109,7 +109,7 @@ final class StoreThreads implements AutoCloseable {
   /** Accepts no new work, and waits for the work under way. */
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    scheduler.shutdown(); // an interrupt would close a file that a task is writing
     workers.shutdown();
     boolean interrupted = Thread.interrupted();
     try {

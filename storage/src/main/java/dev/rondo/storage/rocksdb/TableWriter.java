@@ -69,6 +69,7 @@ final class TableWriter implements AutoCloseable {
 
   private List<RowCounts.Of> countsAtEnd = List.of();
   private volatile boolean failing;
+  private volatile boolean isAsked;
 
   /** Whether rows came from the log when the store opened: it is not to be read repeatedly. */
   private volatile boolean wasRead;
@@ -105,13 +106,28 @@ final class TableWriter implements AutoCloseable {
     changed.current().addReplayCost(TableLimits.replayCost(logEnd - countedLogEnd, records));
     countedLogEnd = logEnd;
     if (isDue() && !failing) {
-      wakeLock.lock();
-      try {
-        wake.signal();
-      } finally {
-        wakeLock.unlock();
-      }
+      wake();
     }
+  }
+
+  private void wake() {
+    wakeLock.lock();
+    try {
+      wake.signal();
+    } finally {
+      wakeLock.unlock();
+    }
+  }
+
+  /** Writes a generation soon, which shows whether the table can be written. */
+  void writeSoon() {
+    isAsked = true;
+    wake();
+  }
+
+  /** Whether the last attempt to write a generation has failed. */
+  boolean isFailing() {
+    return failing;
   }
 
   /**
@@ -122,13 +138,14 @@ final class TableWriter implements AutoCloseable {
   }
 
   private boolean isDue() {
-    return changed.ended() != null || wasRead || limits.isDue(changed.current());
+    return changed.ended() != null || wasRead || isAsked || limits.isDue(changed.current());
   }
 
   private void run() {
     while (awaitDue()) {
       try {
         writeGeneration();
+        isAsked = false;
         failing = false;
       } catch (StoreException e) {
         noteFailure(e);
@@ -144,7 +161,9 @@ final class TableWriter implements AutoCloseable {
     if (failing) {
       LOG.debug("changed rows still cannot be written into the table", e);
     } else {
-      LOG.error("changed rows cannot be written into the table; they stay in memory and log", e);
+      LOG.error(
+          "changed rows cannot be written into the table; they stay in memory and log. Unless the disk is only full, check it and restart this node",
+          e);
     }
     failing = true;
     backpressure.tableFailed(e);
@@ -236,7 +255,7 @@ final class TableWriter implements AutoCloseable {
       throttle.begin();
       // in this order: the table must have nothing that the log could lose
       commits.commitAndWait();
-      log.force();
+      commits.force();
       meta.write();
       write(generation);
       files.flush();

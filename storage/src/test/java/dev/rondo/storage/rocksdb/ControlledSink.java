@@ -18,6 +18,7 @@ final class ControlledSink implements BatchSink {
   final List<Written> written = Collections.synchronizedList(new ArrayList<>());
   final AtomicInteger syncs = new AtomicInteger();
   volatile boolean failing;
+  volatile boolean failingSync;
 
   /** Whether a write has come to the gate. */
   volatile boolean held;
@@ -65,8 +66,18 @@ final class ControlledSink implements BatchSink {
   }
 
   @Override
-  public void sync() {
+  public void probe() {
     if (failing) {
+      throw StoreException.io("write failed", new IOException("no such luck"));
+    }
+    if (inner != null) {
+      inner.probe();
+    }
+  }
+
+  @Override
+  public void sync() {
+    if (failing || failingSync) {
       throw StoreException.io("sync failed", new IOException("no such luck"));
     }
     syncs.incrementAndGet();

@@ -8,12 +8,16 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -194,5 +198,58 @@ class FailureTest {
       full.commit();
       assertThat(full.store.size(0)).isZero();
     }
+  }
+
+  @Test
+  void failedSyncBeforeTheTableIsWrittenIsNotRetried() {
+    store.set("k", "v");
+    store.commit();
+    sink.failingSync = true;
+    assertThatThrownBy(store::writeTable).isInstanceOf(StoreException.class);
+    sink.failingSync = false;
+    store.store.parts().sync();
+    store.store.parts().commits().tryAgain();
+    assertThat(store.store.isSynced()).isFalse();
+    assertThat(store.store.statistics().writable()).isFalse();
+    assertThatThrownBy(() -> store.set("k", "w")).isInstanceOf(StoreException.class);
+  }
+
+  @Test
+  void stoppedTableIsReportedAndLosesNothing() throws IOException {
+    store.set("k", "v");
+    store.commit();
+    Path away = Files.move(directory.resolve("db"), directory.resolve("away"));
+    assertThatThrownBy(store::writeTable).isInstanceOf(StoreException.class);
+    Files.move(away, directory.resolve("db"));
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> !store.store.statistics().writable());
+    assertThat(store.get("k")).isEqualTo("v");
+    store.close();
+    try (TestStore reopened = TestStore.open(directory)) {
+      assertThat(reopened.get("k")).isEqualTo("v");
+      assertThat(reopened.store.statistics().writable()).isTrue();
+    }
+  }
+
+  @Test
+  void closingDoesNotInterruptRegularWork() {
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    Thread closing = Thread.currentThread();
+    try (StoreThreads threads = new StoreThreads(1)) {
+      threads.every(
+          1,
+          "work",
+          () -> {
+            started.complete(true);
+            while (!interrupted.isDone() && closing.getState() != Thread.State.TIMED_WAITING) {
+              Thread.onSpinWait();
+            }
+            interrupted.complete(Thread.currentThread().isInterrupted());
+          });
+      started.join();
+    }
+    assertThat(interrupted.join()).isFalse();
   }
 }
