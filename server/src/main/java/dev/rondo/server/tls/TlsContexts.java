@@ -37,12 +37,6 @@ public record TlsContexts(
     Credentials own,
     Credentials ownAsClient,
     List<X509Certificate> authorities) {
-  /**
-   * BoringSSL, which takes about half the processor time of Java's own TLS; Java's where there is
-   * no library for the processor.
-   */
-  private static final SslProvider PROVIDER =
-      OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
 
   private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
@@ -74,13 +68,27 @@ public record TlsContexts(
           "tls-ca-cert-file or tls-ca-cert-dir must name the authorities that sign certificates of"
               + " clients and nodes; or set tls-auth-clients to no, and tls-cluster, too");
     }
+    SslProvider provider = provider(List.of(own, asClient), authorities);
     return new TlsContexts(
-        accepting(own, authorities, clientAuth(fromClients), config),
-        forNodes ? accepting(own, authorities, ClientAuth.REQUIRE, config) : null,
-        build(connecting(authorities).keyManager(asClient.key(), asClient.chain()), config),
+        build(accepting(own, authorities, clientAuth(fromClients)), provider, config),
+        forNodes ? build(accepting(own, authorities, ClientAuth.REQUIRE), provider, config) : null,
+        build(
+            connecting(authorities).keyManager(asClient.key(), asClient.chain()), provider, config),
         own,
         asClient,
         authorities);
+  }
+
+  /**
+   * BoringSSL takes about half the processor time of Java's own TLS. Java's is used where there is
+   * no library for the processor, and for keys that BoringSSL cannot use. An authority with an
+   * Edwards key most likely certifies such keys.
+   */
+  private static SslProvider provider(List<Credentials> own, List<X509Certificate> authorities) {
+    boolean areCommon =
+        own.stream().allMatch(each -> KeyKind.of(each.certificate()) == KeyKind.COMMON)
+            && authorities.stream().noneMatch(each -> KeyKind.of(each) == KeyKind.EDWARDS);
+    return areCommon && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
   }
 
   private static ClientAuth clientAuth(ClientCertificates wanted) {
@@ -104,6 +112,11 @@ public record TlsContexts(
     List<X509Certificate> chain = certificates(certificate, certificateSetting);
     if (chain.isEmpty()) {
       throw new IOException(certificateSetting + ": the file has no certificate");
+    }
+    if (KeyKind.of(chain.get(0)) == KeyKind.UNSUPPORTED) {
+      throw new IOException(
+          certificateSetting
+              + ": its kind of key is not supported; RSA, P-256, P-384, P-521, Ed25519 and Ed448 are");
     }
     Credentials credentials;
     try {
@@ -139,19 +152,18 @@ public record TlsContexts(
     return all;
   }
 
-  private static SslContext accepting(
-      Credentials own, List<X509Certificate> authorities, ClientAuth clientAuth, Config config)
-      throws IOException {
+  private static SslContextBuilder accepting(
+      Credentials own, List<X509Certificate> authorities, ClientAuth clientAuth) {
     SslContextBuilder builder =
         SslContextBuilder.forServer(own.key(), own.chain()).clientAuth(clientAuth);
     if (!authorities.isEmpty()) {
       builder.trustManager(authorities);
     }
-    return build(builder, config);
+    return builder;
   }
 
   /**
-   * For a program that connects to nodes.
+   * For a program that connects to nodes. It uses Java's own TLS, which accepts all kinds of keys.
    *
    * @param authority the trusted CA certificates; null for Java's default ones
    * @param certificate the one to present; null for none
@@ -160,15 +172,13 @@ public record TlsContexts(
    */
   public static SslContext client(
       @Nullable Path authority, @Nullable Path certificate, @Nullable Path key) throws IOException {
-    return connecting(authority, certificate, key).sslProvider(PROVIDER).build();
+    return connecting(authority, certificate, key).sslProvider(SslProvider.JDK).build();
   }
 
   /** As {@link #client}, for Java's own sockets. */
   public static SSLContext clientOfSockets(
       @Nullable Path authority, @Nullable Path certificate, @Nullable Path key) throws IOException {
-    SslContext context =
-        connecting(authority, certificate, key).sslProvider(SslProvider.JDK).build();
-    return ((JdkSslContext) context).context();
+    return ((JdkSslContext) client(authority, certificate, key)).context();
   }
 
   private static SslContextBuilder connecting(
@@ -197,13 +207,14 @@ public record TlsContexts(
     return authorities.isEmpty() ? builder : builder.trustManager(authorities);
   }
 
-  private static SslContext build(SslContextBuilder builder, Config config) throws IOException {
+  private static SslContext build(SslContextBuilder builder, SslProvider provider, Config config)
+      throws IOException {
     // the session cache cannot be disabled; a timeout of one second has almost the same effect
     int sessionSeconds =
         config.get(TlsSettings.SESSION_CACHING) ? config.get(TlsSettings.SESSION_CACHE_TIMEOUT) : 1;
     try {
       return builder
-          .sslProvider(PROVIDER)
+          .sslProvider(provider)
           .protocols(protocols(config.get(TlsSettings.PROTOCOLS)))
           .ciphers(
               Ciphers.choose(

@@ -4,12 +4,14 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ProcessSettings;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -56,7 +58,7 @@ record TlsFiles(
       if (Files.size(file) > MAX_FILE_BYTES) {
         throw new IOException("it is too large for certificates");
       }
-      return Files.readString(file, StandardCharsets.ISO_8859_1); // any bytes are fine
+      return TextFile.content(Files.readAllBytes(file));
     } catch (NoSuchFileException e) {
       throw new IOException(setting + ": there is no file " + file, e);
     } catch (IOException e) {
@@ -84,15 +86,28 @@ record TlsFiles(
     return all;
   }
 
-  /** Parses the certificates of a PEM file, in file order. */
-  static List<X509Certificate> certificates(String pem) throws IOException {
+  /** Parses the certificates of a file, in file order. Keys and comments in it are skipped. */
+  static List<X509Certificate> certificates(String file) throws IOException {
     try {
-      return CertificateFactory.getInstance("X.509")
-          .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1)))
-          .stream()
-          .map(X509Certificate.class::cast)
-          .toList();
-    } catch (CertificateException e) {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      List<Pem> blocks = Pem.blocks(file);
+      List<Certificate> found = new ArrayList<>();
+      if (blocks.isEmpty()) { // perhaps DER
+        found.addAll(
+            factory.generateCertificates(
+                new ByteArrayInputStream(file.getBytes(StandardCharsets.ISO_8859_1))));
+      } else if (file.split("-----BEGIN ", -1).length - 1 != blocks.size()) {
+        throw new IOException("it has a block that does not end");
+      }
+      for (Pem block : blocks) {
+        if (block.label().endsWith("CERTIFICATE")) {
+          found.add(factory.generateCertificate(new ByteArrayInputStream(block.bytes())));
+        } else if (block.label().equals("PKCS7")) {
+          found.addAll(factory.generateCertificates(new ByteArrayInputStream(block.bytes())));
+        }
+      }
+      return found.stream().map(X509Certificate.class::cast).toList();
+    } catch (CertificateException | IllegalArgumentException e) {
       throw new IOException("it has a certificate that cannot be read", e);
     }
   }

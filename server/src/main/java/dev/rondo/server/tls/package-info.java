@@ -3,7 +3,7 @@
  * each new connection its TLS handler. Knows nothing of commands; {@code net} and the cluster's
  * connections use it.
  *
- * <p>In this module it may use {@code config}.
+ * <p>In this module it may use {@code config} and {@code text}.
  */
 @NullMarked
 package dev.rondo.server.tls;

@@ -22,6 +22,10 @@ class PrivateKeysTest {
         "ecparam -name prime256v1 -genkey -out key | EC",
         "ecparam -name secp384r1 -genkey -noout -out key | EC",
         "genpkey -algorithm ed25519 -out key | EdDSA",
+        "genpkey -algorithm ed25519 -des3 -pass pass:secret -out key | EdDSA",
+        "genpkey -algorithm ed25519 -aes192 -pass pass:secret -out key | EdDSA",
+        "genrsa -traditional -des3 -passout pass:secret -out key 2048 | RSA",
+        "genrsa -traditional -aes256 -passout pass:secret -out key 2048 | RSA",
         "genpkey -algorithm rsa -pkeyopt rsa_keygen_bits:2048 -aes256 -pass pass:secret -out key | RSA",
       })
   void readsWhatOpenSslWrites(String arguments, String algorithm) throws IOException {
@@ -48,7 +52,7 @@ class PrivateKeysTest {
         .hasMessage("its private key cannot be read; is a password missing?");
     assertThatThrownBy(() -> PrivateKeys.read(files.read("key"), "wrong"))
         .hasMessage("its private key cannot be read; is the password right?");
-    files.openssl("genrsa -traditional -aes128 -passout pass:secret -out old 2048");
+    files.openssl("genrsa -traditional -camellia128 -passout pass:secret -out old 2048");
     assertThatThrownBy(() -> PrivateKeys.read(files.read("old"), "secret"))
         .hasMessageContaining("openssl pkcs8 -topk8");
   }
@@ -59,5 +63,26 @@ class PrivateKeysTest {
     assertThatThrownBy(() -> PrivateKeys.read(cut, ""))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot be read");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pkcs8 -topk8 -v1 PBE-SHA1-3DES",
+    "pkcs8 -topk8 -v2 des3 -v2prf hmacWithSHA1",
+    "pkcs8 -topk8 -v2 aes128 -v2prf hmacWithSHA512",
+    "ec -aes128"
+  })
+  void readsAKeyThatWasEncryptedAfterwards(String conversion) throws IOException {
+    TestCertificates files = new TestCertificates(directory);
+    files.openssl("ecparam -name prime256v1 -genkey -noout -out plain");
+    files.openssl(conversion + " -in plain -passout pass:secret -out key");
+    files.openssl("req -x509 -key plain -out crt -days 2 -subj /CN=self");
+
+    var key = PrivateKeys.read(files.read("key"), "secret");
+
+    assertThat(new Credentials(TlsFiles.certificates(files.read("crt")), key).belongTogether())
+        .isTrue();
+    assertThatThrownBy(() -> PrivateKeys.read(files.read("key"), "wrong"))
+        .hasMessage("its private key cannot be read; is the password right?");
   }
 }
