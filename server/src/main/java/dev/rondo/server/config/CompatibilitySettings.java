@@ -5,6 +5,7 @@ import static dev.rondo.server.config.ValueTypes.choice;
 import static dev.rondo.server.config.ValueTypes.clamped;
 import static dev.rondo.server.config.ValueTypes.integer;
 import static dev.rondo.server.config.ValueTypes.memory;
+import static dev.rondo.server.config.ValueTypes.memoryOrPercent;
 import static dev.rondo.server.config.ValueTypes.number;
 import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.words;
@@ -67,10 +68,12 @@ final class CompatibilitySettings {
               .immutable(),
           ignored("ignore-warnings", text(), "", "there is no such warning"),
           ignored("locale-collate", text(), "", "SORT ALPHA compares bytes"),
-          ignored("server_cpulist", text(), "", SUPERVISOR).immutable(),
-          ignored("bio_cpulist", text(), "", SUPERVISOR).immutable(),
-          ignored("aof_rewrite_cpulist", text(), "", SUPERVISOR).immutable(),
-          ignored("bgsave_cpulist", text(), "", SUPERVISOR).immutable(),
+          ignored("server_cpulist", text(), "", SUPERVISOR).alias("server-cpulist").immutable(),
+          ignored("bio_cpulist", text(), "", SUPERVISOR).alias("bio-cpulist").immutable(),
+          ignored("aof_rewrite_cpulist", text(), "", SUPERVISOR)
+              .alias("aof-rewrite-cpulist")
+              .immutable(),
+          ignored("bgsave_cpulist", text(), "", SUPERVISOR).alias("bgsave-cpulist").immutable(),
           // timers and memory
           ignored("hz", clamped(1, 500), 10, NO_TUNING),
           flag("dynamic-hz", true, NO_TUNING),
@@ -91,8 +94,8 @@ final class CompatibilitySettings {
               "eviction runs beside the commands, not before them"),
           ignored(
               "maxmemory-clients",
-              memory(0, NO_LIMIT),
-              0L,
+              memoryOrPercent(),
+              "0",
               "client-output-buffer-limit bounds clients"),
           flag("io-threads-do-reads", false, "every event loop reads and writes").immutable(),
           flag("lazyfree-lazy-eviction", false, ALWAYS_LAZY),

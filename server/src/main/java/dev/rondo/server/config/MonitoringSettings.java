@@ -44,15 +44,17 @@ public final class MonitoringSettings {
 
   public static final Setting<Long> SLOWLOG_LOG_SLOWER_THAN =
       changeable(
-          "slowlog-log-slower-than",
-          number(-1, Long.MAX_VALUE),
-          10_000L,
-          "Commands that take more microseconds than this are in the slow log; 0 for all, -1"
-              + " for none.");
+              "slowlog-log-slower-than",
+              number(-1, Long.MAX_VALUE),
+              10_000L,
+              "Commands that take more microseconds than this are in the slow log; 0 for all, -1"
+                  + " for none.")
+          .alias("commandlog-execution-slower-than");
 
   public static final Setting<Integer> SLOWLOG_MAX_LEN =
       changeable(
-          "slowlog-max-len", integer(0, 1_000_000), 128, "Number of entries in the slow log.");
+              "slowlog-max-len", integer(0, 1_000_000), 128, "Number of entries in the slow log.")
+          .alias("commandlog-slow-execution-max-len");
 
   public static final Setting<Long> LATENCY_MONITOR_THRESHOLD =
       changeable(

@@ -13,6 +13,7 @@ import java.util.List;
 final class RefusedSettings {
   private static final String NO_REPLICAS = "nodes do not replicate as Redis does";
   private static final String OWN_PORTS = "a node is reached at the ports it listens on";
+  private static final String ONE_ADDRESS = "clients and nodes are both given cluster-announce-ip";
   private static final String NO_MODULES = "modules are not supported";
 
   static final List<Setting<?>> ALL =
@@ -22,6 +23,16 @@ final class RefusedSettings {
               .alias("slaveof"),
           ownPort("cluster-announce-port"),
           ownPort("cluster-announce-bus-port"),
+          ownPort("cluster-announce-client-port"),
+          ownPort("cluster-announce-client-tls-port"),
+          onlyDefault("cluster-announce-client-ipv4", "", ONE_ADDRESS),
+          onlyDefault("cluster-announce-client-ipv6", "", ONE_ADDRESS),
+          onlyDefault("rdma-port", "0", "RDMA is not supported"),
+          onlyDefault("import-mode", "no", "keys expire during an import, too"),
+          onlyDefault(
+              "unixsocketgroup",
+              "",
+              "the socket has the group of the process, or of a setgid directory"),
           fixed("loadmodule", none(NO_MODULES), List.of(), "Not supported: " + NO_MODULES + ".")
               .fileOnly(),
           fixed(
@@ -39,6 +50,10 @@ final class RefusedSettings {
   private RefusedSettings() {}
 
   private static Setting<String> ownPort(String name) {
-    return fixed(name, only("0", OWN_PORTS), "0", "Not supported: " + OWN_PORTS + ".");
+    return onlyDefault(name, "0", OWN_PORTS);
+  }
+
+  private static Setting<String> onlyDefault(String name, String value, String why) {
+    return fixed(name, only(value, why), value, "Not supported: " + why + ".");
   }
 }

@@ -25,8 +25,8 @@ final class ReplicationSettings {
   static final List<Setting<?>> ALL =
       List.of(
           // masters and replicas
-          ignored("masterauth", text(), "", NO_REPLICAS).secret(),
-          ignored("masteruser", text(), "", NO_REPLICAS),
+          ignored("masterauth", text(), "", NO_REPLICAS).alias("primaryauth").secret(),
+          ignored("masteruser", text(), "", NO_REPLICAS).alias("primaryuser"),
           flag("replica-serve-stale-data", true, NO_REPLICAS).alias("slave-serve-stale-data"),
           flag("replica-read-only", true, NO_REPLICAS).alias("slave-read-only"),
           flag("replica-lazy-flush", false, NO_REPLICAS).alias("slave-lazy-flush"),
@@ -47,7 +47,7 @@ final class ReplicationSettings {
           count("repl-diskless-sync-max-replicas", 0, NO_REPLICAS),
           ignored(
               "repl-diskless-load",
-              choice("disabled", "on-empty-db", "swapdb"),
+              choice("disabled", "on-empty-db", "swapdb", "flushdb", "flush-before-load"),
               "disabled",
               NO_REPLICAS),
           flag("repl-disable-tcp-nodelay", false, NO_REPLICAS),

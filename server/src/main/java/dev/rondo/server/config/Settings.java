@@ -21,6 +21,7 @@ public final class Settings {
               ProcessSettings.ALL,
               CompatibilitySettings.ALL,
               ReplicationSettings.ALL,
+              NewerSettings.ALL,
               RefusedSettings.ALL)
           .<Setting<?>>flatMap(List::stream)
           .toList();

@@ -268,4 +268,27 @@ final class ValueTypes {
     List<String> words = Stream.of(text.split(" ", -1)).filter(word -> !word.isEmpty()).toList();
     return words.isEmpty() ? List.of("") : words;
   }
+
+  /** A number of bytes, or a percentage, as the text that CONFIG GET shows. */
+  static ValueType<String> memoryOrPercent() {
+    return new Scalar<>(
+        ValueTypes::memoryOrPercent,
+        Function.identity(),
+        "bytes, such as 1gb, or a percentage, such as 5%");
+  }
+
+  private static String memoryOrPercent(String word) throws InvalidSettingException {
+    if (word.matches("[0-9]{1,18}%")) {
+      long percent = Long.parseLong(word.substring(0, word.length() - 1));
+      if (percent > 100) {
+        throw new InvalidSettingException("percentage argument must be less or equal to 100");
+      }
+      return percent == 0 ? "0" : percent + "%";
+    }
+    try {
+      return String.valueOf(inRange(MemorySize.parse(word), 0, Long.MAX_VALUE));
+    } catch (InvalidSettingException e) {
+      throw new InvalidSettingException("argument must be a memory or percent value");
+    }
+  }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A redis.conf of Redis 7.2: each setting works, is ignored with a note, or is refused. */
+/** A config file of Redis or Valkey: each setting works, is ignored with a note, or is refused. */
 class RedisConfTest {
   @TempDir Path directory;
 
@@ -33,8 +33,8 @@ class RedisConfTest {
     return ConfigSources.ofFlags(file.toString()).resolve();
   }
 
-  private static List<String> defaults() throws IOException {
-    try (InputStream in = RedisConfTest.class.getResourceAsStream("redis-7.2-defaults.conf")) {
+  private static List<String> lines(String resource) throws IOException {
+    try (InputStream in = RedisConfTest.class.getResourceAsStream(resource)) {
       assertThat(in).isNotNull();
       return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     }
@@ -42,7 +42,7 @@ class RedisConfTest {
 
   @Test
   void hasEverySettingOfRedis() throws IOException {
-    List<String> lines = defaults();
+    List<String> lines = lines("redis-7.2-defaults.conf");
 
     Config config = load(lines.toArray(String[]::new));
 
@@ -93,6 +93,9 @@ class RedisConfTest {
         "loadmodule /path/to/my_module.so | modules are not supported",
         "search.timeout 5 | it belongs to a module, and modules are not supported",
         "sentinel monitor m 127.0.0.1 6379 2 | Sentinel is not supported",
+        "maxmemory-clients 101% | percentage argument must be less or equal to 100",
+        "maxmemory-clients x% | argument must be a memory or percent value",
+        "rdma-port 6379 | RDMA is not supported",
         "unixsocketperm 888 | argument must be between 0 and 777 inclusive",
         "rename-command CONFIG | wrong number of arguments"
       })
@@ -142,5 +145,28 @@ class RedisConfTest {
     assertThat(config.find(List.of("*", "rename-command")))
         .as("not shown, as in Redis")
         .doesNotContainKeys("rename-command", "user", "loadmodule");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redis-8.8-additions.conf", "valkey-9.1-additions.conf"})
+  void hasEverySettingOfNewerServers(String resource) throws IOException {
+    List<String> lines = lines(resource);
+
+    Config config = load(lines.toArray(String[]::new));
+
+    assertThat(lines).hasSizeGreaterThan(20);
+    for (String line : lines.subList(1, lines.size())) {
+      String[] parts = line.split(" ", 2);
+      assertThat(config.find(List.of(parts[0])))
+          .containsEntry(parts[0], parts[1].replace("\"", ""));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5%, 5%", "0%, 0", "1kb, 1024"})
+  void readsTheMemoryOfClientsAsBytesOrAsAPercentage(String given, String shown)
+      throws IOException {
+    assertThat(load("maxmemory-clients " + given).find(List.of("maxmemory-clients")))
+        .containsEntry("maxmemory-clients", shown);
   }
 }
