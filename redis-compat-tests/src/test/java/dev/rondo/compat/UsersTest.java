@@ -365,4 +365,15 @@ class UsersTest extends AgainstEachServer {
   protected boolean sharesServers() {
     return false;
   }
+
+  @Test
+  void aClientThatDeletesItsOwnUserGetsTheReplyFirst() {
+    skipOnRedis("Redis 7.0 closes the connection without a reply");
+    reply(open(), "ACL SETUSER bob on >pw +@all");
+    RawClient bob = openAs("bob");
+
+    bob.sendRaw("ACL DELUSER bob\r\nPING\r\n");
+
+    assertThat(bob.readToEnd()).isEqualTo(":1\r\n");
+  }
 }

@@ -15,6 +15,8 @@ final class UserEditor {
       "The password you are trying to remove from the user does not exist";
   private static final String FIRST_ARGUMENT_OF_SUBCOMMAND =
       "Allowing first-arg of a subcommand is not supported";
+  private static final String SOME_DATABASES =
+      "A user cannot be limited to some databases. Use key patterns instead";
   private static final String USELESS_KEYS =
       "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have"
           + " any effect. Try 'resetkeys' to start with an empty list of patterns";
@@ -138,7 +140,12 @@ final class UserEditor {
    * @param whole the rule that this one is part of, for the error
    */
   private Selector permit(Selector old, String rule, String whole) throws RuleException {
-    return switch (rule.toLowerCase(Locale.ROOT)) {
+    String lower = rule.toLowerCase(Locale.ROOT);
+    if (lower.equals("resetdbs") || lower.startsWith("db=")) {
+      throw new RuleException(whole, SOME_DATABASES);
+    }
+    return switch (lower) {
+      case "alldbs" -> old; // Valkey writes it for every user
       case "allkeys", "~*" -> old.withAllKeys(true);
       case "resetkeys" -> old.withAllKeys(false);
       case "allchannels", "&*" -> old.withAllChannels(true);
@@ -206,12 +213,15 @@ final class UserEditor {
   private void checkSubject(String subject, boolean allowed, String whole) throws RuleException {
     String lower = subject.toLowerCase(Locale.ROOT);
     if (lower.startsWith("@")) {
-      if (names != CommandNames.ANY && !Categories.ALL.contains(lower.substring(1))) {
+      String category = lower.substring(1);
+      if (names != CommandNames.ANY
+          && !Categories.ALL.contains(category)
+          && !ForeignNames.isCategory(category)) {
         throw new RuleException(whole, UNKNOWN);
       }
       return;
     }
-    if (names.kind(lower) != CommandNames.Kind.UNKNOWN) {
+    if (names.kind(lower) != CommandNames.Kind.UNKNOWN || ForeignNames.isCommand(lower)) {
       return;
     }
     int bar = lower.lastIndexOf('|');

@@ -1,7 +1,9 @@
 package dev.rondo.server.acl;
 
+import dev.rondo.server.text.TextFile;
 import dev.rondo.storage.files.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,7 +85,10 @@ public final class UserFile {
 
   private List<String> lines() throws UnusableException {
     try {
-      return Text.of(Files.readAllBytes(path)).lines().toList();
+      return TextFile.content(Files.readAllBytes(path)).lines().toList();
+    } catch (CharacterCodingException e) {
+      throw new UnusableException(
+          path + " is damaged: it begins as UTF-16 or UTF-32 and is neither");
     } catch (IOException e) {
       throw new UnusableException(
           "Error loading ACLs, opening file '%s': %s"

@@ -20,8 +20,8 @@ public enum CommandGroup {
   TRANSACTIONS("transactions", "transaction"),
   SCRIPTING("scripting", "scripting"),
   CLUSTER("cluster", null),
-  /** Rondo's own commands. */
-  RONDO("rondo", "connection");
+  /** Rondo's own commands. They have nothing in common, so each names its categories. */
+  RONDO("rondo", null);
 
   private final String redisName;
   private final @Nullable String aclCategory;

@@ -194,6 +194,7 @@ public final class Dispatcher {
     if (spec == null) {
       return refuse(session, null, UnknownCommand.reply(table, arguments), target);
     }
+    session.touched(clock.millis(), spec.name());
     String refusal = refusal(session, spec, arguments);
     if (refusal != null) {
       return refuse(session, spec, refusal, target);
@@ -202,7 +203,6 @@ public final class Dispatcher {
     if (isHeldBack(session, spec, arguments)) {
       return Verdict.HELD_BACK;
     }
-    session.touched(clock.millis(), spec.name());
     if (transaction != null && !spec.is(CONTROLS_TRANSACTION)) {
       // in a cluster the node that runs the transaction decides
       if (routing == null && refusesData(session)) {

@@ -7,6 +7,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.SubscriptionKind;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Closes the connections of clients whose user was deleted, or has lost the permission for a
@@ -14,6 +15,10 @@ import java.util.List;
  */
 public final class LostAccess implements Users.Listener {
   private static final byte[][] MONITOR = {Bytes.of("monitor")};
+
+  /** The commands with which a client can take away its own access. */
+  private static final Set<String> CHANGING_USERS =
+      Set.of("acl|deluser", "acl|setuser", "acl|load", "exec");
 
   private final Sessions sessions;
   private final CommandTable table;
@@ -44,7 +49,7 @@ public final class LostAccess implements Users.Listener {
             && mayListen(session, SubscriptionKind.SHARD_CHANNEL)
             && mayListen(session, SubscriptionKind.PATTERN);
     if (!mayGoOn) {
-      session.connection().closeNow();
+      close(session);
     }
   }
 
@@ -69,8 +74,17 @@ public final class LostAccess implements Users.Listener {
   public void deleted(Account account) {
     for (Session session : sessions.all()) {
       if (session.account() == account) {
-        session.connection().closeNow();
+        close(session);
       }
+    }
+  }
+
+  /** The client that has made the change gets the reply to it first. */
+  private static void close(Session session) {
+    if (CHANGING_USERS.contains(session.lastCommand())) {
+      session.connection().closeAfterReplies();
+    } else {
+      session.connection().closeNow();
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class UsersTest {
   private String requirepass = "";
@@ -118,5 +121,16 @@ final class UsersTest {
             "user default on nopass ~* &* +@all");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
         .isEqualTo("rw-------");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void readsAFileWithAByteOrderMark(String charset, @TempDir Path directory) throws Exception {
+    Path path = directory.resolve("users.acl");
+    Files.writeString(path, "\uFEFFuser bob on >caf\u00E9\r\n", Charset.forName(charset));
+
+    new UserFile(path, users).load(CommandNames.ANY);
+
+    assertThat(users.authenticate(Text.bytes("bob"), Passwords.bytes("caf\u00E9"))).isNotNull();
   }
 }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What users may do, and what becomes of clients whose user may do less than before. */
 final class AccessControlTest {
@@ -175,5 +176,35 @@ final class AccessControlTest {
         .isEqualTo(
             "-ERR ACL GENPASS argument must be the number of bits for the output password, a"
                 + " positive number up to 4096");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "+psync +replconf",
+        "+@all -sync -module|load -pfdebug",
+        "+@all -JSON.SET -@search -commandlog|reset",
+        "alldbs (alldbs +get)"
+      })
+  void rulesMayNameWhatOnlyRedisOrValkeyHave(String rules) {
+    assertThat(admin.send("ACL SETUSER bob " + rules)).isEqualTo("+OK");
+  }
+
+  @Test
+  void aMisspeltCommandAndALimitToDatabasesAreRefused() {
+    assertThat(admin.send("ACL SETUSER bob -psynk"))
+        .endsWith("Unknown command or category name in ACL");
+    assertThat(admin.send("ACL SETUSER bob db=0,1"))
+        .contains("cannot be limited to some databases");
+    assertThat(admin.send("ACL SETUSER bob resetdbs"))
+        .contains("cannot be limited to some databases");
+  }
+
+  @Test
+  void theLogNamesTheRefusedCommandAsTheClientsLastOne() {
+    admin.send("ACL SETUSER bob on >pw +@all -echo");
+    logIn("bob").send("ECHO x");
+
+    assertThat(admin.send("ACL LOG")).contains(" cmd=echo ");
   }
 }

@@ -59,7 +59,6 @@ public final class BackupCommands {
                 RONDO,
                 CommandSpec.named("backup|write", -3, RONDO, this::write)
                     .flags(ADMIN, NOSCRIPT, NO_MULTI)
-                    .withoutGroupCategory()
                     .complexity("O(N) with N bytes of data that the last backup misses")
                     .summary(
                         "Writes this node's part of a backup to its disk, and replies "
@@ -74,7 +73,6 @@ public final class BackupCommands {
                     .summary("Ends the restore of a large value."),
                 CommandSpec.named("backup|help", 2, RONDO, help())
                     .flags(LOADING, STALE)
-                    .withoutGroupCategory()
                     .summary("Explains the subcommands."))
             .complexity("Depends on the subcommand")
             .summary("Writes backups and restores them."));
@@ -83,7 +81,6 @@ public final class BackupCommands {
   private static CommandSpec restoring(String name, int arity, String access, Handler handler) {
     return CommandSpec.named(name, arity, RONDO, handler)
         .flags(WRITE, DENYOOM, ADMIN, NOSCRIPT)
-        .withoutGroupCategory()
         .repeatable()
         .keys(KeySpec.at(2, access, "update"));
   }

@@ -34,7 +34,6 @@ public final class LoadCommands {
     return List.of(
         CommandSpec.named("hotspots", -1, RONDO, this::hotspots)
             .flags(ADMIN, LOADING, STALE)
-            .withoutGroupCategory()
             .complexity("O(N) with N slots")
             .tips("nondeterministic_output")
             .summary(

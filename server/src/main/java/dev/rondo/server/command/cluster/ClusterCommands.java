@@ -137,7 +137,6 @@ public final class ClusterCommands {
           .since("7.0.0"),
       CommandSpec.named("cluster|members", 2, RONDO, inCluster(topology(TopologyReplies::members)))
           .flags(STALE)
-          .withoutGroupCategory()
           .complexity(OF_NODES)
           .tips("nondeterministic_output")
           .summary("Shows each node's settings, state and reachability."),
@@ -201,7 +200,6 @@ public final class ClusterCommands {
     return new CommandSpec[] {
       CommandSpec.named("cluster|repair", -2, RONDO, inCluster(this::repair))
           .flags(ADMIN, STALE)
-          .withoutGroupCategory()
           .complexity("O(N) with N ranges of slots")
           .tips("nondeterministic_output")
           .summary("Shows the progress of anti-entropy, or starts it.")

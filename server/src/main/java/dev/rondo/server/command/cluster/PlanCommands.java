@@ -85,7 +85,6 @@ final class PlanCommands {
 
   private CommandSpec row(String name, int arity, Handler handler, String summary) {
     return CommandSpec.named("cluster|" + name, arity, RONDO, inCluster.apply(handler))
-        .withoutGroupCategory()
         .complexity("O(N) with N slots")
         .summary(summary);
   }

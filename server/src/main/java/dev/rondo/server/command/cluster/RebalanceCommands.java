@@ -54,7 +54,6 @@ public final class RebalanceCommands {
                 RONDO,
                 CommandSpec.named("rebalance|dryrun", -2, RONDO, this::dryRun)
                     .flags(ADMIN, NOSCRIPT)
-                    .withoutGroupCategory()
                     .complexity("O(N) with N slots")
                     .summary("Previews what other node weights would move."),
                 CommandSpec.named(
@@ -66,7 +65,6 @@ public final class RebalanceCommands {
                             "DRYRUN [WEIGHT <node-id> <weight>] ...",
                             "    Return what these weights would move. Nothing is changed."))
                     .flags(LOADING, STALE)
-                    .withoutGroupCategory()
                     .summary("Explains the subcommands."))
             .complexity("Depends on the subcommand")
             .summary("Previews how slots would be shared among nodes."));

@@ -33,6 +33,7 @@ public final class ConsistencyCommands {
     return List.of(
         CommandSpec.named("at", -3, RONDO, ConsistencyCommands::at)
             .flags(NOSCRIPT, NO_MULTI, SKIP_MONITOR, SKIP_SLOWLOG, LOADING, STALE, FAST)
+            .categories("connection")
             .movableKeys(args -> List.of())
             .complexity("That of the command")
             .summary(
@@ -40,6 +41,7 @@ public final class ConsistencyCommands {
                     + " W=3 <command ...>."),
         CommandSpec.named("consistency", -1, RONDO, ConsistencyCommands::consistency)
             .flags(NOSCRIPT, LOADING, STALE, FAST)
+            .categories("connection")
             .complexity("O(N) with N keys")
             .summary(
                 "Shows this connection's consistency levels and their sources: "

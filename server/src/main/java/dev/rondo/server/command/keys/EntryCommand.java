@@ -38,6 +38,7 @@ public final class EntryCommand {
     return List.of(
         CommandSpec.named("entry", 2, RONDO, this::entry)
             .flags(READONLY, FAST, NOSCRIPT, NO_MULTI)
+            .categories("keyspace")
             .keys(KeySpec.one("RO"))
             .complexity("O(1)")
             .summary(
