@@ -8,6 +8,7 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Sends clients' commands to other nodes, and runs those of other nodes. Thread-safe. */
@@ -22,6 +23,11 @@ public final class PeerForwarder implements Forwarder {
   private final Requests requests;
   private final ForwardHandler handler;
   private final int timeoutMillis;
+
+  /** The requests of other nodes that are not answered yet. */
+  private final AtomicInteger accepted = new AtomicInteger();
+
+  private volatile boolean isRefusing;
 
   /**
    * @param handler runs commands of other nodes here
@@ -40,6 +46,31 @@ public final class PeerForwarder implements Forwarder {
    * runs it: the sender may not know the holder of the slot's lease, or may not reach it.
    */
   public void run(Message.Forward forward, ReplyTo replyTo) {
+    accepted.incrementAndGet(); // before the flag is read, so that a stop waits or this refuses
+    ReplyTo counted =
+        reply -> {
+          replyTo.send(reply);
+          accepted.decrementAndGet();
+        };
+    if (isRefusing) {
+      counted.send(
+          Message.ForwardReply.refusal(forward.id(), Status.NOT_READY, "a node is stopping"));
+    } else {
+      runAccepted(forward, counted);
+    }
+  }
+
+  /** Refuses all later requests of other nodes as not run, before a planned stop. */
+  public void refuseNewRequests() {
+    isRefusing = true;
+  }
+
+  /** Whether all requests of other nodes are answered. */
+  public boolean isIdle() {
+    return accepted.get() == 0;
+  }
+
+  private void runAccepted(Message.Forward forward, ReplyTo replyTo) {
     handler.run(
         forward.command(),
         forward.timeoutMillis(),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *                               its hints for this run of the node
  *   UP          -> CATCHING_UP  this node was suspected and refuted that, or a node was removed from
  *                               the ring without a plan: this node may have missed writes; or its
- *                               store is stuck, for as long as that lasts
+ *                               store is stuck, for as long as that lasts; or it is about to stop
  *   UP, CATCHING_UP -> JOINING  another ring won, and this node is not in it
  *   any         -> LEFT         a plan removed this node, and it has answered open requests; or the
  *                               others declared it lost while it was unreachable
@@ -43,6 +43,8 @@ final class MemberLifecycle {
 
   /** Before this time, reports of members may concern the previous ring. */
   private long trustFromNanos;
+
+  private boolean isStopping;
 
   /**
    * What a node knows at one moment.
@@ -116,6 +118,11 @@ final class MemberLifecycle {
     leavingNanos = nowNanos + answeredWithinNanos;
   }
 
+  /** This node is about to stop, so other replicas should coordinate its slots. */
+  synchronized void stop() {
+    isStopping = true;
+  }
+
   /** The state that follows from the situation; called regularly. */
   synchronized MemberState next(Situation now, long nowNanos) {
     MemberState state = now.state();
@@ -133,7 +140,7 @@ final class MemberLifecycle {
       return MemberState.JOINING;
     }
     if ((state == MemberState.JOINING && hasPlace(now, topology))
-        || (isInService(state) && now.isStoreStuck())) {
+        || (isInService(state) && (isStopping || now.isStoreStuck()))) {
       return catchUp(nowNanos, nowNanos);
     }
     if (state == MemberState.CATCHING_UP && hasAllHints(now.members(), topology.ring(), nowNanos)) {

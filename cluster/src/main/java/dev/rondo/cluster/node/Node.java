@@ -40,10 +40,12 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -304,6 +306,34 @@ public final class Node implements Inbox {
         });
     every(TICK_MILLIS, this::tick);
     every(PLAN_TICK_MILLIS, () -> driver.tick(world.nanoClock().getAsLong()));
+  }
+
+  /**
+   * Whether this node can serve every key: it has the ring and the time, and a majority of each
+   * slot's replicas is live.
+   */
+  public boolean canServe() {
+    return state.isReady()
+        && IntStream.range(0, Slots.COUNT)
+            .mapToObj(state::replicas)
+            .allMatch(replicas -> 2 * state.live(replicas).size() > replicas.size());
+  }
+
+  /**
+   * Passes this node's slots to other replicas and finishes the requests of other nodes, so that
+   * {@link #stop} fails none of them; see {@link PlannedStop}.
+   *
+   * @param done runs after a second, and after a request timeout more at the latest
+   */
+  public void handOver(Runnable done) {
+    lifecycle.stop();
+    updateState(world.nanoClock().getAsLong());
+    boolean isAlone = membership.view().live().size() <= 1;
+    new PlannedStop(
+            world.scheduler(), forwarder, () -> coordinator.isDeliveredBefore(Long.MAX_VALUE), done)
+        .begin(
+            isAlone ? 0 : (long) ROUNDS_TO_ALL * settings.membership().intervalMillis(),
+            settings.coordinator().requestTimeoutMillis());
   }
 
   /** Returns leases, and stops timers and gossip. Open requests end at their deadline or never. */

@@ -109,7 +109,7 @@ public final class RondoProcess extends ServerProcess {
   }
 
   /** Sends SIGTERM, and waits until the process has ended. */
-  void terminate() {
+  public void terminate() {
     ProcessHandle process = ProcessHandle.of(pid()).orElseThrow();
     process.destroy();
     process.onExit().orTimeout(1, TimeUnit.MINUTES).join();

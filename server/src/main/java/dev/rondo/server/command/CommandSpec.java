@@ -463,6 +463,14 @@ public final class CommandSpec {
     return shown;
   }
 
+  /** Whether the command reads or changes stored data, named by keys or not. */
+  public boolean needsKeyspace() {
+    return hasKeys()
+        || is(CommandFlag.READONLY)
+        || is(CommandFlag.WRITE)
+        || is(CommandFlag.ENDS_TRANSACTION);
+  }
+
   /** Whether the command can have key arguments. */
   public boolean hasKeys() {
     return movableKeys != null || !keys.isEmpty();

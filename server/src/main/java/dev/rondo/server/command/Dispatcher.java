@@ -433,6 +433,9 @@ public final class Dispatcher {
 
   /** A monitor counts as a replica, and those are never held back. */
   private boolean isHeldBack(Session session, CommandSpec spec, byte[][] arguments) {
+    if (pause.awaitsStart() && routing != null && spec.needsKeyspace()) {
+      return true;
+    }
     TransactionState transaction = session.transaction();
     if (dataLimit.isSet()
         && transaction == null

@@ -2,6 +2,7 @@ package dev.rondo.server.net;
 
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.cluster.netty.KeepAlive;
+import dev.rondo.server.session.Session;
 import dev.rondo.server.tls.Tls;
 import dev.rondo.storage.store.Store;
 import io.netty.bootstrap.ServerBootstrap;
@@ -18,9 +19,12 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.BindException;
@@ -37,7 +41,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +63,7 @@ public final class Listener implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Map<EventLoop, CommitGate> gates = new HashMap<>();
   private final List<Channel> listening = new ArrayList<>();
+  private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
 
   /**
    * @param eventLoops serve the clients; stay open when this closes
@@ -223,6 +230,8 @@ public final class Listener implements AutoCloseable {
       tls.acceptClient(channel, name -> context.certified(connection.session(), name));
     }
     channel.pipeline().addLast(connection);
+    connections.put(channel, connection);
+    channel.closeFuture().addListener(closed -> connections.remove(channel));
   }
 
   private void reject(Channel channel, @Nullable Tls tls, String error) {
@@ -240,8 +249,34 @@ public final class Listener implements AutoCloseable {
     return Math.max(0, PlatformDependent.usedDirectMemory());
   }
 
-  /** Stops accepting clients. */
-  public void stopAccepting() {
+  /**
+   * Stops accepting clients and starting requests, and closes each connection after the replies to
+   * its running requests. Not on an event loop.
+   *
+   * @param endWait ends a client's wait in a blocking command, unless it is being served
+   * @param limitMillis how long to wait for the connections to close
+   */
+  public void finish(Consumer<Session> endWait, long limitMillis) {
+    stopAccepting();
+    ChannelGroup finishing = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    connections.forEach(
+        (channel, connection) -> {
+          Session session = connection.session();
+          if (!session.closing()) { // the client that sent SHUTDOWN gets no reply
+            finishing.add(channel);
+            connection.execute(
+                () -> {
+                  connection.closeAfterReplies();
+                  endWait.accept(session);
+                });
+          }
+        });
+    if (!finishing.newCloseFuture().awaitUninterruptibly(limitMillis)) {
+      LOG.warn("{} clients are disconnected before their last replies", finishing.size());
+    }
+  }
+
+  private void stopAccepting() {
     listening.forEach(channel -> channel.close().syncUninterruptibly());
   }
 

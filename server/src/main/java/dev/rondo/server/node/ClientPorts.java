@@ -21,12 +21,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The ports and the Unix socket on which a node accepts clients. */
 final class ClientPorts {
+  /** How long a stop waits for accepted requests: longer than their usual timeout. */
+  private static final long FINISH_MILLIS = 3000;
+
   private final NodeBase base;
+  private final Clients clients;
   private final Config config;
   private final Listener listener;
 
   ClientPorts(NodeBase base, Clients clients, Dispatcher dispatcher, ServerStatistics statistics) {
     this.base = base;
+    this.clients = clients;
     this.config = base.config();
     Users users = clients.users().users();
     NetworkConfig limits = new NetworkConfig(config);
@@ -84,6 +89,11 @@ final class ClientPorts {
     return config.get(NetworkSettings.PORT) == 0 && (unixSocket != null || encrypted != null)
         ? encrypted
         : listen(config.get(NetworkSettings.PORT), null);
+  }
+
+  /** Answers the requests that are running, and closes all connections. */
+  void finish() {
+    listener.finish(clients.blocked()::disconnected, FINISH_MILLIS);
   }
 
   private InetSocketAddress listen(int port, @Nullable Tls encryption) throws BindException {

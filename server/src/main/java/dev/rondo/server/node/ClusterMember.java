@@ -50,11 +50,21 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** This node as a member of a cluster: its bus, its timers, and the {@link Node} on them. */
 final class ClusterMember implements OtherNodes {
   private static final long TICK_MILLIS = 250;
+
+  /** How long commands on keys wait after the start; then they run, or fail, as at other times. */
+  private static final long MAX_START_MILLIS = 5000;
+
+  private static final long START_CHECK_MILLIS = 20;
+
+  /** A stop continues after this time even if the timers hang. */
+  private static final long MAX_HANDOVER_SECONDS = 15;
 
   private final NodeBase base;
   private final Config config;
@@ -131,6 +141,7 @@ final class ClusterMember implements OtherNodes {
             tracked,
             tracked::forgetAll);
     tracked.others(remoteTracking::begin);
+    clients.pause().awaitStart(true);
   }
 
   private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
@@ -289,6 +300,24 @@ final class ClusterMember implements OtherNodes {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     libraries.start();
     users.start();
+    admitCommands(MAX_START_MILLIS);
+  }
+
+  private void admitCommands(long leftMillis) {
+    if (leftMillis <= 0 || node.canServe()) {
+      clients.pause().awaitStart(false);
+    } else {
+      var unused =
+          scheduler.schedule(
+              START_CHECK_MILLIS, () -> admitCommands(leftMillis - START_CHECK_MILLIS));
+    }
+  }
+
+  @Override
+  public void handOver() {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    var unused = scheduler.schedule(0, () -> node.handOver(() -> done.complete(true)));
+    done.completeOnTimeout(false, MAX_HANDOVER_SECONDS, TimeUnit.SECONDS).join();
   }
 
   private ClusterReport report() {

@@ -92,4 +92,7 @@ interface OtherNodes {
    * in this dispatcher.
    */
   void start(Dispatcher dispatcher);
+
+  /** Passes this node's work to the others before a planned stop, and waits for that. */
+  void handOver();
 }

@@ -47,10 +47,15 @@ public final class RondoServer {
     CommandTable table = new CommandCatalog(parts, report::figures, this::shutdownSoon).table();
     Dispatcher dispatcher = parts.dispatcher(table);
     clients.users().start(table, clients.sessions(), parts.others());
-    address = new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server()).open();
+    ClientPorts ports =
+        new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
+    address = ports.open();
     AdminPages.open(parts);
     parts.others().start(dispatcher);
     clients.housekeeping().start(report::sample, parts.dataLimits().maxMemory()::tick);
+    // a stop begins with these, while all other parts still work
+    resources.add(parts.others(), OtherNodes::handOver);
+    resources.add(ports, ClientPorts::finish);
   }
 
   /** Where clients reach the node; null when it listens on a Unix socket alone. */
@@ -63,7 +68,9 @@ public final class RondoServer {
     stopped.await();
   }
 
-  /** Stops: no new clients, connections closed, everything on disk. May be called repeatedly. */
+  /**
+   * Stops: no new requests, accepted ones answered, everything on disk. May be called repeatedly.
+   */
   public void shutdown() {
     if (!stopping.compareAndSet(false, true)) {
       return;

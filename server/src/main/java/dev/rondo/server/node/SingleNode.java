@@ -111,4 +111,7 @@ final class SingleNode implements OtherNodes {
 
   @Override
   public void start(Dispatcher dispatcher) {}
+
+  @Override
+  public void handOver() {}
 }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * CLIENT PAUSE: holds commands back until a deadline. Also wakes those that wait for eviction to
- * catch up. Thread-safe.
+ * catch up, or for the end of the node's start. Thread-safe.
  */
 public final class ClientPause {
   /** Which commands are held back. */
@@ -21,6 +21,7 @@ public final class ClientPause {
   private volatile Mode mode = Mode.NONE;
   private volatile long untilMillis;
   private volatile boolean awaitsEviction;
+  private volatile boolean awaitsStart;
   private final List<Runnable> waiting = new ArrayList<>();
 
   public ClientPause(InstantSource clock) {
@@ -64,10 +65,21 @@ public final class ClientPause {
     }
   }
 
-  /** Runs a task once the pause is over, and eviction has caught up; it may be called at once. */
+  /** Starts or stops delaying commands on keys until the node can serve them. */
+  public void awaitStart(boolean begins) {
+    awaitsStart = begins;
+    tick();
+  }
+
+  /** Whether commands on keys are delayed until the node can serve them. */
+  public boolean awaitsStart() {
+    return awaitsStart;
+  }
+
+  /** Runs a task once nothing holds commands back; it may be called at once. */
   public void whenOver(Runnable task) {
     synchronized (this) {
-      if (mode() != Mode.NONE || awaitsEviction) {
+      if (holdsBack()) {
         waiting.add(task);
         return;
       }
@@ -77,9 +89,13 @@ public final class ClientPause {
 
   /** Called periodically: resumes the clients whose pause has ended. */
   public void tick() {
-    if (mode() == Mode.NONE && !awaitsEviction) {
+    if (!holdsBack()) {
       resumeWaiting();
     }
+  }
+
+  private boolean holdsBack() {
+    return mode() != Mode.NONE || awaitsEviction || awaitsStart;
   }
 
   /** How many clients wait. */

@@ -79,7 +79,9 @@ final class ReplicaWait {
     long leftMillis = endMillis - clock.millis();
     if (replicas >= wanted || leftMillis <= 0) {
       call.reply(out -> out.integer(replicas));
-    } else if (!call.session().closing()) {
+    } else if (call.session().closing()) {
+      call.session().connection().closeUnanswered();
+    } else {
       long pause = Math.min(pauseMillis, leftMillis);
       pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
       timer.after(pause, this::ask);

@@ -1,0 +1,130 @@
+package dev.rondo.compat.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.ReusedCluster;
+import dev.rondo.compat.support.ReusesCluster;
+import dev.rondo.compat.support.RondoCluster;
+import dev.rondo.compat.support.RondoProcess;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A planned stop and a start fail no request: closed connections are their only trace. */
+@ReusesCluster
+class PlannedStopTest {
+  private static final int CLIENTS_A_NODE = 4;
+  private static final int STOPPED = 0;
+  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(5);
+
+  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+  private volatile boolean isOver;
+
+  @Test
+  void everyIncrementIsAnsweredAndCountsOnce() throws InterruptedException {
+    RondoCluster cluster = ReusedCluster.take();
+    List<Counter> counters = new ArrayList<>();
+    for (int node = 0; node < cluster.nodes().size(); node++) {
+      for (int i = 0; i < CLIENTS_A_NODE; i++) {
+        counters.add(
+            new Counter(cluster.node(node).address(), node == STOPPED, "c" + counters.size()));
+      }
+    }
+    List<Thread> threads = counters.stream().map(Thread::new).toList();
+    threads.forEach(Thread::start);
+    try {
+      awaitProgress(counters);
+      cluster.node(STOPPED).terminate();
+      cluster.node(STOPPED).restart();
+      cluster.awaitAllUp();
+      awaitProgress(counters);
+    } finally {
+      isOver = true;
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    }
+
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void waitingClientsAreDisconnectedAndTakeNothing() {
+    RondoCluster cluster = ReusedCluster.take();
+    RondoProcess node = cluster.node(STOPPED);
+    try (RawClient worker = node.connect();
+        RawClient other = cluster.node(1).connect()) {
+      worker.send("BLPOP", "jobs", "0");
+      Awaitility.await()
+          .until(
+              () ->
+                  ChangingRing.call(node, "INFO", "clients")
+                      .string()
+                      .contains("blocked_clients:1"));
+
+      node.terminate();
+
+      assertThat(worker.readToEnd()).isEmpty();
+      assertThat(node.outputTail(2_000)).doesNotContain("before their last replies");
+      assertThat(other.call("RPUSH", "jobs", "a")).isEqualTo(Reply.line(":1"));
+    }
+  }
+
+  private void awaitProgress(List<Counter> counters) {
+    for (Counter counter : counters) {
+      long wanted = counter.acknowledged + 20;
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> counter.acknowledged >= wanted || !failures.isEmpty());
+    }
+  }
+
+  /** Increments some keys in turn, without pauses, and connects again if its node stops. */
+  private final class Counter implements Runnable {
+    private final InetSocketAddress node;
+    private final boolean mayBeDisconnected;
+    private final String prefix;
+    private final long[] values = new long[16];
+    private volatile long acknowledged;
+
+    Counter(InetSocketAddress node, boolean mayBeDisconnected, String prefix) {
+      this.node = node;
+      this.mayBeDisconnected = mayBeDisconnected;
+      this.prefix = prefix;
+    }
+
+    @Override
+    public void run() {
+      while (!isOver && failures.isEmpty()) {
+        try (RawClient client = RawClient.connect(node)) {
+          count(client);
+        } catch (UncheckedIOException e) {
+          if (!mayBeDisconnected) {
+            failures.add(node + ": " + e);
+          }
+          LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
+        }
+      }
+    }
+
+    /** A request without a reply was not run, so it must not count either. */
+    private void count(RawClient client) {
+      for (long i = acknowledged; !isOver && failures.isEmpty(); acknowledged = ++i) {
+        int key = (int) (i % values.length);
+        Reply reply = client.call("INCR", prefix + ":" + key);
+        if (!reply.equals(Reply.line(":" + ++values[key]))) {
+          failures.add("%s instead of %d from %s".formatted(reply, values[key], node));
+        }
+      }
+    }
+  }
+}
