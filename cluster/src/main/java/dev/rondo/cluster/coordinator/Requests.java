@@ -203,6 +203,11 @@ public final class Requests {
     }
   }
 
+  /** A request or its reply was lost on the way. */
+  public void lost(long id) {
+    fail(id, Failure.BROKEN);
+  }
+
   private Peer peer(NodeId node) {
     return peers.computeIfAbsent(node, id -> new Peer(limits));
   }
@@ -223,7 +228,15 @@ public final class Requests {
     return all.hasRoom() && peer(node).inFlight.hasRoom();
   }
 
-  private static long bytesOf(Message.Request request) {
+  /** Whether a request to a node is open. */
+  public boolean awaitsReplyOf(NodeId node) {
+    return peer(node).inFlight.requests() > 0;
+  }
+
+  private static long bytesOf(Message request) {
+    if (request instanceof Message.Relay relay) {
+      return bytesOf(relay.message());
+    }
     if (request instanceof Message.Write write) {
       return OVERHEAD_BYTES + write.key().bytes().length + write.row().length;
     }

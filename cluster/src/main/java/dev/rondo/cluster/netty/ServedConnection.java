@@ -4,11 +4,11 @@ import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Lateness;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.Forward;
 import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Reply;
 import dev.rondo.cluster.transport.Message.Request;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.Message.Timed;
 import dev.rondo.cluster.transport.MessageCodec;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -65,8 +65,8 @@ final class ServedConnection implements Wire.Owner {
   public void received(Message message) {
     if (message instanceof Reply) {
       throw new CorruptedFrameException("a reply without a request");
-    } else if (message instanceof Forward forward) {
-      received(forward);
+    } else if (message instanceof Timed timed) {
+      received(timed);
     } else if (message instanceof Request request) {
       inbox.receive(remote.node(), message, new Answer(request.id()));
     } else {
@@ -75,17 +75,17 @@ final class ServedConnection implements Wire.Owner {
   }
 
   /** Refuses a command whose sender has timed out; see {@code PROTOCOL.md}. */
-  private void received(Forward forward) {
+  private void received(Timed request) {
     long nowMillis = context.nanoClock().getAsLong() / NANOS_PER_MILLI;
-    long lateMillis = lateness.of(forward.sentMillis(), nowMillis);
-    Answer answer = new Answer(forward.id());
-    if (lateMillis >= forward.timeoutMillis()) {
+    long lateMillis = lateness.of(request.sentMillis(), nowMillis);
+    Answer answer = new Answer(request.id());
+    if (lateMillis >= request.timeoutMillis()) {
       LOG.debug("a command that node {} has given up is not run", remote.node());
       answer.send(
-          ForwardReply.refusal(forward.id(), Status.NOT_READY, "the command came too late"));
+          ForwardReply.refusal(request.id(), Status.NOT_READY, "the command came too late"));
     } else {
       long sentMillis = lateness.isKnown(nowMillis) ? nowMillis - lateMillis : openedMillis;
-      inbox.receive(remote.node(), forward.sentAt(sentMillis), answer);
+      inbox.receive(remote.node(), request.sentAt(sentMillis), answer);
     }
   }
 

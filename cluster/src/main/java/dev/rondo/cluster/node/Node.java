@@ -75,7 +75,10 @@ public final class Node implements Inbox {
   private final NodeId self;
   private final World world;
   private final Replica local;
+  private final RelayingTransport transport;
   private final Requests requests;
+  private final Detours detours;
+  private final RelayService relays;
   private final RingHolder rings;
   private final Membership membership;
   private final NodeState state;
@@ -145,8 +148,9 @@ public final class Node implements Inbox {
     this.self = member.id();
     this.world = world;
     this.startedNanos = world.nanoClock().getAsLong();
-    this.requests =
-        new Requests(world.transport(), world.nanoClock(), settings.coordinator().inFlight());
+    this.transport = new RelayingTransport(self, world.transport(), world.nanoClock());
+    this.requests = new Requests(transport, world.nanoClock(), settings.coordinator().inFlight());
+    this.detours = new Detours(self, transport, requests);
     this.rings = new RingHolder(self, world.ringFile());
     Ring saved = rings.ring();
     boolean inRing = saved != null && saved.contains(self);
@@ -168,6 +172,7 @@ public final class Node implements Inbox {
         new UnreachableNodes(world.nanoClock(), SHORT_ABSENCE_MILLIS * NANOS_PER_MILLI);
     membership.addListener(absences);
     this.state = new NodeState(self, rings, membership, newSlots, absences);
+    this.relays = new RelayService(state, requests, transport, this::handle);
     for (int database = 0; database < settings.databases(); database++) {
       // every replica would drop a write whose number is lower than the last flush
       local.observe(world.store().flushedUpTo(database));
@@ -305,6 +310,7 @@ public final class Node implements Inbox {
           requests.tick();
         });
     every(TICK_MILLIS, this::tick);
+    every(Detours.TICK_MILLIS, () -> detours.tick(membership.view()));
     every(PLAN_TICK_MILLIS, () -> driver.tick(world.nanoClock().getAsLong()));
   }
 
@@ -495,12 +501,10 @@ public final class Node implements Inbox {
           && topology.contains(member.id())
           && !member.id().equals(self)
           && !replay.keepsAnyFor(member.id())) {
-        world
-            .transport()
-            .send(
-                member.busAddress(),
-                ConnectionClass.GOSSIP,
-                new Message.HintsDelivered(member.incarnation()));
+        transport.send(
+            member.busAddress(),
+            ConnectionClass.GOSSIP,
+            new Message.HintsDelivered(member.incarnation()));
       }
     }
   }
@@ -516,7 +520,7 @@ public final class Node implements Inbox {
       if (restarted || !after.isLive(member.id())) {
         // requests to a suspect should go to another node; and writes under way to a former run
         // must become hints before the new run learns that it has everything
-        requests.disconnected(member.id());
+        endRequests(member.id(), member.busAddress());
         world.transport().reset(member.busAddress());
       }
     }
@@ -532,9 +536,20 @@ public final class Node implements Inbox {
 
   @Override
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
-    if (message instanceof Message.Reply reply) {
+    if (message instanceof Message.RelayReply reply) {
+      relays.replied(from, reply);
+    } else if (message instanceof Message.Reply reply) {
+      transport.answered(from, false);
       requests.replied(from, reply);
-    } else if (message instanceof Message.Gossip gossip) {
+    } else if (message instanceof Message.Relay relay) {
+      relays.receive(relay, replyTo);
+    } else {
+      handle(from, message, replyTo);
+    }
+  }
+
+  private void handle(NodeId from, Message message, ReplyTo replyTo) {
+    if (message instanceof Message.Gossip gossip) {
       membership.receive(from, gossip);
     } else if (message instanceof Message.Read read) {
       service.read(read, replyTo);
@@ -570,7 +585,13 @@ public final class Node implements Inbox {
   @Override
   public void disconnected(NodeId node, NodeAddress address) {
     membership.disconnected(node);
+    endRequests(node, address);
+  }
+
+  /** Fails the requests to a node, and those that it relays. */
+  private void endRequests(NodeId node, NodeAddress address) {
     requests.disconnected(node);
+    transport.relayedBy(address).forEach(requests::disconnected);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.rondo.cluster.transport;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,14 @@ public final class Frame {
       bytes += Varint.sizeOf(number);
     }
     return bytes;
+  }
+
+  /** A frame of another type that carries this one behind its own numbers. */
+  Frame within(int outerType, long... outerNumbers) {
+    long[] all = Arrays.copyOf(outerNumbers, outerNumbers.length + 1 + numbers.length);
+    all[outerNumbers.length] = type; // below 128, so its varint is the same byte
+    System.arraycopy(numbers, 0, all, outerNumbers.length + 1, numbers.length);
+    return new Frame(outerType, all, key, tail);
   }
 
   /** The id of this request, which its reply repeats; empty for other messages. */

@@ -18,6 +18,21 @@ public sealed interface Message {
     long id();
   }
 
+  /** A request that is refused if it arrives after its sender has stopped waiting. */
+  sealed interface Timed extends Request {
+    /**
+     * When it was sent, on a monotonic clock of the sender with any origin; the receiver translates
+     * it to its own clock.
+     */
+    long sentMillis();
+
+    /** How long the sender waits for the reply. */
+    int timeoutMillis();
+
+    /** The same message with another {@code sentMillis}. */
+    Timed sentAt(long millis);
+  }
+
   /** The reply to a {@link Request}. */
   sealed interface Reply extends Message {
     long id();
@@ -139,14 +154,11 @@ public sealed interface Message {
    * Runs a client's command on another node.
    *
    * @param epoch the sender's ring
-   * @param sentMillis when it was sent, on a monotonic clock of the sender with any origin; the
-   *     receiver translates it to its own clock
-   * @param timeoutMillis how long the sender waits for the reply
    * @param command the command, as the server module encodes it
    */
   record Forward(long id, long epoch, long sentMillis, int timeoutMillis, byte[] command)
-      implements Request {
-    /** The same message with another {@code sentMillis}. */
+      implements Timed {
+    @Override
     public Forward sentAt(long millis) {
       return new Forward(id, epoch, millis, timeoutMillis, command);
     }
@@ -174,6 +186,50 @@ public sealed interface Message {
       return new String(reply, UTF_8);
     }
   }
+
+  /**
+   * Carries a message through a third node, because the link between its ends has failed.
+   *
+   * @param id on the first hop that of the message, or {@link #NO_REQUEST}
+   * @param from the node that made the message
+   * @param to the node that it is for
+   * @param connectionClass of both hops
+   * @param message neither a reply nor a relay
+   */
+  record Relay(
+      long id,
+      NodeId from,
+      NodeId to,
+      ConnectionClass connectionClass,
+      long sentMillis,
+      int timeoutMillis,
+      Message message)
+      implements Timed {
+    /** The {@code messageLevel} of nodes that understand it. */
+    public static final int LEVEL = 8;
+
+    /** The id for a message that needs no reply. */
+    public static final long NO_REQUEST = 0;
+
+    @Override
+    public Relay sentAt(long millis) {
+      return new Relay(id, from, to, connectionClass, millis, timeoutMillis, message);
+    }
+
+    /** The same message for the second hop. */
+    public Relay withId(long newId) {
+      return new Relay(newId, from, to, connectionClass, sentMillis, timeoutMillis, message);
+    }
+  }
+
+  /**
+   * The reply to a {@link Relay}.
+   *
+   * @param from the node that the message was for
+   * @param status OK if that node received it, NOT_READY if it did not, FAILED if that is unknown
+   * @param reply of that node; null if there is none
+   */
+  record RelayReply(long id, NodeId from, Status status, @Nullable Reply reply) implements Reply {}
 
   /**
    * Notifies a node that has returned that the sender has delivered all hints for it.

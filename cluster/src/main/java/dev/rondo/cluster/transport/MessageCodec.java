@@ -80,6 +80,8 @@ public final class MessageCodec {
   private static final int PURGE_ROW = 27;
   private static final int READ_RANGES = 28;
   private static final int RANGES_REPLY = 29;
+  private static final int RELAY = 80;
+  private static final int RELAY_REPLY = 81;
 
   private static final byte[] NO_TAIL = {};
 
@@ -155,6 +157,21 @@ public final class MessageCodec {
           m.maxBytes());
     } else if (message instanceof FetchRowsReply m) {
       return frame(FETCH_ROWS_REPLY, null, m.rows(), m.id(), number(m.status()), m.nextCursor());
+    } else if (message instanceof Message.Relay m) {
+      return frame(m.message())
+          .within(
+              RELAY,
+              m.id(),
+              m.from().actor(),
+              m.to().actor(),
+              number(m.connectionClass()),
+              m.sentMillis(),
+              m.timeoutMillis());
+    } else if (message instanceof Message.RelayReply m) {
+      long[] numbers = {m.id(), m.from().actor(), number(m.status())};
+      return m.reply() == null
+          ? frame(RELAY_REPLY, null, NO_TAIL, numbers)
+          : frame(m.reply()).within(RELAY_REPLY, numbers);
     }
     return frameOfRepair(message);
   }
@@ -196,7 +213,7 @@ public final class MessageCodec {
   static boolean isRequest(int type) {
     return switch (type) {
       case WRITE, CLIENT_WRITE, WRITE_ALL, READ, READ_CHANGES -> true;
-      case FORWARD, CLOCK, LEASE_REQUEST -> true;
+      case FORWARD, CLOCK, LEASE_REQUEST, RELAY -> true;
       case TOPOLOGY_UPDATE, FETCH_ROWS -> true;
       case HASHES, VERSIONS, PROMISE, SETTLE, REPAIR_ROW, PURGE_ROW, READ_RANGES -> true;
       default -> false;
@@ -269,8 +286,63 @@ public final class MessageCodec {
       case FETCH_ROWS -> withoutTail(tail, readFetchRows(head));
       case FETCH_ROWS_REPLY ->
           new FetchRowsReply(Varint.read(head), readStatus(head), Varint.read(head), tail);
+      case RELAY -> readRelay(head, tail);
+      case RELAY_REPLY -> readRelayReply(head, tail);
       default -> readBodyOfRepair(type, head, tail);
     };
+  }
+
+  private static Message readRelay(ByteBuffer head, byte[] tail) {
+    long id = Varint.read(head);
+    NodeId from = new NodeId(Varint.read(head));
+    NodeId to = new NodeId(Varint.read(head));
+    ConnectionClass connectionClass = readConnectionClass(head);
+    long sentMillis = Varint.read(head);
+    int timeoutMillis = readTimeoutMillis(head);
+    Message message = readRelayed(head, tail);
+    if (message instanceof Message.Reply) {
+      throw new IllegalArgumentException("a reply is relayed as a request");
+    }
+    return new Message.Relay(id, from, to, connectionClass, sentMillis, timeoutMillis, message);
+  }
+
+  private static Message readRelayReply(ByteBuffer head, byte[] tail) {
+    long id = Varint.read(head);
+    NodeId from = new NodeId(Varint.read(head));
+    Status status = readStatus(head);
+    if (!head.hasRemaining()) {
+      return withoutTail(tail, new Message.RelayReply(id, from, status, null));
+    }
+    if (readRelayed(head, tail) instanceof Message.Reply reply) {
+      return new Message.RelayReply(id, from, status, reply);
+    }
+    throw new IllegalArgumentException("a request is relayed as a reply");
+  }
+
+  private static Message readRelayed(ByteBuffer head, byte[] tail) {
+    int type = head.duplicate().get();
+    if (type == RELAY || type == RELAY_REPLY) {
+      throw new IllegalArgumentException("a message is relayed twice");
+    }
+    return readBody(head, tail);
+  }
+
+  private static int number(ConnectionClass connectionClass) {
+    return switch (connectionClass) {
+      case DATA -> 0;
+      case GOSSIP -> 1;
+      case BULK -> 2;
+    };
+  }
+
+  private static ConnectionClass readConnectionClass(ByteBuffer head) {
+    long number = Varint.read(head);
+    for (ConnectionClass connectionClass : ConnectionClass.values()) {
+      if (number(connectionClass) == number) {
+        return connectionClass;
+      }
+    }
+    throw new IllegalArgumentException("unknown class of connections " + number);
   }
 
   private static Message readBodyOfRepair(int type, ByteBuffer head, byte[] tail) {

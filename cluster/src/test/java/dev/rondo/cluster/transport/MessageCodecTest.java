@@ -82,6 +82,31 @@ final class MessageCodecTest {
         new Golden(new Forward(1, 2, 3, 1000, ascii("cmd")), "0106010203e807/636d64"),
         new Golden(new ForwardReply(1, Status.FAILED, ascii("")), "01070104/"),
         new Golden(new HintsDelivered(6), "010806/"),
+        new Golden(
+            new Message.Relay(
+                1,
+                new NodeId(2),
+                new NodeId(3),
+                ConnectionClass.BULK,
+                4,
+                300,
+                new HintsDelivered(6)),
+            "01500102030204ac020806/"),
+        new Golden(
+            new Message.Relay(
+                1,
+                new NodeId(2),
+                new NodeId(3),
+                ConnectionClass.DATA,
+                4,
+                5,
+                new Write(7, 9, key, ascii("r"), null)),
+            "015001020300040504070900026b31/72"),
+        new Golden(
+            new Message.RelayReply(
+                1, new NodeId(3), Status.OK, new ReadReply(5, Status.OK, ascii("r"))),
+            "015101030003050001/72"),
+        new Golden(new Message.RelayReply(1, new NodeId(3), Status.NOT_READY, null), "0151010303/"),
         new Golden(new Clock(300), "0109ac02/"),
         new Golden(new ClockReply(1, 300, 5, true, 9), "010a01ac02050109/"),
         new Golden(
@@ -184,6 +209,10 @@ final class MessageCodecTest {
         "01050100/00", // a tail where none belongs
         "0102010003026b/", // no such kind
         "0102010000/", // no database
+        "0150010203000405050100/", // a reply relayed as a request
+        "01510103000901/", // a request relayed as a reply
+        "0151010300510103" + "00/", // relayed twice
+        "0150010203030405" + "0901/", // no such class of connections
         "0103010002/", // neither found nor not
         "0103010000/61", // not found, and yet a row
         "010601028080808008/", // a timeout of 2^31
@@ -293,9 +322,13 @@ final class MessageCodecTest {
   private static void assertSame(Message actual, Message expected) {
     assertThat(actual).hasSameClassAs(expected);
     for (RecordComponent field : expected.getClass().getRecordComponents()) {
-      assertThat(ReflectionSupport.invokeMethod(field.getAccessor(), actual))
-          .as("%s", field)
-          .isEqualTo(ReflectionSupport.invokeMethod(field.getAccessor(), expected));
+      Object value = ReflectionSupport.invokeMethod(field.getAccessor(), actual);
+      Object wanted = ReflectionSupport.invokeMethod(field.getAccessor(), expected);
+      if (value instanceof Message inner && wanted instanceof Message wantedInner) {
+        assertSame(inner, wantedInner);
+      } else {
+        assertThat(value).as("%s", field).isEqualTo(wanted);
+      }
     }
   }
 }
