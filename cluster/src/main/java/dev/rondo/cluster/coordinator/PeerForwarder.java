@@ -16,9 +16,6 @@ public final class PeerForwarder implements Forwarder {
   /** An hour, because scripts have no time limit. */
   private static final int LONG_MILLIS = 60 * 60 * 1000;
 
-  /** A command with less time is not passed on once more. */
-  private static final int MIN_RELAY_MILLIS = 100;
-
   private final ClusterState state;
   private final Requests requests;
   private final ForwardHandler handler;
@@ -43,7 +40,7 @@ public final class PeerForwarder implements Forwarder {
 
   /**
    * Runs a command of another node, and replies. If a third node coordinates the slot, that node
-   * runs it: the sender may not know the holder of the slot's lease, or may not reach it.
+   * runs it: the sender may not know the holder of the slot's lease, or may suspect it.
    */
   public void run(Message.Forward forward, ReplyTo replyTo) {
     accepted.incrementAndGet(); // before the flag is read, so that a stop waits or this refuses
@@ -83,15 +80,15 @@ public final class PeerForwarder implements Forwarder {
 
           @Override
           public void failure(Throwable cause) {
-            int left =
-                forward.timeoutMillis()
-                    / 2; // Prevents forwarding loops. The sender may have repeated a late command,
-            // and a third node cannot measure that delay on a new connection. If the
-            // sender still waits, it sends the command again.
+            // Each hop takes an eighth of the time, which ends loops. The rest is enough to wait
+            // for a lease.
+            int left = forward.timeoutMillis() - forward.timeoutMillis() / 8;
+            // The sender may have repeated a late command, and a third node cannot measure that
+            // delay on a new connection. If the sender still waits, it sends the command again.
             boolean isLate =
                 requests.monotonicMillis() - forward.sentMillis() >= OtherAttempt.LATE_MILLIS;
             if (cause instanceof MovedException moved
-                && left >= MIN_RELAY_MILLIS
+                && left >= timeoutMillis * 2L / 3
                 && !isLate
                 && state.isLive(moved.coordinator())) {
               forward(
