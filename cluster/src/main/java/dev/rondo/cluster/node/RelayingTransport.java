@@ -101,7 +101,7 @@ final class RelayingTransport implements Transport {
    * Adds paths for new members, and removes those of members that left or changed their address.
    */
   void follow(MembershipView view) {
-    for (Path path : byNode.values()) {
+    for (Path path : List.copyOf(byNode.values())) {
       Member member = view.member(path.node);
       if (member == null || member.hasLeft() || !member.busAddress().equals(path.address)) {
         byNode.remove(path.node);
