@@ -8,7 +8,8 @@
  *                     -> MemberLifecycle (its state)   RingHolder ----+
  *
  *   regularly: RingKeeper founds the ring and adds waiting nodes, PlanDriver leads the plan that
- *              changes it, HintDelivery delivers hints, AntiEntropy compares replicas
+ *              changes it, HintDelivery delivers hints, AntiEntropy compares replicas,
+ *              Detours finds dead links and lets a third node relay the messages
  * </pre>
  *
  * <p>{@link dev.rondo.cluster.node.MemberLifecycle} lists the states of a node, and what changes

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * Cuts one of three nodes off from the others, in network namespaces. Ends with status 0 if
- * everything was as it should be; see {@link CutTest}.
+ * Cuts one link, and then one of three nodes off from the others, in network namespaces. Ends with
+ * status 0 if everything was as it should be; see {@link CutTest}.
  */
 final class CutDrill implements AutoCloseable {
   private static final int NODES = 3;
@@ -30,6 +30,7 @@ final class CutDrill implements AutoCloseable {
   public static void main(String[] args) throws InterruptedException {
     try (CutDrill drill = new CutDrill()) {
       drill.start();
+      drill.oneLinkFails();
       drill.oneIsCutOffUnderLoad();
       drill.bothSidesWrite();
     }
@@ -79,6 +80,29 @@ final class CutDrill implements AutoCloseable {
     Awaitility.await("node " + node + " sees " + upNodes + " up")
         .atMost(LIMIT)
         .until(() -> RondoCluster.upNodes(address(node)) == upNodes);
+  }
+
+  /** Both ends of a dead link serve all keys, and their writes reach all replicas. */
+  private void oneLinkFails() {
+    namespaces.cutOneWay(0, 1);
+    awaitLogOfLinkEnds("relays the messages");
+    for (int i = 0; i < 30; i++) {
+      for (int node = 0; node < NODES; node++) {
+        equal(Reply.line(":" + (node + 1)), call(node, "AT", "ALL", "INCR", "linked:" + i));
+      }
+    }
+    namespaces.healOneWay(0, 1);
+    awaitLogOfLinkEnds("is reached directly again");
+    awaitAllUp();
+  }
+
+  private void awaitLogOfLinkEnds(String text) {
+    Awaitility.await(text)
+        .atMost(LIMIT)
+        .until(
+            () ->
+                nodes.subList(0, 2).stream()
+                    .allMatch(node -> node.outputTail(4_000).contains(text)));
   }
 
   private void oneIsCutOffUnderLoad() throws InterruptedException {

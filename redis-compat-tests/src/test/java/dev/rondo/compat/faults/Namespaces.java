@@ -78,6 +78,27 @@ final class Namespaces implements AutoCloseable {
     moveTo("apart", i);
   }
 
+  /** Lets the packets vanish that one node sends to another. */
+  void cutOneWay(int from, int to) {
+    runIn(
+        from,
+        "ip",
+        "neigh",
+        "replace",
+        busHost(to),
+        "lladdr",
+        "02:00:00:00:00:99",
+        "dev",
+        "bus",
+        "nud",
+        "permanent");
+  }
+
+  /** Ends {@link #cutOneWay}. */
+  void healOneWay(int from, int to) {
+    runIn(from, "ip", "neigh", "del", busHost(to), "dev", "bus");
+  }
+
   /** Brings a node back to the others. */
   void heal(int i) {
     moveTo("bus", i);

@@ -2,39 +2,35 @@ package dev.rondo.compat.faults;
 
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Command;
-import dev.rondo.compat.support.RawClient;
+import dev.rondo.cluster.linearizability.Linearizability;
 import dev.rondo.compat.support.Reply;
-import dev.rondo.compat.support.ThinkTime;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /**
  * Clients that send all kinds of commands on the same few keys through all nodes, and record when
- * they sent what, and what the reply was.
+ * they sent what, and what the reply was. Each key's history must be linearizable.
  */
-final class RecordedClients {
+final class RecordedClients extends Workload {
   private static final int CLIENTS = 8;
 
-  /** After this time without a reply a client turns to another node. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final int KEYS = 4;
+  private static final int MIN_CALLS = 500;
+
+  /** The nodes share a clock, but a node that compares it with others may be busy. */
+  private static final Duration EXPIRY_TOLERANCE = Duration.ofMillis(100);
 
   /** So many commands follow each other at once, so that those of the clients overlap. */
   private static final int COMMANDS_A_BURST = 4;
-
-  /** A client changes the node after about so many commands. */
-  private static final int COMMANDS_A_NODE = 50;
 
   /** Between the values of two commands, so that INCR does not make one out of the other. */
   private static final long INCREMENTS = 1_000;
@@ -62,59 +58,56 @@ final class RecordedClients {
     }
   }
 
-  private final List<InetSocketAddress> nodes;
   private final List<String> keys;
   private final Map<String, Queue<Call>> histories = new TreeMap<>();
-  private final Map<String, Integer> errors = new ConcurrentHashMap<>();
-  private final List<Thread> threads = new ArrayList<>();
-  private volatile boolean stopped;
 
-  private RecordedClients(List<InetSocketAddress> nodes, List<String> keys) {
-    this.nodes = nodes;
-    this.keys = keys;
+  /**
+   * @param prefix of keys that do not exist
+   */
+  RecordedClients(List<InetSocketAddress> nodes, String prefix) {
+    super(nodes);
+    this.keys = IntStream.range(0, KEYS).mapToObj(i -> prefix + i).toList();
     keys.forEach(key -> histories.put(key, new ConcurrentLinkedQueue<>()));
   }
 
-  /** Starts to use some keys, which do not exist. */
-  static RecordedClients start(
-      List<InetSocketAddress> nodes, List<String> keys, RandomGenerator random) {
-    RecordedClients clients = new RecordedClients(nodes, keys);
+  @Override
+  void start(RandomGenerator seeds) {
     for (int i = 1; i <= CLIENTS; i++) {
-      Client client = clients.new Client(i, random.nextLong());
-      Thread thread = new Thread(client, "client " + i);
-      thread.setDaemon(true); // a test that fails meanwhile does not wait for it
-      clients.threads.add(thread);
+      repeat("client " + i, new Client(i, seeds.nextLong())::sendBurst);
     }
-    clients.threads.forEach(Thread::start);
-    return clients;
   }
 
-  /** How many commands are recorded. */
-  int calls() {
+  private int calls() {
     return histories.values().stream().mapToInt(Queue::size).sum();
   }
 
-  /** Ends the clients after their last commands, and returns the history of each key. */
-  Map<String, Queue<Call>> stop() throws InterruptedException {
-    stopped = true;
-    for (Thread thread : threads) {
-      thread.join();
-    }
-    return histories;
+  @Override
+  boolean hasDoneEnough() {
+    return calls() > MIN_CALLS;
   }
 
-  /**
-   * How often each error was returned that says that a command was not, or may not be, executed.
-   */
-  Map<String, Integer> errors() {
-    return new TreeMap<>(errors);
+  @Override
+  String summary() {
+    return calls() + " commands on one key";
   }
 
-  private final class Client implements Runnable {
+  @Override
+  void check(RoamingClient reader) {
+    Linearizability check = new Linearizability(EXPIRY_TOLERANCE);
+    histories.forEach(
+        (key, history) -> {
+          String contradiction = check.contradiction(List.copyOf(history));
+          if (contradiction != null) {
+            history.forEach(System.out::println);
+            violation("%s: %s", key, contradiction);
+          }
+        });
+  }
+
+  private final class Client {
     private final int number;
     private final RandomGenerator random;
-    private int node;
-    private @Nullable RawClient connection;
+    private final RoamingClient connection;
     private long commands;
 
     /** The value that this client set last, which is that of a lock that it holds. */
@@ -123,43 +116,13 @@ final class RecordedClients {
     Client(int number, long seed) {
       this.number = number;
       this.random = new SplittableRandom(seed);
-      this.node = number % nodes.size();
+      this.connection = newClient(random);
     }
 
-    @Override
-    public void run() {
-      while (!stopped) {
-        if (commands % COMMANDS_A_BURST == 0) {
-          ThinkTime.pass();
-        }
-        if (random.nextInt(COMMANDS_A_NODE) == 0) {
-          disconnect();
-        }
-        RawClient current = connected();
-        if (current != null) {
-          String key = keys.get(random.nextInt(keys.size()));
-          send(current, key, next(key));
-        }
-      }
-      disconnect();
-    }
-
-    private @Nullable RawClient connected() {
-      if (connection == null) {
-        node = random.nextInt(nodes.size());
-        try {
-          connection = RawClient.connect(nodes.get(node), PATIENCE);
-        } catch (UncheckedIOException notRunning) {
-          errors.merge("no connection", 1, Integer::sum);
-        }
-      }
-      return connection;
-    }
-
-    private void disconnect() {
-      if (connection != null) {
-        connection.close();
-        connection = null;
+    void sendBurst() {
+      for (int i = 0; i < COMMANDS_A_BURST; i++) {
+        String key = keys.get(random.nextInt(keys.size()));
+        send(key, next(key));
       }
     }
 
@@ -191,39 +154,23 @@ final class RecordedClients {
       return request;
     }
 
-    private void send(RawClient to, String key, Request request) {
-      String name = "%d at node %d".formatted(number, node + 1);
+    private void send(String key, Request request) {
       long startNanos = System.nanoTime();
-      try {
-        Reply reply = to.call(request.words().toArray(String[]::new));
-        long endNanos = System.nanoTime();
-        if (isRefusal(reply)) {
-          errors.merge(reply.toString(), 1, Integer::sum);
-        } else if (isTimeout(reply)) {
-          errors.merge("TIMEOUT", 1, Integer::sum);
-          record(key, Call.unanswered(name, request.command(), startNanos));
-        } else {
-          record(key, Call.answered(name, request.command(), startNanos, endNanos, shown(reply)));
-        }
-      } catch (UncheckedIOException broken) {
-        errors.merge("no reply", 1, Integer::sum);
+      RoamingClient.Outcome outcome = connection.call(request.words().toArray(String[]::new));
+      long endNanos = System.nanoTime();
+      String name = "%d at node %d".formatted(number, connection.node());
+      if (outcome instanceof RoamingClient.Answered answered) {
+        record(
+            key,
+            Call.answered(name, request.command(), startNanos, endNanos, shown(answered.reply())));
+      } else if (outcome == RoamingClient.Failed.UNKNOWN) {
         record(key, Call.unanswered(name, request.command(), startNanos));
-        disconnect();
       }
     }
 
     private void record(String key, Call call) {
       Objects.requireNonNull(histories.get(key)).add(call);
     }
-  }
-
-  /** Whether an error says that nothing was done. */
-  private static boolean isRefusal(Reply reply) {
-    return reply.isError() && reply.string().matches("(CLUSTERDOWN|BUSY|LOADING) .*");
-  }
-
-  private static boolean isTimeout(Reply reply) {
-    return reply.isError() && reply.string().startsWith("TIMEOUT ");
   }
 
   private static String shown(Reply reply) {
