@@ -8,11 +8,13 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -347,6 +349,143 @@ class MigrationTest {
       assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
       assertThat(result.output()).contains("0/expiring: the target does not support the expiry");
       assertThat(contents(there)).isEqualTo(contents(here)).containsKey("0/expiring");
+    }
+  }
+
+  @Test
+  void sourceWithoutFunctionCommandIsCopied() {
+    try (RedisProcess redis = RedisProcess.start("--rename-command", "FUNCTION", "");
+        RondoProcess rondo = RondoProcess.start();
+        RawClient here = redis.connect();
+        RawClient there = rondo.connect()) {
+      fill(here);
+      Program.Result result =
+          RondoProcess.command(
+              LIMIT,
+              "import",
+              "redis://127.0.0.1:" + redis.port(),
+              "--port",
+              port(rondo),
+              "--once");
+      assertThat(result.exitCode()).as(result.output()).isZero();
+      assertThat(result.output()).contains("does not show its functions");
+      assertThat(contents(there)).isEqualTo(contents(here));
+    }
+  }
+
+  private static RedisProcess clusterNode(int busPort) {
+    return RedisProcess.start(
+        "--cluster-enabled",
+        "yes",
+        "--cluster-port",
+        Integer.toString(busPort),
+        "--repl-diskless-sync-delay",
+        "0");
+  }
+
+  private static void awaitText(RawClient client, String command, String text) {
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> client.call(command.split(" ")).encode().contains(text));
+  }
+
+  @Test
+  void importFailsAfterFailoverOfItsSourceAndResumes() throws IOException, InterruptedException {
+    List<Integer> busPorts = RondoCluster.freePorts(2);
+    try (RedisProcess first = clusterNode(busPorts.get(0));
+        RedisProcess second = clusterNode(busPorts.get(1));
+        RondoProcess rondo = RondoProcess.start();
+        RawClient master = first.connect();
+        RawClient replica = second.connect();
+        RawClient there = rondo.connect()) {
+      run(
+          master,
+          "CLUSTER ADDSLOTSRANGE 0 16383",
+          "CLUSTER MEET 127.0.0.1 " + second.port() + " " + busPorts.get(1));
+      awaitText(replica, "CLUSTER NODES", "0-16383");
+      run(replica, "CLUSTER REPLICATE " + master.call("CLUSTER", "MYID").string());
+      awaitText(replica, "INFO replication", "master_link_status:up");
+      awaitText(master, "CLUSTER INFO", "cluster_state:ok");
+      run(master, "SET changed old");
+      Path output = directory.resolve("output");
+      String source = "redis://127.0.0.1:" + first.port();
+      Process command = follow(output, "import", source, "--port", port(rondo));
+
+      run(replica, "CLUSTER FAILOVER TAKEOVER");
+      awaitText(master, "INFO replication", "master_link_status:up");
+      awaitText(replica, "SET changed new", "+OK");
+      assertThat(command.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(command.exitValue()).isEqualTo(1);
+      assertThat(output)
+          .content()
+          .contains("has changed its masters")
+          .doesNotContain(NO_DIFFERENCE);
+
+      Program.Result again =
+          RondoProcess.command(LIMIT, "import", source, "--port", port(rondo), "--once");
+      assertThat(again.exitCode()).as(again.output()).isZero();
+      assertThat(there.call("GET", "changed").string()).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void singleNodeLoadsTheDumpInItsDirectoryOnce() throws IOException {
+    try (RedisProcess redis = RedisProcess.start();
+        RawClient here = redis.connect()) {
+      fill(here);
+      here.callAll(
+          IntStream.range(0, 30_000)
+              .mapToObj(i -> List.of("RPUSH", "large", Integer.toHexString(i * 1_640_531_527))));
+      here.call(
+          "FUNCTION",
+          "LOAD",
+          "#!lua name=l\nredis.register_function('f', function() return 7 end)");
+      here.call("SAVE");
+      Path original = redis.dataDirectory().resolve("dump.rdb");
+      Path dump = Files.copy(original, directory.resolve("dump.rdb"));
+
+      try (RondoProcess rondo = RondoProcess.start("--dir", directory.toString())) {
+        try (RawClient there = rondo.connect()) {
+          assertThat(contents(there)).isEqualTo(contents(here));
+          assertThat(there.call("FCALL", "f", "0").integer()).isEqualTo(7);
+          run(there, "FLUSHALL");
+        }
+        rondo.kill9();
+        rondo.restart();
+        try (RawClient there = rondo.connect()) {
+          assertThat(contents(there)).isEmpty();
+        }
+        assertThat(dump).hasSameBinaryContentAs(original);
+
+        // as after a load that was interrupted
+        rondo.kill9();
+        Files.createFile(directory.resolve("LOADING"));
+        rondo.restart();
+        try (RawClient there = rondo.connect()) {
+          assertThat(contents(there)).isEqualTo(contents(here));
+        }
+      }
+    }
+  }
+
+  @Test
+  void nodeNamesTheImportIfAnAppendOnlyFileIsNewer() throws IOException {
+    Files.setLastModifiedTime(
+        Files.writeString(directory.resolve("dump.rdb"), "old"), FileTime.fromMillis(0));
+    Files.writeString(
+        Files.createDirectory(directory.resolve("appendonlydir"))
+            .resolve("appendonly.aof.1.incr.aof"),
+        "new");
+    try (RondoProcess rondo = RondoProcess.start("--dir", directory.toString())) {
+      assertThat(rondo.outputTail(10_000)).contains("NOT LOADED", "rondo import redis://");
+    }
+  }
+
+  @Test
+  void nodeOfClusterNamesTheImport() throws IOException {
+    Path dump = Files.writeString(directory.resolve("dump.rdb"), "any");
+    try (RondoCluster cluster = RondoCluster.start(1, "--dir", directory.toString())) {
+      assertThat(cluster.node(0).outputTail(10_000)).contains("NOT LOADED", "rondo import " + dump);
     }
   }
 }

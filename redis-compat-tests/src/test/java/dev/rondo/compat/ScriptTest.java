@@ -245,4 +245,27 @@ class ScriptTest extends AgainstEachServer {
               "*2\r\n$40\r\ne0e1f9fabfc9d4800c877a703b823ac0578ff8db\r\n-ERR Error compiling");
     }
   }
+
+  @Test
+  void tableThatContainsItselfEndsWithAnError() {
+    try (RawClient client = server().connect()) {
+      client.send("EVAL", "local a={} local b={a} a[1]=b return a", "0");
+      client.send("QUIT");
+      assertThat(client.readToEnd())
+          .startsWith("*1\r\n*1\r\n")
+          .endsWith("*1\r\n-ERR reached lua stack limit\r\n+OK\r\n");
+    }
+  }
+
+  @Test
+  void commandMayHaveAsManyArgumentsAsUnpackReturns() {
+    try (RawClient client = server().connect()) {
+      String fill = "local a={} for i=1,7999 do a[i]=1 end ";
+      assertThat(eval(client, fill + "return redis.call('lpush',KEYS[1],unpack(a))", "1", "many"))
+          .isEqualTo(":7999\r\n");
+      assertThat(eval(client, fill + "return redis.pcall('set',KEYS[1],unpack(a))", "1", "many"))
+          .startsWith("-ERR syntax error");
+      assertThat(eval(client, fill + "return bit.bor(unpack(a))", "0")).isEqualTo(":1\r\n");
+    }
+  }
 }

@@ -164,6 +164,11 @@ final class Arguments {
         "float",
         r -> oneOf(r, "0", "0.1", "-0.5", "1.5", "3", "1e2", "-2.5e-3", "1e17", "0.30"),
         ODD_FLOATS);
+    // Redis 7.0 accepts the lowest number as a rank, and 7.2 does not
+    type(
+        "rank",
+        r -> oneOf(r, "0", "1", "2", "5", "-1", "-2", "-100"),
+        ODD_INTEGERS.stream().filter(odd -> !odd.equals(Long.toString(Long.MIN_VALUE))).toList());
     type("index", r -> oneOf(r, "0", "1", "2", "5", "-1", "-2", "-100", "100", "7"), ODD_INTEGERS);
     type(
         "offset",

@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "hotspots",
     description = {
-      "Shows the load of each node of a cluster, and for all nodes together the busiest slots,",
-      "the hottest keys, and the largest values written since their start. Rates are estimates:",
+      "Shows the load of each node, and the cluster's busiest slots and keys.",
+      "Also lists the largest values written since the nodes started. Rates are estimates:",
       "averages over about the last minute."
     },
     sortOptions = false)

@@ -23,8 +23,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "key",
     description = {
-      "Shows where a key lives: its slot, the node that coordinates its writes, and what each",
-      "replica has under it. The value is not shown."
+      "Shows where a key lives.",
+      "Lists its slot, the node that coordinates its writes, and what each replica has under it.",
+      "The value is not shown."
     },
     sortOptions = false)
 final class KeyCommand implements Callable<Integer> {

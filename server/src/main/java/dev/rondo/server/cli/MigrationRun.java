@@ -109,6 +109,7 @@ final class MigrationRun implements Callable<Integer> {
 
   private int report(List<Key> different) {
     Problems problems = migration.problems();
+    problems.warnings().forEach(warning -> err.println("rondo: warning: " + warning));
     Map<String, String> refused = problems.refused();
     Map<String, String> reduced = problems.reduced();
     Progress progress = migration.progress();

@@ -21,8 +21,9 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "plan",
     description = {
-      "Computes how many nodes a load needs, and their memory, disk and network, from measured",
-      "costs. It needs no server. Amounts may end in k, m or g, and sizes in kb, mb or gb."
+      "Computes how many nodes a load needs, and their memory, disk and network.",
+      "It uses measured costs, and needs no server. Amounts may end in k, m or g, and sizes in",
+      "kb, mb or gb."
     },
     sortOptions = false)
 final class PlanCommand implements Callable<Integer> {

@@ -18,8 +18,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rebalance",
     description = {
-      "Shows the ring that other weights would give: given ones, or with --by-load those that fit",
-      "the measured loads. Sizes are estimates. 'rondo weigh' changes a weight."
+      "Shows the ring that other weights would give.",
+      "The weights are given, or with --by-load fit the measured loads. Sizes are estimates.",
+      "'rondo weigh' changes a weight."
     },
     sortOptions = false)
 final class RebalanceCommand implements Callable<Integer> {

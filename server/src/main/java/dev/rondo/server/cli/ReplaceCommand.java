@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replace",
     description = {
-      "Replaces a node that is down and will not come back by a new one, which was started",
-      "with the cluster's seeds and an empty data directory."
+      "Replaces a node that is down and will not come back.",
+      "The new node must have been started with the cluster's seeds and an empty data directory."
     },
     sortOptions = false)
 final class ReplaceCommand implements Callable<Integer> {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ring",
     description = {
-      "Shows ranges of slots, each with its nodes:",
-      "first the one that coordinates its writes now, then the other replicas."
+      "Shows ranges of slots, each with its nodes.",
+      "The first one coordinates the writes now; the others are replicas."
     },
     sortOptions = false)
 final class RingCommand implements Callable<Integer> {

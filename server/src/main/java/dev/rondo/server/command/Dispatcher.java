@@ -63,6 +63,7 @@ public final class Dispatcher {
   private final CrossProtocol crossProtocol;
   private final DataLimit dataLimit;
   private final AccessControl access;
+  private MinReplicas minReplicas = MinReplicas.NONE;
 
   /**
    * Creates a dispatcher that runs all commands locally, has no data limit, and never blocks a
@@ -134,19 +135,32 @@ public final class Dispatcher {
    * the given keyspace, and neither forwards nor blocks them.
    */
   public Dispatcher forOtherNodes(Keyspace target) {
-    return new Dispatcher(
-        table.withOwnNames(),
-        target,
-        observer,
-        monitors,
-        pause,
-        clock,
-        nanoClock,
-        policy,
-        null,
-        null,
-        dataLimit,
-        access);
+    Dispatcher other =
+        new Dispatcher(
+            table.withOwnNames(),
+            target,
+            observer,
+            monitors,
+            pause,
+            clock,
+            nanoClock,
+            policy,
+            null,
+            null,
+            dataLimit,
+            access);
+    other.minReplicas = minReplicas;
+    return other;
+  }
+
+  /** Sets the check of {@code min-replicas-to-write}; before the first request. */
+  public void minReplicas(MinReplicas check) {
+    minReplicas = check;
+  }
+
+  /** The check of {@code min-replicas-to-write}. */
+  public MinReplicas minReplicas() {
+    return minReplicas;
   }
 
   /** All commands. */
@@ -417,6 +431,9 @@ public final class Dispatcher {
           session, denial, session.transaction() == null ? Context.TOPLEVEL : Context.MULTI);
       return denial.reply();
     }
+    if (minReplicas.isSet() && missesReplicas(session, spec, arguments)) {
+      return MinReplicas.REFUSAL;
+    }
     if (session.isSubscriber() && !spec.is(FOR_SUBSCRIBERS)) {
       return ("ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
               + " are allowed in this context")
@@ -429,6 +446,20 @@ public final class Dispatcher {
       return "ERR there is no debugger, and SCRIPT DEBUG has asked for one";
     }
     return null;
+  }
+
+  private boolean missesReplicas(Session session, CommandSpec spec, byte[][] arguments) {
+    TransactionState transaction = session.transaction();
+    if (!spec.is(ENDS_TRANSACTION) || transaction == null) {
+      return minReplicas.refuses(spec, arguments);
+    }
+    for (byte[][] queued : transaction.queue()) {
+      CommandSpec of = table.resolve(queued);
+      if (of != null && minReplicas.refuses(of, queued)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A monitor counts as a replica, and those are never held back. */

@@ -108,7 +108,7 @@ final class CompatibilitySettings {
           ignored("stream-node-max-bytes", memory(0, NO_LIMIT), 4096L, NO_TUNING),
           ignored("stream-node-max-entries", number(0, NO_LIMIT), 100L, NO_TUNING),
           // snapshots and the append-only file
-          ignored("dbfilename", text(), "dump.rdb", NO_FORK),
+
           flag("rdbcompression", true, NO_FORK),
           flag("rdbchecksum", true, NO_FORK).immutable(),
           flag("rdb-del-sync-files", false, NO_FORK),
@@ -119,8 +119,6 @@ final class CompatibilitySettings {
               choice("no", "yes", "clients"),
               "no",
               "dumps are always checked"),
-          ignored("appendfilename", text(), "appendonly.aof", NO_FORK).immutable(),
-          ignored("appenddirname", text(), "appendonlydir", NO_FORK).immutable(),
           flag("no-appendfsync-on-rewrite", false, NO_FORK),
           ignored("auto-aof-rewrite-percentage", integer(0, Integer.MAX_VALUE), 100, NO_FORK),
           ignored("auto-aof-rewrite-min-size", memory(0, NO_LIMIT), 64L << 20, NO_FORK),

@@ -56,10 +56,6 @@ final class ReplicationSettings {
           ignored("repl-timeout", integer(1, Integer.MAX_VALUE), 60, NO_REPLICAS),
           ignored("repl-backlog-size", memory(1, NO_LIMIT), 1L << 20, NO_REPLICAS),
           ignored("repl-backlog-ttl", number(0, NO_LIMIT), 3600L, NO_REPLICAS),
-          count("min-replicas-to-write", 0, "consistency-write replaces it")
-              .alias("min-slaves-to-write"),
-          count("min-replicas-max-lag", 10, "consistency-write replaces it")
-              .alias("min-slaves-max-lag"),
           ignored("bind-source-addr", text(), "", "the system chooses the address"),
           // Redis Cluster
           ignored(

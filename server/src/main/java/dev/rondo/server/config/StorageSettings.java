@@ -54,6 +54,43 @@ public final class StorageSettings {
   public static final Setting<Boolean> APPENDONLY =
       ignored("appendonly", yesNo(), true, ALWAYS_ON_DISK);
 
+  public static final Setting<Integer> MIN_REPLICAS_TO_WRITE =
+      changeable(
+              "min-replicas-to-write",
+              integer(0, Integer.MAX_VALUE),
+              0,
+              "Writes get NOREPLICAS unless a key has so many live replicas beside the first. A single node has none.")
+          .alias("min-slaves-to-write");
+
+  public static final Setting<Integer> MIN_REPLICAS_MAX_LAG =
+      changeable(
+              "min-replicas-max-lag",
+              integer(0, Integer.MAX_VALUE),
+              10,
+              "0 turns min-replicas-to-write off. Other values mean the same: a replica counts until it is suspected.")
+          .alias("min-slaves-max-lag");
+
+  public static final Setting<String> DBFILENAME =
+      changeable(
+          "dbfilename",
+          text(),
+          "dump.rdb",
+          "A dump file of Redis in dir, which a single node loads at its first start.");
+
+  public static final Setting<String> APPENDFILENAME =
+      fixed(
+          "appendfilename",
+          text(),
+          "appendonly.aof",
+          "Redis's append-only file in dir. If it is newer than dbfilename, nothing is loaded.");
+
+  public static final Setting<String> APPENDDIRNAME =
+      fixed(
+          "appenddirname",
+          text(),
+          "appendonlydir",
+          "The directory of Redis's append-only files in dir; see appendfilename.");
+
   public static final Setting<SavePoints> SAVE =
       ignored("save", SavePoints.TYPE, new SavePoints(List.of()), ALWAYS_ON_DISK);
 
@@ -147,6 +184,11 @@ public final class StorageSettings {
           DATABASES,
           APPENDFSYNC,
           APPENDONLY,
+          DBFILENAME,
+          APPENDFILENAME,
+          APPENDDIRNAME,
+          MIN_REPLICAS_TO_WRITE,
+          MIN_REPLICAS_MAX_LAG,
           SAVE,
           MIN_FREE_DISK,
           READ_THREADS,

@@ -60,19 +60,20 @@ final class LuaStack {
     natives.lua_settop(thread, -count - 1);
   }
 
-  /** Everything on the stack, from the bottom. */
+  /** Removes and returns everything on the stack, from the bottom. */
   List<LuaData> readAll(int maxDepth) {
     int size = size();
     List<LuaData> all = new ArrayList<>(size);
     for (int i = 1; i <= size; i++) {
       all.add(read(i, maxDepth));
     }
+    clear();
     return all;
   }
 
   /**
-   * Everything on the stack as the arguments of a command: strings, and numbers as Redis writes
-   * them.
+   * Removes and returns everything on the stack as the arguments of a command: strings, and numbers
+   * as Redis writes them.
    */
   byte[][] readCommand() {
     byte[][] command = new byte[size()][];
@@ -83,6 +84,7 @@ final class LuaStack {
       byte[] repeated = known.argument(thread, i);
       command[i] = repeated != null ? repeated : readArgument(i);
     }
+    clear(); // the arguments may have left no room for the reply
     return command;
   }
 

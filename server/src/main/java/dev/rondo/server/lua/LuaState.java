@@ -356,11 +356,11 @@ public final class LuaState implements AutoCloseable {
 
   /** Pushes an error, which the binding raises once no Java frame is left. */
   private static int fail(LuaStack stack, LuaFailure failure) {
+    stack.clear();
     LuaData error =
         failure.isReply()
             ? errorTable(failure)
             : LuaData.of(stack.callersPosition() + failure.text());
-    stack.clear();
     stack.push(error);
     return RAISE;
   }

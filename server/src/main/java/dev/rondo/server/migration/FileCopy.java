@@ -3,6 +3,7 @@ package dev.rondo.server.migration;
 import dev.rondo.server.backup.Restore.Pace;
 import dev.rondo.server.migration.KeyComparison.Seen;
 import dev.rondo.server.migration.Progress.Phase;
+import dev.rondo.server.rdb.DumpFile;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;

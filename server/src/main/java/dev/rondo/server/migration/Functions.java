@@ -2,7 +2,9 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.rdb.FunctionPayload;
 import java.io.IOException;
+import java.util.List;
 
 /** Copies libraries of functions, which Redis has since 7.0. */
 final class Functions {
@@ -20,18 +22,41 @@ final class Functions {
     if (!source.info().isAtLeast(7, 0)) {
       return;
     }
-    boolean isEmpty = source.connections().get(0).call("FUNCTION", "LIST").items().isEmpty();
+    RespConnection from = source.connections().get(0);
+    Reply list = ask(from, "LIST");
+    if (list instanceof Reply.Failure refusal) {
+      problems.warn(
+          "the source does not show its functions, so none were copied: " + refusal.message());
+      return;
+    }
+    boolean isEmpty = list.items().isEmpty();
     if (!target.info().isAtLeast(7, 0)) {
       if (!isEmpty) {
         problems.refused(NAME, "the target is older than Redis 7.0, which has functions");
       }
       return;
     }
-    restore(
-        source.connections().get(0).call("FUNCTION", "DUMP").bytes(),
-        target,
-        keepsOthers,
-        problems);
+    if (isEmpty
+        && (keepsOthers || ask(target.connections().get(0), "LIST") instanceof Reply.Failure)) {
+      return;
+    }
+    Reply dump = isEmpty ? new Reply.Text(FunctionPayload.dump(List.of())) : ask(from, "DUMP");
+    if (dump instanceof Reply.Failure refusal) {
+      problems.refused(NAME, refusal.message());
+    } else {
+      restore(dump.bytes(), target, keepsOthers, problems);
+    }
+  }
+
+  /** Returns a permanent refusal as a reply: managed services remove or forbid FUNCTION. */
+  private static Reply ask(RespConnection server, String subcommand) throws IOException {
+    server.send("FUNCTION", subcommand);
+    server.flush();
+    Reply reply = server.read();
+    return reply instanceof Reply.Failure failure
+            && ServerErrorException.isTransient(failure.message())
+        ? reply.orThrow()
+        : reply;
   }
 
   /**

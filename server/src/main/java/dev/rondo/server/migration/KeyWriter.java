@@ -112,7 +112,7 @@ final class KeyWriter {
    * as it is: the target may know it.
    */
   private byte[] fitting(Key key, byte[] payload) {
-    if (versionOf(payload) <= rdbVersion) {
+    if (target.info().accepts(versionOf(payload))) {
       return payload;
     }
     try {

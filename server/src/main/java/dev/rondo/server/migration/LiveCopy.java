@@ -143,11 +143,16 @@ final class LiveCopy implements Copy {
         try (Server source = Server.open(master.address());
             Server target = Server.openWhole(job.target())) {
           counts.stallReason("");
+          requireSameSlots(source);
           checkRestart(source, target);
           copyAll(new KeyCopier(source, target, job, counts));
+          requireSameSlots(source);
           counts.begin(Phase.ENDED, 0);
           return different;
         } catch (IOException e) {
+          if (e instanceof ServerErrorException error && error.isRedirection()) {
+            throw clusterChanged(error.getMessage());
+          }
           suspect(e);
           retries.afterFailure(e, counts);
         }
@@ -155,6 +160,23 @@ final class LiveCopy implements Copy {
     } finally {
       feed.close();
     }
+  }
+
+  /** After a failover or a move of slots, this server's keys and changes are not the cluster's. */
+  private void requireSameSlots(Server source) throws IOException {
+    if (source.info().isRedisCluster()
+        && source.clusterMasters().stream()
+            .noneMatch(
+                now ->
+                    now.address().toString().equals(master.address().toString())
+                        && now.slots().equals(master.slots()))) {
+      throw clusterChanged(master.address() + " is no longer the master of the same slots");
+    }
+  }
+
+  private static ServerErrorException clusterChanged(@Nullable String how) {
+    return new ServerErrorException(
+        "ERR the cluster has changed its masters or slots, and the copy is not complete: " + how);
   }
 
   /**
@@ -269,6 +291,10 @@ final class LiveCopy implements Copy {
         .sum();
   }
 
+  private boolean isOwn(Key key) {
+    return master.slots().get(key.slot()) && !Marker.is(key);
+  }
+
   private boolean isWanted(int database) {
     return job.databases().isEmpty() || job.databases().contains(database);
   }
@@ -290,8 +316,7 @@ final class LiveCopy implements Copy {
         walk.ofSource = null;
       } else {
         KeyScan.Page page = ofSource.next(copier.source());
-        List<Key> keys =
-            page.keys().stream().filter(key -> !Marker.is(key) && !isLeftOut(key)).toList();
+        List<Key> keys = page.keys().stream().filter(key -> isOwn(key) && !isLeftOut(key)).toList();
         if (walk.compares) {
           repair(keys, copier);
         } else {
@@ -329,7 +354,7 @@ final class LiveCopy implements Copy {
       return false;
     }
     List<Key> wanted =
-        changed.stream().filter(key -> isWanted(key.database()) && !Marker.is(key)).toList();
+        changed.stream().filter(key -> isWanted(key.database()) && isOwn(key)).toList();
     wanted.forEach(leftOut::remove);
     copy(wanted, copier);
     uncompared.addAll(wanted);
@@ -354,8 +379,7 @@ final class LiveCopy implements Copy {
   /** Deletes keys from the target that the source has no longer. */
   private void deleteMissing(List<Key> keys, KeyCopier copier)
       throws IOException, InterruptedException {
-    List<Key> own =
-        keys.stream().filter(key -> master.slots().get(key.slot()) && !Marker.is(key)).toList();
+    List<Key> own = keys.stream().filter(this::isOwn).toList();
     copy(copier.missing(own), copier);
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.migration;
 
 import dev.rondo.server.backup.Restore.Pace;
+import dev.rondo.server.rdb.DumpFile;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.nio.file.Path;

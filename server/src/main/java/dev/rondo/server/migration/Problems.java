@@ -1,8 +1,11 @@
 package dev.rondo.server.migration;
 
 import dev.rondo.storage.key.Key;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Keys that could not be copied exactly, with reasons. Thread-safe. */
 public final class Problems {
@@ -11,6 +14,7 @@ public final class Problems {
 
   private final Map<String, String> refused = new TreeMap<>();
   private final Map<String, String> reduced = new TreeMap<>();
+  private final Set<String> warnings = new TreeSet<>();
   private long unnamed;
 
   /** Records that the target rejected a key. */
@@ -26,6 +30,16 @@ public final class Problems {
   /** Something that is not a key was not copied. */
   synchronized void refused(String name, String reason) {
     add(refused, name, reason);
+  }
+
+  /** Records something that could not be checked, and is probably no loss. */
+  synchronized void warn(String warning) {
+    warnings.add(warning);
+  }
+
+  /** See {@link #warn}. */
+  public synchronized List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   private void add(Map<String, String> problems, String name, String reason) {

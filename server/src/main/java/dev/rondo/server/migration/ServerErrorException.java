@@ -46,6 +46,11 @@ final class ServerErrorException extends IOException {
     return isTransient(error);
   }
 
+  /** Whether the key belongs to another master of a cluster. */
+  boolean isRedirection() {
+    return codeOf(error).equals("MOVED") || codeOf(error).equals("ASK");
+  }
+
   static boolean isTransient(String error) {
     return !PERMANENT.contains(codeOf(error));
   }

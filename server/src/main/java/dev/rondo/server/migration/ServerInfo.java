@@ -1,5 +1,6 @@
 package dev.rondo.server.migration;
 
+import dev.rondo.server.rdb.RdbPayload;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,8 +13,6 @@ import java.util.Map;
 record ServerInfo(Map<String, String> fields) {
   /** Higher than any RDB version, because Rondo's RESTORE decides support by the value's type. */
   private static final int ANY_RDB_VERSION = Integer.MAX_VALUE;
-
-  private static final int VALKEY_9_RDB_VERSION = 80;
 
   static ServerInfo ask(RespConnection connection) throws IOException {
     Map<String, String> fields = new HashMap<>();
@@ -71,13 +70,21 @@ record ServerInfo(Map<String, String> fields) {
     }
   }
 
+  /** Whether RESTORE accepts an RDB version. Valkey has its own from that of Redis 7.4 on. */
+  boolean accepts(int version) {
+    int own = rdbVersion();
+    return own == RdbPayload.VALKEY_9_VERSION
+        ? version == own || version < RdbPayload.REDIS_7_4_VERSION
+        : version <= own;
+  }
+
   /** The highest RDB version that the server's RESTORE accepts. */
   int rdbVersion() {
     if (isRondo()) {
       return ANY_RDB_VERSION;
     }
-    if (text("valkey_version").startsWith("9.")) {
-      return VALKEY_9_RDB_VERSION;
+    if (text("valkey_version").matches("(9|\\d\\d+)\\..*")) {
+      return RdbPayload.VALKEY_9_VERSION;
     }
     if (isAtLeast(7, 4)) {
       return 12;

@@ -64,8 +64,7 @@ final class ValueReader {
   }
 
   /**
-   * Reads keys, in any order. Omits those that this master of a cluster does not have, because
-   * another one has them.
+   * Reads keys, in any order. Fails if one belongs to another master of a cluster.
    *
    * @return how many bytes were read
    */
@@ -109,9 +108,7 @@ final class ValueReader {
       long nowMillis = reportsExactExpiry ? 0 : millis(connection.read());
       Reply expiry = connection.read();
       Reply value = connection.read();
-      if (value instanceof Reply.Failure failure && isElsewhere(failure)) {
-        continue;
-      }
+
       byte[] payload = value.orThrow() instanceof Reply.Nil ? null : value.bytes();
       long millis = expiry.number();
       long expireAtMillis = millis < 0 ? Entry.NO_EXPIRY : nowMillis + millis;
@@ -147,11 +144,6 @@ final class ValueReader {
 
   private static boolean isTemplateHash(byte[] payload) {
     return payload[0] >= FIRST_TEMPLATE_HASH && payload[0] <= LAST_TEMPLATE_HASH;
-  }
-
-  private static boolean isElsewhere(Reply.Failure failure) {
-    String code = ServerErrorException.codeOf(failure.message());
-    return code.equals("MOVED") || code.equals("ASK");
   }
 
   /** The server's time: seconds and microseconds. */

@@ -216,6 +216,11 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
+  public int liveReplicas(int slot) {
+    return (int) node.state().replicas(slot).stream().filter(node.state()::isLive).count();
+  }
+
+  @Override
   public Broadcast broadcast() {
     return new ClusterBroadcast(
         node.state(), node.forwarder(), scheduler, System::nanoTime, routing);

@@ -4,14 +4,18 @@ import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.command.AccessControl;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.MinReplicas;
 import dev.rondo.server.command.connection.ClientLine;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.events.KeyspaceNotifications;
 import dev.rondo.server.load.BigKeys;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The parts of a node that commands work with.
@@ -69,19 +73,38 @@ record NodeParts(
   Dispatcher dispatcher(CommandTable table) {
     InstantSource clock = base.clock();
     ConsistencyConfig policy = new ConsistencyConfig(base.config(), others.keyspace().replicas());
-    return new Dispatcher(
-        table,
-        others.keyspace(),
-        metrics,
-        clients.monitors(),
-        clients.pause(),
-        clock,
-        System::nanoTime,
-        policy::now,
-        others.routing(),
-        clients.blocked(),
-        dataLimits.maxMemory(),
-        new AccessControl(
-            clients.users().log(), session -> ClientLine.of(session, clock.millis())));
+    Dispatcher dispatcher =
+        new Dispatcher(
+            table,
+            others.keyspace(),
+            metrics,
+            clients.monitors(),
+            clients.pause(),
+            clock,
+            System::nanoTime,
+            policy::now,
+            others.routing(),
+            clients.blocked(),
+            dataLimits.maxMemory(),
+            new AccessControl(
+                clients.users().log(), session -> ClientLine.of(session, clock.millis())));
+    dispatcher.minReplicas(new MinReplicas(minReplicas()::get, others::liveReplicas));
+    return dispatcher;
+  }
+
+  /** Kept apart from the settings, because every command reads it. */
+  private AtomicInteger minReplicas() {
+    Config config = base.config();
+    AtomicInteger wanted = new AtomicInteger();
+    Runnable update =
+        () ->
+            wanted.set(
+                config.get(StorageSettings.MIN_REPLICAS_MAX_LAG) == 0
+                    ? 0
+                    : config.get(StorageSettings.MIN_REPLICAS_TO_WRITE));
+    update.run();
+    config.onChange(StorageSettings.MIN_REPLICAS_TO_WRITE, value -> update.run());
+    config.onChange(StorageSettings.MIN_REPLICAS_MAX_LAG, value -> update.run());
+    return wanted;
   }
 }

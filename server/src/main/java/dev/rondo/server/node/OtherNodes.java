@@ -57,6 +57,9 @@ interface OtherNodes {
   /** The number of reachable nodes, including this one. */
   int liveNodes();
 
+  /** How many of a slot's replicas are live. */
+  int liveReplicas(int slot);
+
   /** Sends published messages to the subscribers of other nodes. */
   Broadcast broadcast();
 

@@ -29,22 +29,25 @@ public final class RondoServer {
    * @throws IOException when one of its addresses is not available
    */
   public static RondoServer start(Config config) throws IOException {
+    RedisFiles redisFiles = new RedisFiles(config);
     RondoServer server = new RondoServer();
     try {
-      server.open(config);
+      server.open(config, redisFiles);
       return server;
     } catch (IOException | RuntimeException e) {
       try (server.resources) { // a failure to close must not hide this one
+        redisFiles.loadAgainAtNextStart();
         throw e;
       }
     }
   }
 
-  private void open(Config config) throws IOException {
+  private void open(Config config, RedisFiles redisFiles) throws IOException {
     NodeParts parts = NodeParts.open(NodeBase.open(config, resources));
     Clients clients = parts.clients();
     NodeReport report = new NodeReport(parts, this::address);
     CommandTable table = new CommandCatalog(parts, report::figures, this::shutdownSoon).table();
+    redisFiles.load(parts.base(), table);
     Dispatcher dispatcher = parts.dispatcher(table);
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =

@@ -66,6 +66,11 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
+  public int liveReplicas(int slot) {
+    return 1;
+  }
+
+  @Override
   public Broadcast broadcast() {
     return Broadcast.NONE;
   }

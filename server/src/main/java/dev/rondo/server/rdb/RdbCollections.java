@@ -175,6 +175,17 @@ final class RdbCollections {
         });
   }
 
+  /** As {@link #piecesWithExpiries}, for Valkey 9. */
+  static Stream<Piece> piecesOfValkey(HashValue hash) {
+    return pieces(
+        into -> into.writeByte(RdbType.HASH_OF_VALKEY),
+        hash.fields(),
+        (into, field) -> {
+          writeField(into, field);
+          into.writeLittleEndian(field.hasExpiry() ? field.expireAtMillis() : -1, Long.BYTES);
+        });
+  }
+
   private static void writeField(RdbWriter into, Field field) {
     into.writeString(field.name());
     into.writeString(field.value());

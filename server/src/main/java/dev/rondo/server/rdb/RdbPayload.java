@@ -28,14 +28,14 @@ public final class RdbPayload {
   private static final int SINCE_REDIS_4_0 = 8;
 
   /** The highest version that a known server writes: that of Valkey 9. */
-  private static final int NEWEST_VERSION = 80;
+  public static final int VALKEY_9_VERSION = 80;
 
   /** Stands for the lowest version that has the value's type. */
   private static final int LOWEST = 0;
 
   private static final int VERSION_BYTES = 2;
   private static final int CRC_BYTES = 8;
-  private static final int FOOTER_BYTES = VERSION_BYTES + CRC_BYTES;
+  static final int FOOTER_BYTES = VERSION_BYTES + CRC_BYTES;
 
   /** The initial buffer size for a collection. */
   private static final int COLLECTION_BYTES = 256;
@@ -128,6 +128,9 @@ public final class RdbPayload {
       return form(SINCE_REDIS_4_0, RdbCollections.pieces(sortedSet));
     }
     if (value instanceof HashValue hash) {
+      if (hash.hasExpiries() && version == VALKEY_9_VERSION) {
+        return form(version, RdbCollections.piecesOfValkey(hash));
+      }
       return hash.hasExpiries() && writes(REDIS_7_4_VERSION)
           ? form(REDIS_7_4_VERSION, RdbCollections.piecesWithExpiries(hash))
           : form(SINCE_REDIS_2_6, RdbCollections.pieces(hash));
@@ -184,7 +187,11 @@ public final class RdbPayload {
     }
     return switch (type) {
       case RdbType.STRING -> new StringValue(reader.readString());
-      case RdbType.STREAM_1, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4 ->
+      case RdbType.STREAM_1,
+          RdbType.STREAM_2,
+          RdbType.STREAM_3,
+          RdbType.STREAM_4,
+          RdbType.STREAM_5 ->
           new RdbStreamReader(type, reader).read();
       default -> RdbCollections.read(type, reader);
     };
@@ -204,7 +211,11 @@ public final class RdbPayload {
     RdbReader reader = checked(payload);
     int type = reader.readByte();
     switch (type) {
-      case RdbType.STREAM_1, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4 ->
+      case RdbType.STREAM_1,
+          RdbType.STREAM_2,
+          RdbType.STREAM_3,
+          RdbType.STREAM_4,
+          RdbType.STREAM_5 ->
           new RdbStreamReader(type, reader).readInParts(parts);
       default -> RdbCollections.readInParts(type, reader, parts);
     }
@@ -221,7 +232,7 @@ public final class RdbPayload {
       throw BadPayloadException.versionOrChecksum();
     }
     int crcStart = footer + VERSION_BYTES;
-    if (readFooter(payload, footer, VERSION_BYTES) > NEWEST_VERSION
+    if (readFooter(payload, footer, VERSION_BYTES) > VALKEY_9_VERSION
         || readFooter(payload, crcStart, CRC_BYTES) != Crc64.of(payload, 0, crcStart)) {
       throw BadPayloadException.versionOrChecksum();
     }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads streams in the RDB format of Redis 5, 7.0 and 7.2, and of 8.6, which adds fields.
+ * Reads streams in the RDB format of Redis 5, 7.0 and 7.2, and of 8.6 and 8.8, which add fields.
  *
  * <pre>
  * blocks, and for each: id(string of 16 bytes, big-endian) listpack(string)
@@ -29,11 +29,15 @@ import java.util.function.Consumer;
  *   consumers, and for each: name(string) seenMillis(8 bytes)
  *     activeMillis(8 bytes)                                                   since 7.2
  *     own, and for each: id(16 bytes)
+ *   released, and for each: id(16 bytes)                                      since 8.8
  * listpack  count deleted fields field... 0
  *   and for each of count + deleted entries:
  *   flags millis sequence value... elements                                   with flag 2
  *   flags millis sequence fields (field value)... elements                    without it
  * </pre>
+ *
+ * <p>A <i>released</i> entry is pending without a consumer. It gets the consumer with the empty
+ * name.
  *
  * <p>Numbers are lengths unless said otherwise, ids two of them; fixed bytes are little-endian
  * outside of ids. In a listpack {@code millis} and {@code sequence} are offsets from the block's
@@ -254,6 +258,12 @@ final class RdbStreamReader {
         require(before != null);
         owned++;
       }
+    }
+    for (long i = type >= RdbType.STREAM_5 ? count() : 0; i > 0; i--) {
+      StreamDelivery released = pending.get(readRawId());
+      require(released != null && released.consumer().length == 0);
+      consumers.putIfAbsent(new byte[0], new StreamConsumer(0, 0));
+      owned++;
     }
     require(owned == pending.size());
     return List.copyOf(consumers.entrySet());

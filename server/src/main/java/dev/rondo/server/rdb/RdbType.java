@@ -53,6 +53,13 @@ final class RdbType {
   /** As Redis 8.6 writes it: followed by producer metadata that only Redis uses. */
   static final int STREAM_4 = 26;
 
+  /** As Redis 8.8 writes it: a group may have pending entries without a consumer. */
+  static final int STREAM_5 = 27;
+
+  // Types that Rondo does not store.
+  static final int MODULE = 7;
+  static final int ARRAY = 28;
+
   private static final int LAST_BEFORE_GAP = 7;
   private static final int FIRST_AFTER_GAP = 9;
 

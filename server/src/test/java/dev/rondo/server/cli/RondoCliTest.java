@@ -230,4 +230,15 @@ class RondoCliTest {
         .isNotZero();
     assertThat(err.toString()).contains("2 need --copies 5");
   }
+
+  @Test
+  void listOfCommandsHasWholeSentences() {
+    RondoCli.create(config -> new StoppedNode(), Map.of())
+        .getSubcommands()
+        .forEach(
+            (name, command) ->
+                assertThat(command.getCommandSpec().usageMessage().description()[0])
+                    .as(name)
+                    .endsWith("."));
+  }
 }

@@ -38,6 +38,13 @@ record PositionQuery(long rank, long count, long maxCompared) {
 
   private static long rank(byte[] text) {
     long rank = Numbers.parseLong(text);
+    if (rank == Long.MIN_VALUE) {
+      throw new CommandException(
+          "ERR value is out of range, value must between "
+              + -Long.MAX_VALUE
+              + " and "
+              + Long.MAX_VALUE);
+    }
     if (rank == 0) {
       throw new CommandException(
           "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or"

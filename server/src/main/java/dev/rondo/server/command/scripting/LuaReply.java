@@ -12,7 +12,10 @@ import dev.rondo.server.lua.LuaData.Table;
 import dev.rondo.server.lua.LuaNumbers;
 import dev.rondo.server.lua.LuaState;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Writes what a script returned (Redis documentation, "Lua API reference", "Data type conversion").
@@ -21,6 +24,7 @@ final class LuaReply {
   private final Invocation call;
   private final ReplyWriter out;
   private final boolean booleans;
+  private final Deque<LuaData> unwritten = new ArrayDeque<>();
 
   /**
    * @param call is notified of errors
@@ -32,7 +36,21 @@ final class LuaReply {
     this.booleans = booleans;
   }
 
+  /** Not recursive: an event loop's stack is too small for deeply nested tables. */
   void write(LuaData value) {
+    unwritten.push(value);
+    while (!unwritten.isEmpty()) {
+      writeOne(unwritten.pop());
+    }
+  }
+
+  private void writeNext(List<LuaData> values) {
+    for (int i = values.size() - 1; i >= 0; i--) {
+      unwritten.push(values.get(i));
+    }
+  }
+
+  private void writeOne(LuaData value) {
     if (value instanceof Str text) {
       out.bulk(text.bytes());
     } else if (value instanceof Num number) {
@@ -72,13 +90,11 @@ final class LuaReply {
       out.real(number.value());
     } else if (table.get("map") instanceof Table map) {
       out.map(map.fields().size());
-      for (Field field : map.fields()) {
-        write(field.key());
-        write(field.value());
-      }
+      writeNext(
+          map.fields().stream().flatMap(field -> Stream.of(field.key(), field.value())).toList());
     } else if (table.get("set") instanceof Table set) {
       out.set(set.fields().size());
-      set.fields().forEach(field -> write(field.key()));
+      writeNext(set.fields().stream().map(Field::key).toList());
     } else if (table.get("big_number") instanceof Str digits) {
       out.bigNumber(digits.toString().replaceAll("[\r\n]", " "));
     } else if (table.get("verbatim_string") instanceof Table verbatim
@@ -89,7 +105,7 @@ final class LuaReply {
     } else {
       List<LuaData> list = table.list();
       out.array(list.size());
-      list.forEach(this::write);
+      writeNext(list);
     }
   }
 }

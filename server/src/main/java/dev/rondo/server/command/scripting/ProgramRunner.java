@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.DataLimit;
 import dev.rondo.server.command.ErrorReplies;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.MinReplicas;
 import dev.rondo.server.command.scripting.ScriptCommands.Rights;
 import dev.rondo.server.command.transactions.TransactionKeyspace;
 import dev.rondo.server.lua.LuaOutcome;
@@ -89,6 +90,9 @@ final class ProgramRunner {
     boolean oneSlot = isSpread.getAsBoolean();
     if (oneSlot && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
       throw new CommandException(ErrorReplies.CROSS_SLOT);
+    }
+    if (mayWrite && program.declaresFlags() && call.dispatcher().minReplicas().refuses(keys)) {
+      throw new CommandException(MinReplicas.REFUSAL);
     }
     boolean refusesData =
         mayWrite

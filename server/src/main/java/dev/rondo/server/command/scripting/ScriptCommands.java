@@ -12,6 +12,7 @@ import dev.rondo.server.command.DataLimit;
 import dev.rondo.server.command.Denial;
 import dev.rondo.server.command.ErrorReplies;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.MinReplicas;
 import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.command.Waiting;
 import dev.rondo.server.command.transactions.TransactionKeyspace;
@@ -137,6 +138,9 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     }
     if (rights.readOnly() && spec.mayWrite(arguments)) {
       throw refused(spec, READ_ONLY);
+    }
+    if (!hasWritten && call.dispatcher().minReplicas().refuses(spec, arguments)) {
+      throw refused(spec, MinReplicas.REFUSAL);
     }
     if (rights.refusesData() && !hasWritten && spec.is(CommandFlag.DENYOOM)) {
       throw LuaFailure.reply(DataLimit.REFUSAL);

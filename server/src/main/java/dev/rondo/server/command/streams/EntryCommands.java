@@ -154,6 +154,10 @@ final class EntryCommands {
     if (!stream.exists()) {
       throw CommandException.noSuchKey();
     }
+    if (asked.lastId().isBefore(stream.figures().maxDeletedId())) {
+      throw new CommandException(
+          "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
+    }
     if (stream.length() > 0) {
       if (asked.lastId().isBefore(stream.id(stream.length() - 1))) {
         throw new CommandException(

@@ -1,22 +1,24 @@
-package dev.rondo.server.migration;
+package dev.rondo.server.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.server.rdb.Crc64;
-import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.RestoredValue.HashValue;
+import dev.rondo.server.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.rdb.RestoredValue.StringValue;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,5 +97,56 @@ class DumpFileTest {
     assertThatThrownBy(() -> DumpFile.open(newer)).hasMessageContaining("version 99");
     assertThatThrownBy(() -> DumpFile.open(directory.resolve("none")))
         .hasMessageContaining("there is no file");
+  }
+
+  /**
+   * Written by Redis 8.8: a library, a stream after XNACK and XADD IDMP, a hash, a string and
+   * arrays.
+   */
+  @Test
+  void readsFileOfRedis88() throws IOException {
+    Path file = directory.resolve("dump.rdb");
+    try (InputStream hex =
+        Objects.requireNonNull(getClass().getResourceAsStream("redis-8.8.dump"))) {
+      Files.write(
+          file,
+          HexFormat.of().parseHex(new String(hex.readAllBytes(), ISO_8859_1).replace("\n", "")));
+    }
+    List<String> keys = new ArrayList<>();
+    List<byte[]> payloads = read(file, keys);
+
+    assertThat(keys)
+        .map(key -> key.split(" ", -1)[0])
+        .containsExactlyInAnyOrder("functions", "0/s", "0/h", "0/k", "0/arr", "0/a2");
+    RdbPayload codec = new RdbPayload();
+    StreamValue stream =
+        (StreamValue)
+            codec.restore(codec.dump(codec.restore(payloads.get(keys.indexOf("0/s ") - 1))));
+    assertThat(stream.entries()).hasSize(3);
+    assertThat(stream.groups().get(0).pending())
+        .map(each -> new String(each.getValue().consumer(), ISO_8859_1))
+        .containsExactly("", "c");
+    assertThatThrownBy(() -> codec.restore(payloads.get(keys.indexOf("0/arr ") - 1)))
+        .isInstanceOf(UnsupportedRdbTypeException.class);
+  }
+
+  @Test
+  void passesDataOfModulesAndHints() throws IOException {
+    String module = "\u0007\u0001m\u0009\u0002\u0007\u0005\u0001x\u0004" + "\0".repeat(8) + "\0";
+    String hints = "\u00f4\u0001\u0001\0\u00f7\u0009\u0002\u0001\0\u00f8\u0005\u00f9\u0005";
+    List<String> keys = new ArrayList<>();
+    read(write("REDIS0012" + hints + module + STRING), keys);
+    assertThat(keys).containsExactly("0/m ", "3/k " + 0x7000000000000001L);
+  }
+
+  @Test
+  void writesExpiringFieldsForValkey() {
+    HashValue hash =
+        new HashValue(
+            List.of(
+                new HashValue.Field(new byte[] {'a'}, new byte[] {'x'}, 5),
+                new HashValue.Field(new byte[] {'b'}, new byte[] {'y'}, Entry.NO_EXPIRY)));
+    assertThat(HexFormat.of().formatHex(new RdbPayload(80).dump(hash)))
+        .startsWith("1602" + "016101780500000000000000" + "01620179ffffffffffffffff" + "5000");
   }
 }

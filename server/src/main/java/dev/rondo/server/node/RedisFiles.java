@@ -1,0 +1,114 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.rdb.DumpFile;
+import dev.rondo.storage.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of Redis in the data directory. A single node loads the dump file at its first start;
+ * otherwise the log says how to import the data. The files are never changed.
+ */
+final class RedisFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(RedisFiles.class);
+
+  /** Exists while the store has nothing but keys of the dump file, so the load may start again. */
+  private static final String LOADING = "LOADING";
+
+  private final Path marker;
+  private final Path dump;
+  private final @Nullable Path newerLog;
+  private final boolean isCluster;
+  private final boolean loads;
+  private boolean hasLoaded;
+
+  /** Decides whether to load; before the store is opened, because that creates its files. */
+  RedisFiles(Config config) throws IOException {
+    Path directory = config.get(StorageSettings.DIR).toAbsolutePath();
+    marker = directory.resolve(LOADING);
+    dump = directory.resolve(config.get(StorageSettings.DBFILENAME));
+    newerLog =
+        newerThanDump(
+            directory.resolve(config.get(StorageSettings.APPENDFILENAME)),
+            directory.resolve(config.get(StorageSettings.APPENDDIRNAME)));
+    isCluster = ClusterSettings.isCluster(config);
+    boolean canLoad = Files.isRegularFile(dump) && newerLog == null && !isCluster;
+    if (Files.exists(marker) && !canLoad) {
+      throw new IOException(
+          "the load of %s was interrupted and cannot be repeated. To start empty, delete %s, db and log in %s"
+              .formatted(dump, LOADING, directory));
+    }
+    loads = canLoad && (Files.exists(marker) || !Files.exists(directory.resolve("db")));
+    if (loads && !Files.exists(marker)) {
+      DurableFiles.write(marker, new byte[0]);
+    }
+  }
+
+  private @Nullable Path newerThanDump(Path file, Path directory) throws IOException {
+    List<Path> logs = new ArrayList<>(List.of(file));
+    if (Files.isDirectory(directory)) {
+      try (Stream<Path> parts = Files.list(directory)) {
+        parts.forEach(logs::add);
+      }
+    }
+    for (Path log : logs) {
+      if (Files.isRegularFile(log)
+          && (!Files.isRegularFile(dump)
+              || Files.getLastModifiedTime(log).compareTo(Files.getLastModifiedTime(dump)) > 0)) {
+        return log;
+      }
+    }
+    return null;
+  }
+
+  /** For a start that fails: Redis may still be running, and write a newer dump file. */
+  void loadAgainAtNextStart() throws IOException {
+    if (hasLoaded) {
+      DurableFiles.write(marker, new byte[0]);
+    }
+  }
+
+  /** Loads the dump file, or explains why an empty node has not; before clients can connect. */
+  void load(NodeBase base, CommandTable table) throws IOException {
+    if (loads) {
+      new DumpLoader(base, table).load(DumpFile.open(dump));
+      Files.delete(marker);
+      hasLoaded = true;
+      DurableFiles.forceDirectory(base.directory());
+    } else if (IntStream.range(0, base.config().get(StorageSettings.DATABASES))
+        .allMatch(database -> base.store().size(database) == 0)) {
+      explain();
+    }
+  }
+
+  private void explain() {
+    if (newerLog != null) {
+      warn(
+          newerLog
+              + " is an append-only file, and no dump file is as new. Start Redis with it on another port, and run: rondo import redis://HOST:PORT");
+    } else if (Files.isRegularFile(dump)) {
+      warn(
+          (isCluster
+                  ? "a node of a cluster loads no dump file"
+                  : "a dump file is loaded only at the first start")
+              + ". To load it, run: rondo import "
+              + dump);
+    }
+  }
+
+  private static void warn(String why) {
+    LOG.warn("*** THE DATA OF REDIS ARE NOT LOADED *** {}", why);
+  }
+}
