@@ -141,7 +141,12 @@ public final class PeerForwarder implements Forwarder {
 
   @Override
   public void forwardLong(NodeId to, byte[] command, Completion<byte[]> done) {
-    forward(to, command, Math.max(timeoutMillis, LONG_MILLIS), null, done);
+    if (state.isLive(to)) {
+      forward(to, command, Math.max(timeoutMillis, LONG_MILLIS), null, done);
+    } else {
+      // no later suspicion would end it
+      done.failure(notApplied("node " + to + " cannot be reached"));
+    }
   }
 
   @Override

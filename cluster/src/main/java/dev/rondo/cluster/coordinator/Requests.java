@@ -271,9 +271,14 @@ public final class Requests {
 
   /** The connection to a node broke. */
   public void disconnected(NodeId node) {
+    abandoned(node, Long.MAX_VALUE);
+  }
+
+  /** Ends the requests to a node up to an id, because their connection was closed. */
+  public void abandoned(NodeId node, long lastId) {
     pending.forEach(
         (id, request) -> {
-          if (request.node.equals(node)) {
+          if (id <= lastId && request.node.equals(node)) {
             fail(id, Failure.BROKEN);
           }
         });

@@ -79,6 +79,12 @@ final class Link implements Wire.Owner {
   private @Nullable RemoteNode remote;
   private boolean everOpen;
 
+  /** Whether this node has ended the present connection. */
+  private boolean isReset;
+
+  /** The highest id of a request on the present connection; 0 for none. */
+  private long lastRequestId;
+
   /** Whether the next attempt is made without encryption; only where that is optional. */
   private boolean plain;
 
@@ -167,13 +173,18 @@ final class Link implements Wire.Owner {
     if (!takesMessages()) {
       drop(frame);
     } else if (wire != null) {
-      wire.write(frame);
+      write(wire, frame);
     } else {
       waiting.add(frame);
       if (phase == Phase.IDLE) {
         connect();
       }
     }
+  }
+
+  private void write(Wire to, Frame frame) {
+    lastRequestId = Math.max(lastRequestId, frame.requestId().orElse(0));
+    to.write(frame);
   }
 
   // Connecting.
@@ -320,7 +331,7 @@ final class Link implements Wire.Owner {
       // Their senders have given up, or soon will: they must not be carried out later.
       dropWaiting();
     }
-    waiting.forEach(opened::write);
+    waiting.forEach(frame -> write(opened, frame));
     waiting.clear();
     return opened;
   }
@@ -350,6 +361,10 @@ final class Link implements Wire.Owner {
     budget.release(unsentBytes);
     dropWaiting();
     RemoteNode broken = remote;
+    boolean isIntended = isReset || phase == Phase.CLOSED;
+    long lastId = lastRequestId;
+    isReset = false;
+    lastRequestId = 0;
     plain = false;
     contact = null;
     channel = null;
@@ -357,11 +372,17 @@ final class Link implements Wire.Owner {
     remote = null;
     if (phase == Phase.CLOSED) {
       ended.complete(null);
+    } else {
+      rest();
+    }
+    if (broken == null || connectionClass == ConnectionClass.BULK) {
       return;
     }
-    rest();
-    if (broken != null && connectionClass != ConnectionClass.BULK) {
+    if (!isIntended) {
       shared.inbox().disconnected(broken.node(), address);
+    } else if (lastId > 0) {
+      // a request may have entered the connection after the others were ended
+      shared.inbox().abandoned(broken.node(), lastId);
     }
   }
 
@@ -371,7 +392,7 @@ final class Link implements Wire.Owner {
         () -> {
           Channel open = channel;
           if (open != null && phase == Phase.OPEN) {
-            remote = null; // so that closing it notifies no listener
+            isReset = true;
             Sockets.abort(open);
           }
         });

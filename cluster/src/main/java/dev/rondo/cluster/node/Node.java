@@ -599,6 +599,11 @@ public final class Node implements Inbox {
     requests.unsent(id);
   }
 
+  @Override
+  public void abandoned(NodeId node, long lastId) {
+    requests.abandoned(node, lastId);
+  }
+
   // Used by the server module.
 
   /** Changes the ring at an operator's command. */

@@ -25,4 +25,12 @@ public interface Inbox {
    * @param id the request's id
    */
   default void unsent(long id) {}
+
+  /**
+   * This node has closed a connection to another, which is no sign of a failure. The requests on it
+   * will get no reply.
+   *
+   * @param lastId the highest id of a request on that connection
+   */
+  default void abandoned(NodeId node, long lastId) {}
 }

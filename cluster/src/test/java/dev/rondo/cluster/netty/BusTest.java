@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.TestNode.Received;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Forward;
 import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Gossip;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -428,5 +430,22 @@ final class BusTest {
     NodeAddress named = new NodeAddress("localhost", two.address.port());
     one.transport.send(named, ConnectionClass.DATA, forward(1, NOTHING));
     await().until(() -> !one.received.isEmpty());
+  }
+
+  @Test
+  void requestOnConnectionThatIsResetIsReported() {
+    TestNode one = start(node(1));
+    TestNode two = start(node(2));
+    converse(one, two.address, ConnectionClass.DATA);
+    AtomicBoolean arrived = new AtomicBoolean();
+    two.handler = (self, from, message, replyTo) -> arrived.set(true);
+    one.transport.send(
+        two.address,
+        ConnectionClass.DATA,
+        new Message.Forward(Long.MAX_VALUE, 0, 0, 3_600_000, new byte[1]));
+    await().untilTrue(arrived);
+    one.transport.reset(two.address);
+    await().until(() -> one.abandoned.contains(Long.MAX_VALUE));
+    assertThat(one.disconnected).isEmpty();
   }
 }

@@ -100,6 +100,7 @@ final class TestNode implements AutoCloseable, Inbox {
   final NodeAddress address;
   final Queue<Received> received = new ConcurrentLinkedQueue<>();
   final Queue<NodeId> disconnected = new ConcurrentLinkedQueue<>();
+  final Queue<Long> abandoned = new ConcurrentLinkedQueue<>();
   final Queue<Long> unsent = new ConcurrentLinkedQueue<>();
 
   /** Handles requests; by default echoes the payload of a Forward. */
@@ -169,5 +170,10 @@ final class TestNode implements AutoCloseable, Inbox {
     listener.close();
     loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
     gossip.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+  }
+
+  @Override
+  public void abandoned(NodeId node, long lastId) {
+    abandoned.add(lastId);
   }
 }
