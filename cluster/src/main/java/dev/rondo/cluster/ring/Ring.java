@@ -46,6 +46,9 @@ public final class Ring {
   private final short[] owners;
   private final List<NodeId>[] preferences;
 
+  /** Found on first use. */
+  private volatile @Nullable List<SlotRange> ranges;
+
   /**
    * @param epoch not negative
    * @param proposer the node that made this ring
@@ -271,6 +274,15 @@ public final class Ring {
    * differ.
    */
   public List<SlotRange> ranges() {
+    List<SlotRange> known = ranges;
+    if (known == null) {
+      known = findRanges();
+      ranges = known;
+    }
+    return known;
+  }
+
+  private List<SlotRange> findRanges() {
     List<SlotRange> result = new ArrayList<>();
     int first = 0;
     for (int slot = 1; slot <= owners.length; slot++) {
@@ -279,7 +291,7 @@ public final class Ring {
         first = slot;
       }
     }
-    return result;
+    return List.copyOf(result);
   }
 
   /**

@@ -19,7 +19,10 @@ import java.util.Map;
  *   <li>Each node owns its share of slots by weight, rounded, and at least one. So nodes of equal
  *       weight differ by at most one slot.
  *   <li>When a node joins or leaves, only its own slots move, and none between two other nodes
- *       (with unequal weights a few may, because shares are rounded again).
+ *       (with unequal weights a few may, because shares are rounded again). The exception is a join
+ *       to a ring of at most N nodes in one data centre: each of them holds all data, so their
+ *       slots are distributed anew.
+ *   <li>Up to N nodes in one data centre get one arc each, which keeps CLUSTER SLOTS short.
  *   <li>After joins no node holds more than 1.05 of its fair share of replicas ({@link
  *       FairShare#replicas}). With equal nodes, and racks of equal weight, the fair share is the
  *       average.
@@ -52,21 +55,44 @@ public final class TokenAllocator {
     this.proposer = proposer;
   }
 
-  /**
-   * The first ring of a cluster, with epoch 1. It is built by joins that alternate between racks.
-   */
+  /** The first ring of a cluster, with epoch 1. */
   public Ring create(List<RingNode> nodes, int replicas) {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a ring has a node");
     }
+    List<RingNode> ordered = rackAfterRack(nodes);
+    int[] owners =
+        allHoldEverything(nodes, replicas) ? oneArcEach(ordered) : manyArcsEach(ordered, replicas);
+    return new Ring(1, proposer, proposer, replicas, false, ordered, owners);
+  }
+
+  /** In several data centres, long arcs would give one node most of the local coordination. */
+  private static boolean allHoldEverything(List<RingNode> nodes, int replicas) {
+    return nodes.size() <= replicas
+        && nodes.stream().map(RingNode::dataCentre).distinct().count() == 1;
+  }
+
+  private static int[] oneArcEach(List<RingNode> nodes) {
+    int[] shares = FairShare.primaries(nodes, new int[nodes.size()]);
+    int[] owners = new int[Slots.COUNT];
+    int first = 0;
+    for (int node = 0; node < shares.length; node++) {
+      Arrays.fill(owners, first, first + shares[node], node);
+      first += shares[node];
+    }
+    return owners;
+  }
+
+  /** The owners after the nodes have joined one by one. */
+  private static int[] manyArcsEach(List<RingNode> nodes, int replicas) {
     List<RingNode> joined = new ArrayList<>();
     int[] owners = new int[Slots.COUNT];
     int[][] noHolders = new int[Slots.COUNT][0];
-    for (RingNode node : rackAfterRack(nodes)) {
+    for (RingNode node : nodes) {
       joined.add(node);
       owners = Rebalance.run(joined, replicas, owners, noHolders, seed(joined.size(), node));
     }
-    return new Ring(1, proposer, proposer, replicas, false, joined, owners);
+    return owners;
   }
 
   private static List<RingNode> rackAfterRack(List<RingNode> nodes) {
@@ -88,7 +114,14 @@ public final class TokenAllocator {
     }
     List<RingNode> nodes = new ArrayList<>(ring.nodes());
     nodes.add(node);
-    return next(ring, nodes, owners(ring), node);
+    if (allHoldEverything(nodes, ring.replicas())) {
+      return next(ring, nodes, oneArcEach(nodes), node);
+    }
+    // Long arcs would make the new node a replica of nearly every slot. While each node holds every
+    // slot, they can be cut up without moving data.
+    boolean cutsArcs = allHoldEverything(ring.nodes(), ring.replicas());
+    return next(
+        ring, nodes, cutsArcs ? manyArcsEach(ring.nodes(), ring.replicas()) : owners(ring), node);
   }
 
   /** The ring without a node. */

@@ -17,6 +17,10 @@
  * nothing moves between the others. The choice of pieces balances the replicas, too: the new node
  * also becomes a replica of the arcs before each piece, in the place of another node.
  *
+ * <p>While all nodes hold all slots, there is nothing to balance, and each node has one arc.
+ * Cluster clients then get a short map of slots. If a node fails, one other node coordinates all
+ * its slots.
+ *
  * <pre>{@code
  * TokenAllocator -- create, join, leave, replace --> Ring (epoch + 1) <--> RingCodec (bytes)
  *      |  Rebalance: which piece moves to which node   |

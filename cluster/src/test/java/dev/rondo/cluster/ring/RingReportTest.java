@@ -39,7 +39,9 @@ class RingReportTest {
       }
       assertThat(row.most - row.least).as("%d nodes", count).isLessThanOrEqualTo(1);
       assertThat(row.held).as("%d nodes", count).isLessThanOrEqualTo(1.05);
-      assertThat(row.primariesMoved).as("%d nodes", count).isLessThanOrEqualTo(1.05);
+      if (ring.nodes().size() > REPLICAS) { // otherwise a new primary has the data already
+        assertThat(row.primariesMoved).as("%d nodes", count).isLessThanOrEqualTo(1.05);
+      }
       assertThat(row.replicasMoved).as("%d nodes", count).isLessThanOrEqualTo(1.10);
       ring = next;
     }

@@ -80,7 +80,9 @@ class TokenAllocatorTest {
     double weights = having.nodes().stream().mapToInt(RingNode::weight).sum();
     double best = Slots.COUNT * having.nodes().get(place).weight() / weights;
     RingChange change = RingChange.between(before, after);
-    assertThat(change.primarySlots() / best).as(after.toString()).isLessThanOrEqualTo(MOST_MOVED);
+    if (before.nodes().size() > before.replicas()) { // otherwise a new primary has the data already
+      assertThat(change.primarySlots() / best).as(after.toString()).isLessThanOrEqualTo(MOST_MOVED);
+    }
     int held = Rings.held(having)[place];
     assertThat((double) change.replicaSlots() / held)
         .as(after.toString())
@@ -187,5 +189,17 @@ class TokenAllocatorTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> ALLOCATOR.replace(ring, Rings.id(5), Rings.equal(6)))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void nodesThatHoldEverythingHaveOneRangeEach() {
+    Ring founded = ALLOCATOR.create(Rings.nodes(3, Rings::weighted), 3);
+    Ring grown = ALLOCATOR.create(List.of(Rings.equal(0)), 3);
+    grown = ALLOCATOR.join(ALLOCATOR.join(grown, Rings.equal(1)), Rings.equal(2));
+
+    for (Ring ring : List.of(founded, grown)) {
+      assertThat(ring.ranges()).hasSize(3);
+      check(ring, MOST_HELD);
+    }
   }
 }
