@@ -8,9 +8,7 @@ name: rondo
 
 x-node: &node
   image: rondo:0.1.0
-  build:
-    context: ../target
-    dockerfile: ../deploy/Dockerfile
+  pull_policy: never
   environment:
     RONDO_SEEDS: node1:6379,node2:6379,node3:6379
     RONDO_PROTECTED_MODE: "no"
@@ -25,8 +23,12 @@ x-node: &node
     nofile: 65536
 
 services:
+  # builds the image for all three: builds of one tag at the same time collide
   node1:
     <<: *node
+    build:
+      context: ../target
+      dockerfile: ../deploy/Dockerfile
     ports: ["127.0.0.1:7001:6379"]
     volumes: ["data1:/var/lib/rondo"]
   node2:

@@ -93,16 +93,19 @@ spec:
             - {name: metrics, containerPort: 9121}
           # a node that reads a long log after a crash may take an hour
           startupProbe:
-            tcpSocket: {port: redis}
+            httpGet: {path: /live, port: metrics}
+            timeoutSeconds: 4
             periodSeconds: 5
             failureThreshold: 720
-          # not ready: the node cannot serve, for example because too few others are reachable
+          # not ready: too few other nodes are reachable. A full disk still allows reads and deletes
           readinessProbe:
-            httpGet: {path: /health, port: metrics}
+            httpGet: {path: /ready, port: metrics}
+            timeoutSeconds: 4
             periodSeconds: 5
           # only a node that hangs is restarted
           livenessProbe:
-            tcpSocket: {port: redis}
+            httpGet: {path: /live, port: metrics}
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           resources:

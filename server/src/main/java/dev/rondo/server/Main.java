@@ -4,6 +4,7 @@ import dev.rondo.server.cli.NodeStarter;
 import dev.rondo.server.cli.RondoCli;
 import dev.rondo.server.node.RondoServer;
 import java.net.InetSocketAddress;
+import java.security.Security;
 import org.jspecify.annotations.Nullable;
 
 /** Where the process starts. */
@@ -12,6 +13,8 @@ public final class Main {
 
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
+    // Java remembers for ten seconds that a name is unknown: as long as a node waits for its seeds
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     NodeStarter starter = config -> new Running(RondoServer.start(config));
     System.exit(RondoCli.execute(starter, System.getenv(), arguments));
   }

@@ -107,6 +107,16 @@ public interface ClusterState {
   /** All other nodes, in the order in which they are fallback nodes of the slot. */
   Iterable<NodeId> fallbacks(int slot);
 
+  /**
+   * The other live members. All of them serve clients, including those that are not in the ring. By
+   * default only the nodes of the ring are known.
+   */
+  default List<NodeId> liveOthers() {
+    List<NodeId> nodes = new ArrayList<>(replicas(0));
+    fallbacks(0).forEach(nodes::add);
+    return live(nodes.stream().distinct().filter(node -> !node.equals(self())).toList());
+  }
+
   /** Whether a node is live; always true for this node. */
   boolean isLive(NodeId node);
 

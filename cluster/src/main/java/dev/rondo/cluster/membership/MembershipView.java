@@ -31,6 +31,7 @@ public final class MembershipView {
   private final Map<NodeId, Entry> byId;
   private final List<Member> members;
   private final List<Member> live;
+  private final List<NodeId> liveOthers;
 
   /**
    * @param members all, in the order of ids, with this node
@@ -48,6 +49,7 @@ public final class MembershipView {
       }
     }
     this.live = List.copyOf(alive);
+    this.liveOthers = alive.stream().map(Member::id).filter(id -> !id.equals(self)).toList();
     Entry own = byId.get(self);
     if (own == null) {
       throw new IllegalArgumentException("a node is a member of its own cluster");
@@ -70,6 +72,11 @@ public final class MembershipView {
    */
   public List<Member> live() {
     return live;
+  }
+
+  /** The ids of the live members, without this node. */
+  public List<NodeId> liveOthers() {
+    return liveOthers;
   }
 
   /** The member with this id; null when there is none. */

@@ -129,12 +129,7 @@ public final class BusListener implements AutoCloseable {
     Handshake handshake = Handshake.accepting(to.context.self(), to.context.newNonce());
     channel
         .pipeline()
-        .addLast(
-            new HandshakeHandler(
-                handshake,
-                false,
-                to.context.limits().handshakeTimeoutMillis(),
-                new Greeting(to, channel)));
+        .addLast(new HandshakeHandler(handshake, false, to.context, new Greeting(to, channel)));
   }
 
   /** Receives the result of an accepted connection's handshake. */

@@ -1,10 +1,15 @@
 package dev.rondo.cluster.netty;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.netty.Admission.Demand;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +18,20 @@ import org.jspecify.annotations.Nullable;
  * side WELCOME with its own proof. A proof signs both HELLOs and the sender's role with the
  * cluster's secret, so it cannot be sent back. Either side may answer REFUSED instead and close the
  * connection.
+ *
+ * <p>A side whose {@link Admission} demands a password answers the other's HELLO with CHALLENGE,
+ * and continues after a right PASSWORD. So the accepting side shows neither its id nor a proof of
+ * the password to a node that it has not admitted.
  */
 final class Handshake {
   private static final int MIN_VERSION = 1;
-  private static final int MAX_VERSION = 1;
+  private static final int MAX_VERSION = 2;
+
+  /** The first version with CHALLENGE and PASSWORD. */
+  private static final int KNOWS_PASSWORDS = 2;
+
+  private static final int MAX_PASSWORDS = 16;
+  private static final int PROOF_BYTES = 32;
 
   private static final byte[] CONNECTING = "connecting".getBytes(US_ASCII);
   private static final byte[] ACCEPTING = "accepting".getBytes(US_ASCII);
@@ -51,6 +66,10 @@ final class Handshake {
   private byte @Nullable [] ownHello;
   private byte @Nullable [] otherHello;
   private @Nullable RemoteNode remote;
+  private boolean certified;
+  private boolean challenged;
+  private boolean admitted;
+  private boolean provedPassword;
 
   private Handshake(
       Identity self, boolean connecting, @Nullable ConnectionClass connectionClass, byte[] nonce) {
@@ -97,6 +116,11 @@ final class Handshake {
     return remote;
   }
 
+  /** The other side has presented a valid certificate, so no password is demanded. */
+  void certified() {
+    certified = true;
+  }
+
   /** Handles the other side's next packet. */
   Step receive(Packet packet) {
     try {
@@ -104,7 +128,12 @@ final class Handshake {
         return new Refused(readRefusal(packet.body()), null);
       } else if (packet.kind() == Packet.HELLO && otherHello == null) {
         return greeted(packet.body());
+      } else if (packet.kind() == Packet.CHALLENGE && ownHello != null && !provedPassword) {
+        return provePassword(ownHello, packet.body());
+      } else if (packet.kind() == Packet.PASSWORD && otherHello != null && challenged) {
+        return checkPassword(packet.body(), otherHello);
       } else if (packet.kind() == (connecting ? Packet.WELCOME : Packet.PROOF)
+          && admitted
           && ownHello != null
           && otherHello != null
           && remote != null) {
@@ -132,13 +161,70 @@ final class Handshake {
           "cluster '%s' here, '%s' there".formatted(self.clusterName(), hello.clusterName()));
     } else if (hello.node().equals(self.node())) {
       return refuse(Reason.SELF, "both ends are node " + self.node());
-    } else if (!connecting) {
-      connectionClass = hello.connectionClass();
-      return new Answer(hello(hello.connectionClass()));
-    } else if (hello.connectionClass() != connectionClass || ownHello == null) {
+    } else if (connecting && hello.connectionClass() != connectionClass) {
       return refuse(Reason.MALFORMED, "not the requested class of connection");
     }
-    return new Answer(new Packet(Packet.PROOF, self.secret().sign(CONNECTING, ownHello, body)));
+    connectionClass = hello.connectionClass();
+    return demand(hello.node(), version, body);
+  }
+
+  private Step demand(NodeId node, int version, byte[] other) {
+    Admission admission = self.admission();
+    Demand demand = certified ? Demand.NOTHING : admission.demandOf(node);
+    boolean isOlder = version < KNOWS_PASSWORDS;
+    if (demand == Demand.NOTHING || (isOlder && connecting && admission.admitsOlderSeed(node))) {
+      return admit(other);
+    } else if (demand == Demand.CERTIFICATE) {
+      return refuse(
+          Reason.SECRET,
+          "no password logs in the user default, so a new node needs cluster-secret or tls-cluster");
+    } else if (isOlder) {
+      return refuse(
+          Reason.SECRET,
+          "a new node must prove the password of the user default, which its version cannot");
+    }
+    challenged = true;
+    return new Answer(new Packet(Packet.CHALLENGE, nonce));
+  }
+
+  private Step admit(byte[] other) {
+    admitted = true;
+    challenged = false;
+    return new Answer(
+        connecting
+            ? new Packet(
+                Packet.PROOF, self.secret().sign(CONNECTING, requireNonNull(ownHello), other))
+            : hello(requireNonNull(connectionClass)));
+  }
+
+  private Step provePassword(byte[] own, byte[] challenge) {
+    if (challenge.length != Hello.NONCE_BYTES) {
+      throw new IllegalArgumentException("a challenge of " + challenge.length + " bytes");
+    }
+    provedPassword = true;
+    List<ClusterSecret> passwords =
+        self.admission().passwords().stream().limit(MAX_PASSWORDS).toList();
+    ByteBuffer proofs = ByteBuffer.allocate(PROOF_BYTES * passwords.size());
+    passwords.forEach(
+        each -> proofs.put(each.sign(connecting ? CONNECTING : ACCEPTING, own, challenge)));
+    return new Answer(new Packet(Packet.PASSWORD, proofs.array()));
+  }
+
+  private Step checkPassword(byte[] proofs, byte[] other) {
+    if (proofs.length % PROOF_BYTES != 0 || proofs.length > PROOF_BYTES * MAX_PASSWORDS) {
+      throw new IllegalArgumentException("proofs of " + proofs.length + " bytes");
+    }
+    for (ClusterSecret password : self.admission().passwords()) {
+      for (int at = 0; at < proofs.length; at += PROOF_BYTES) {
+        byte[] proof = Arrays.copyOfRange(proofs, at, at + PROOF_BYTES);
+        if (password.verifies(proof, connecting ? ACCEPTING : CONNECTING, other, nonce)) {
+          return admit(other);
+        }
+      }
+    }
+    return refuse(
+        Reason.SECRET,
+        "without cluster-secret, a new node needs the same password of the user default (requirepass)");
   }
 
   private Step proven(byte[] proof, byte[] own, byte[] other, RemoteNode who) {

@@ -37,14 +37,16 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   private final Handshake handshake;
   private final boolean connecting;
   private final int timeoutMillis;
+  private final Encryption encryption;
   private final Outcome outcome;
   private @Nullable Future<?> timeout;
   private boolean over;
 
-  HandshakeHandler(Handshake handshake, boolean connecting, int timeoutMillis, Outcome outcome) {
+  HandshakeHandler(Handshake handshake, boolean connecting, BusContext context, Outcome outcome) {
     this.handshake = handshake;
     this.connecting = connecting;
-    this.timeoutMillis = timeoutMillis;
+    this.timeoutMillis = context.limits().handshakeTimeoutMillis();
+    this.encryption = context.encryption();
     this.outcome = outcome;
   }
 
@@ -83,6 +85,9 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     int kind = in.getUnsignedByte(in.readerIndex() + 4);
     byte[] body = new byte[bodyLength(in)];
     in.skipBytes(Packet.HEADER_BYTES).readBytes(body);
+    if (encryption.isCertified(ctx.channel())) {
+      handshake.certified();
+    }
     take(ctx, handshake.receive(new Packet(kind, body)));
   }
 

@@ -255,10 +255,7 @@ final class Link implements Wire.Owner {
       context.encryption().connect(made);
     }
     Handshake handshake = Handshake.connecting(context.self(), connectionClass, context.newNonce());
-    made.pipeline()
-        .addLast(
-            new HandshakeHandler(
-                handshake, true, context.limits().handshakeTimeoutMillis(), new Greeting()));
+    made.pipeline().addLast(new HandshakeHandler(handshake, true, context, new Greeting()));
   }
 
   /** Receives the result of this connection's handshake. */
@@ -273,10 +270,16 @@ final class Link implements Wire.Owner {
       if (refusal != null) {
         shared.context().refusals().note(address.toString(), refusal);
       }
-      contact =
-          refusal != null && refusal.isLasting() ? Contact.refusing(refusal.toString()) : null;
+      contact = refusal == null ? null : contactAfter(refusal);
       attemptFailed(refusal == null ? "it closed the connection" : refusal.text());
     }
+  }
+
+  private @Nullable Contact contactAfter(Refusal refusal) {
+    if (refusal.reason() == Refusal.Reason.SELF) {
+      return Contact.with(shared.context().self().node());
+    }
+    return refusal.isLasting() ? Contact.refusing(refusal.toString()) : null;
   }
 
   private void attemptFailed(String why) {

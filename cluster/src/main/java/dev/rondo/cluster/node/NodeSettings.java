@@ -10,7 +10,8 @@ import dev.rondo.cluster.repair.RepairSettings;
  * @param replicas N
  * @param databases the number of databases of the store
  * @param keepsTogether whether one node is to coordinate all slots of a ring that this node founds
- * @param mayFound whether this node may found a ring: it is one of its own seeds, or has none
+ * @param mayFound whether this node is known to be one of its own seeds, or has none; only such a
+ *     node founds a ring
  * @param foundingDelayMillis how long to wait for all seeds before a ring is founded without them
  * @param catchUpMillis how long a node that returned waits at least before it coordinates writes
  * @param joinTimeoutMillis how long a joining node may be unreachable before its plan is cancelled

@@ -177,6 +177,11 @@ final class NodeState implements ClusterState {
   }
 
   @Override
+  public List<NodeId> liveOthers() {
+    return membership.view().liveOthers();
+  }
+
+  @Override
   public boolean isLive(NodeId node) {
     return node.equals(self) || membership.view().isLive(node);
   }

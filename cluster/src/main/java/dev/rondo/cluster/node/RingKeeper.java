@@ -30,12 +30,12 @@ final class RingKeeper {
   /** A missing seed is logged after so many ticks: a few seconds. */
   private static final int TICKS_UNTIL_LOGGED = 20;
 
+  private final NodeId self;
   private final RingHolder rings;
   private final Plans plans;
   private final TokenAllocator allocator;
   private final int replicas;
   private final boolean keepsTogether;
-  private final boolean mayFound;
   private final List<NodeAddress> seeds;
   private final Transport transport;
   private final long foundingDelayNanos;
@@ -43,11 +43,19 @@ final class RingKeeper {
   /** For how many ticks a seed has been missing. */
   private int missingTicks;
 
+  /** Whether this node is known to be one of its own seeds, or has none. */
+  private boolean mayFound;
+
+  /** When that became known, counted from the start. */
+  private long mayFoundSinceNanos;
+
+  private boolean loggedWaiting;
+
   /**
    * @param replicas the number of copies of each key
    * @param keepsTogether whether one node is to coordinate all slots of a ring that this node
    *     founds
-   * @param mayFound whether this node is one of its own seeds, or has none
+   * @param mayFound whether this node is known at its start to be one of its own seeds, or has none
    * @param seeds the nodes that create the first ring together
    * @param transport knows which of them answer
    * @param foundingDelayNanos how long to wait for all of them, multiplied by this node's position
@@ -63,6 +71,7 @@ final class RingKeeper {
       List<NodeAddress> seeds,
       Transport transport,
       long foundingDelayNanos) {
+    this.self = self;
     this.rings = rings;
     this.plans = plans;
     this.allocator = new TokenAllocator(self);
@@ -77,11 +86,14 @@ final class RingKeeper {
   /** Does the next steps that are possible; called regularly. */
   void tick(MembershipView view, long nanosSinceStart) {
     Ring ring = rings.ring();
+    if (ring == null && !mayFound) {
+      lookForSelfAmongSeeds(nanosSinceStart);
+    }
     boolean hasWaited = nanosSinceStart >= foundingDelayNanos;
     NodeAddress missing = hasWaited ? missingSeed(view) : null;
     logMissingSeed(missing, view);
     if (ring == null && missing == null) {
-      found(view, nanosSinceStart);
+      found(view, nanosSinceStart - mayFoundSinceNanos);
     } else if (ring != null && isKeeper(view, ring) && !removeDepartedNode(view, ring)) {
       addJoiningNodes(view, ring);
     }
@@ -102,11 +114,28 @@ final class RingKeeper {
     return false;
   }
 
-  private void found(MembershipView view, long nanosSinceStart) {
+  /**
+   * A seed's name may resolve only after the start, as that of a new pod does. Gossip keeps calling
+   * the seeds, so this node then reaches itself. The other seeds get the whole delay from then on,
+   * because their names are probably late, too.
+   */
+  private void lookForSelfAmongSeeds(long nanosSinceStart) {
+    if (seeds.stream().map(transport::contact).anyMatch(Contact.with(self)::equals)) {
+      mayFound = true;
+      mayFoundSinceNanos = nanosSinceStart;
+    } else if (nanosSinceStart >= foundingDelayNanos && !loggedWaiting) {
+      loggedWaiting = true;
+      LOG.warn(
+          "this node has no ring and serves no keys. No seed has sent one, and it founds none until it reaches itself at the address of a seed. Seeds that do not resolve or answer: {}",
+          seeds.stream().filter(seed -> transport.contact(seed) == null).toList());
+    }
+  }
+
+  private void found(MembershipView view, long waitedNanos) {
     List<Member> joining = joining(view);
     long rank = joining.indexOf(view.self());
     boolean complete = rank == 0 && joining.size() >= Math.max(1, seeds.size());
-    boolean waitedLongEnough = rank >= 0 && nanosSinceStart >= foundingDelayNanos * (rank + 1);
+    boolean waitedLongEnough = rank >= 0 && waitedNanos >= foundingDelayNanos * (rank + 1);
     if (mayFound && (complete || waitedLongEnough)) {
       LOG.info("founding a ring of {} nodes", joining.size());
       Ring ring = allocator.create(joining.stream().map(RingKeeper::ringNode).toList(), replicas);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusal the reason; empty when there is none
  */
 public record Contact(@Nullable NodeId node, String refusal) {
-  /** A node that accepted the connection. */
+  /** A node that accepted the connection, or this node itself. */
   public static Contact with(NodeId node) {
     return new Contact(node, "");
   }

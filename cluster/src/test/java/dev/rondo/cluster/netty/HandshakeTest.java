@@ -1,10 +1,17 @@
 package dev.rondo.cluster.netty;
 
+import static dev.rondo.cluster.netty.Packet.CHALLENGE;
+import static dev.rondo.cluster.netty.Packet.HELLO;
+import static dev.rondo.cluster.netty.Packet.PASSWORD;
+import static dev.rondo.cluster.netty.Packet.PROOF;
+import static dev.rondo.cluster.netty.Packet.REFUSED;
+import static dev.rondo.cluster.netty.Packet.WELCOME;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.netty.Admission.Demand;
 import dev.rondo.cluster.netty.Handshake.Agreed;
 import dev.rondo.cluster.netty.Handshake.Answer;
 import dev.rondo.cluster.netty.Handshake.Refused;
@@ -12,8 +19,10 @@ import dev.rondo.cluster.netty.Handshake.Step;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.NodeAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -59,11 +68,11 @@ final class HandshakeTest {
     assertThat(first)
         .isEqualTo(
             new Agreed(
-                new RemoteNode(new NodeId(2), new NodeAddress("h2", 2), ConnectionClass.BULK, 1),
+                new RemoteNode(new NodeId(2), new NodeAddress("h2", 2), ConnectionClass.BULK, 2),
                 null));
     assertThat(second.remote())
         .isEqualTo(
-            new RemoteNode(new NodeId(1), new NodeAddress("h1", 1), ConnectionClass.BULK, 1));
+            new RemoteNode(new NodeId(1), new NodeAddress("h1", 1), ConnectionClass.BULK, 2));
   }
 
   @Test
@@ -118,7 +127,7 @@ final class HandshakeTest {
 
   @Test
   void noCommonVersionIsRefused() {
-    for (int[] range : new int[][] {{2, 9}, {0, 0}}) {
+    for (int[] range : new int[][] {{3, 9}, {0, 0}}) {
       Hello hello =
           new Hello(
               range[0],
@@ -194,5 +203,116 @@ final class HandshakeTest {
         .isEqualTo("5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843");
     assertThat(hex.formatHex(new ClusterSecret("").sign()))
         .isEqualTo("b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad");
+  }
+
+  /** Demands the same of every node, and trusts no older seed. */
+  private record Demanding(Demand demand, List<ClusterSecret> passwords) implements Admission {
+    @Override
+    public Demand demandOf(NodeId node) {
+      return demand;
+    }
+
+    @Override
+    public boolean admitsOlderSeed(NodeId node) {
+      return false;
+    }
+  }
+
+  private static Identity demanding(long id, Demand demand, String... passwords) {
+    return new Identity(
+        new NodeId(id),
+        new NodeAddress("h" + id, (int) id),
+        "c",
+        new ClusterSecret(""),
+        new Demanding(demand, Arrays.stream(passwords).map(ClusterSecret::new).toList()));
+  }
+
+  /** The kinds of all packets of a handshake, in their order. */
+  private static List<Integer> packets(Handshake connecting, Handshake accepting) {
+    List<Integer> kinds = new ArrayList<>();
+    Step step = new Answer(connecting.opening());
+    while (step instanceof Answer answer) {
+      kinds.add(answer.packet().kind());
+      step = (kinds.size() % 2 == 1 ? accepting : connecting).receive(answer.packet());
+    }
+    Packet last = step instanceof Agreed agreed ? agreed.last() : ((Refused) step).last();
+    kinds.add(requireNonNull(last).kind());
+    return kinds;
+  }
+
+  @Test
+  void bothSidesProveOneCommonPassword() {
+    Handshake one = connecting(demanding(1, Demand.PASSWORD, "old", "common"));
+    Handshake two = accepting(demanding(2, Demand.PASSWORD, "new", "common"));
+
+    assertThat(packets(one, two))
+        .containsExactly(HELLO, CHALLENGE, PASSWORD, HELLO, CHALLENGE, PASSWORD, PROOF, WELCOME);
+  }
+
+  @Test
+  void nodeWithoutThePasswordIsRefusedBeforeItLearnsAnId() {
+    Identity member = demanding(2, Demand.PASSWORD, "right");
+
+    for (Identity stranger : List.of(identity(1, "c", ""), demanding(1, Demand.NOTHING, "wrong"))) {
+      assertThat(packets(connecting(stranger), accepting(member)))
+          .containsExactly(HELLO, CHALLENGE, PASSWORD, REFUSED);
+      assertThat(packets(connecting(member), accepting(stranger)))
+          .containsExactly(HELLO, HELLO, CHALLENGE, PASSWORD, REFUSED);
+    }
+  }
+
+  @Test
+  void certificateReplacesThePasswordButNoPasswordACertificate() {
+    Identity stranger = demanding(1, Demand.NOTHING, "right");
+    Identity member = demanding(2, Demand.CERTIFICATE, "right");
+    assertThat(packets(connecting(stranger), accepting(member))).containsExactly(HELLO, REFUSED);
+
+    Handshake certified = accepting(member);
+    certified.certified();
+    assertThat(packets(connecting(stranger), certified))
+        .containsExactly(HELLO, HELLO, PROOF, WELCOME);
+  }
+
+  @Test
+  void olderNodeIsNeverChallenged() {
+    Hello older =
+        new Hello(1, 1, new NodeId(7), ConnectionClass.DATA, nonce(), "c", new NodeAddress("h", 7));
+    Packet hello = new Packet(HELLO, older.encode());
+
+    assertThat(answer(accepting(demanding(2, Demand.NOTHING, "right")).receive(hello)).kind())
+        .isEqualTo(HELLO);
+    assertThat(reason(accepting(demanding(2, Demand.PASSWORD, "right")).receive(hello)))
+        .isEqualTo(Reason.SECRET);
+  }
+
+  @Test
+  void challengeCannotBeSkippedOrReturned() {
+    Identity member = demanding(2, Demand.PASSWORD, "right");
+    Handshake one = connecting(member);
+    Packet opening = one.opening();
+    Packet hello = answer(accepting(identity(1, "c", "")).receive(opening));
+    assertThat(answer(one.receive(hello)).kind()).isEqualTo(CHALLENGE);
+    byte[] welcome =
+        new ClusterSecret("").sign("accepting".getBytes(US_ASCII), opening.body(), hello.body());
+    assertThat(reason(one.receive(new Packet(WELCOME, welcome)))).isEqualTo(Reason.MALFORMED);
+
+    Handshake two = accepting(member);
+    Packet challenge = answer(two.receive(connecting(identity(1, "c", "")).opening()));
+    assertThat(reason(two.receive(challenge))).isEqualTo(Reason.MALFORMED);
+  }
+
+  @Test
+  void proofOfAPasswordSignsRoleHelloAndChallenge() {
+    Handshake one = connecting(demanding(1, Demand.NOTHING, "right"));
+    Packet opening = one.opening();
+    byte[] challenge = nonce();
+
+    Packet proof = answer(one.receive(new Packet(5, challenge)));
+
+    assertThat(proof.kind()).isEqualTo(6);
+    assertThat(proof.body())
+        .isEqualTo(
+            new ClusterSecret("right")
+                .sign("connecting".getBytes(US_ASCII), opening.body(), challenge));
   }
 }

@@ -121,8 +121,8 @@ final class HostileBusTest {
     NodeAddress claimed = new NodeAddress("127.0.0.1", 9);
     Hello hello =
         new Hello(
-            2,
             3,
+            4,
             new NodeId(9),
             ConnectionClass.DATA,
             new byte[Hello.NONCE_BYTES],
@@ -134,7 +134,7 @@ final class HostileBusTest {
       assertThat(answer.kind()).isEqualTo(Packet.REFUSED);
       assertThat(answer.body()[0]).isEqualTo((byte) 3);
       assertThat(new String(answer.body(), 1, answer.body().length - 1, US_ASCII))
-          .isEqualTo("this node supports versions 1 to 1, the other one 2 to 3");
+          .isEqualTo("this node supports versions 1 to 2, the other one 3 to 4");
       assertThat(peer.readToEnd()).isEmpty();
     }
     assertThat(refusal(one, claimed).reason()).isEqualTo(Reason.VERSION);

@@ -99,6 +99,11 @@ public final class Users {
     return accounts.get(name);
   }
 
+  /** Whether any client may do everything, without a password. */
+  public boolean protectsNothing() {
+    return defaultAccount.needsNoPassword() && defaultAccount.isUnrestricted();
+  }
+
   /** All users in the order of their names. */
   public List<User> all() {
     return accounts.values().stream().map(Account::user).toList();

@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false)
 final class StatusCommand implements Callable<Integer> {
   private static final String CLOCK_OFFSET = "clock-offset-ms";
+  private static final String REPLACE_COMMAND = "replace-command";
   private static final List<String> COLUMNS =
       List.of(
           "address",
@@ -80,6 +81,9 @@ final class StatusCommand implements Callable<Integer> {
                   status.get("down")));
       plan.ifPresent(progress -> out.println(progress.line()));
       nodes.forEach(each -> wrongClock(each).ifPresent(out::println));
+      if (plan.isEmpty()) {
+        nodes.forEach(each -> replacement(each).ifPresent(out::println));
+      }
       if ("1".equals(info.get("cluster_keep_together"))) {
         nodes.stream()
             .filter(each -> "joining".equals(each.get("state")))
@@ -89,6 +93,15 @@ final class StatusCommand implements Callable<Integer> {
       Table.of(COLUMNS, nodes).forEach(out::println);
     }
     return 0;
+  }
+
+  /** The command that lets a waiting node take the place of one that is down. */
+  private static Optional<String> replacement(Map<String, Object> row) {
+    return Optional.ofNullable(row.get(REPLACE_COMMAND))
+        .map(
+            command ->
+                "%s cannot join while a node is down. If that node is lost, run: %s"
+                    .formatted(row.get("address"), command));
   }
 
   /** A warning about a node whose clock differs from the majority's. */
@@ -110,6 +123,9 @@ final class StatusCommand implements Callable<Integer> {
     row.put("address", Addresses.text(host, port));
     for (String field : List.of("state", "status", "primary-slots", "replica-slots")) {
       row.put(field, member.getOrDefault(field, ""));
+    }
+    if (member.get("may-replace") instanceof String lost) {
+      row.put(REPLACE_COMMAND, "rondo replace %s %s".formatted(lost, member.get("id")));
     }
     if (member.get(CLOCK_OFFSET) instanceof Long millis) {
       row.put(CLOCK_OFFSET, millis);

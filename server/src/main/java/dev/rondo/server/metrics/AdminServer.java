@@ -7,6 +7,8 @@ import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP pages for monitoring: {@code /metrics} is Prometheus's text, {@code /health} answers 200
- * or 503 with one line. It asks for no password and changes nothing. Two threads serve it; what
- * exceeds a short queue makes the accepting thread wait.
+ * The HTTP pages for monitoring: {@code /metrics} is Prometheus's text, and each probe, such as
+ * {@code /health}, answers 200 or 503 with one line. It asks for no password and changes nothing.
+ * Two threads serve it; what exceeds a short queue makes the accepting thread wait.
  */
 public final class AdminServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -33,9 +35,9 @@ public final class AdminServer implements AutoCloseable {
   private static final int UNAVAILABLE = 503;
 
   /**
-   * A node's health.
+   * The answer of a probe.
    *
-   * @param healthy whether it serves reads and writes
+   * @param healthy whether the node passes it
    * @param text one line that says so, or why not
    */
   public record Health(boolean healthy, String text) {}
@@ -60,14 +62,14 @@ public final class AdminServer implements AutoCloseable {
    * @param address where; port 0 takes a free one
    * @param tls encrypts the pages; null for none
    * @param metrics gives the text of {@code /metrics}
-   * @param health gives the answer of {@code /health}
+   * @param probes by their paths
    * @throws IOException when the address cannot be listened on
    */
   public static AdminServer start(
       InetSocketAddress address,
       @Nullable SSLContext tls,
       Supplier<String> metrics,
-      Supplier<Health> health)
+      Map<String, Supplier<Health>> probes)
       throws IOException {
     HttpServer http = create(address, tls);
     AtomicInteger number = new AtomicInteger();
@@ -85,7 +87,7 @@ public final class AdminServer implements AutoCloseable {
             },
             new ThreadPoolExecutor.CallerRunsPolicy());
     http.setExecutor(threads);
-    http.createContext("/", exchange -> answer(exchange, () -> page(exchange, metrics, health)));
+    http.createContext("/", exchange -> answer(exchange, () -> page(exchange, metrics, probes)));
     http.start();
     return new AdminServer(http, threads);
   }
@@ -112,19 +114,23 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static Page page(
-      HttpExchange exchange, Supplier<String> metrics, Supplier<Health> health) {
+      HttpExchange exchange, Supplier<String> metrics, Map<String, Supplier<Health>> probes) {
     String method = exchange.getRequestMethod();
     if (!method.equals("GET") && !method.equals("HEAD")) {
       return Page.plain(METHOD_NOT_ALLOWED, "method not allowed");
     }
-    return switch (exchange.getRequestURI().getPath()) {
-      case "/metrics" -> new Page(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get());
-      case "/health" -> {
-        Health now = health.get();
-        yield Page.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
-      }
-      default -> Page.plain(NOT_FOUND, "not found; there are /metrics and /health");
-    };
+    String path = exchange.getRequestURI().getPath();
+    if (path.equals("/metrics")) {
+      return new Page(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get());
+    }
+    Supplier<Health> probe = probes.get(path);
+    if (probe == null) {
+      return Page.plain(
+          NOT_FOUND,
+          "not found; there are /metrics and " + String.join(", ", new TreeSet<>(probes.keySet())));
+    }
+    Health now = probe.get();
+    return Page.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
   }
 
   private static void answer(HttpExchange exchange, Supplier<Page> pages) throws IOException {

@@ -1,16 +1,13 @@
 package dev.rondo.server.net;
 
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.BusContext;
 import dev.rondo.cluster.netty.BusLimits;
 import dev.rondo.cluster.netty.BusListener;
-import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.ConnectionStatistics;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.netty.NettyTransport;
 import dev.rondo.cluster.transport.Inbox;
-import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.storage.store.Store;
 import java.net.BindException;
@@ -29,28 +26,16 @@ public final class ClusterBus implements AutoCloseable {
    * Opens the port; connections are accepted after {@link #start}.
    *
    * @param host the address to listen on
-   * @param self this node's id
-   * @param secret the cluster's secret; may be empty
+   * @param self this node, whose address has the port
    * @throws BindException when the address is not available
    */
-  public ClusterBus(
-      EventLoops loops,
-      String host,
-      NodeId self,
-      NodeAddress address,
-      String clusterName,
-      String secret,
-      Encryption encryption)
+  public ClusterBus(EventLoops loops, String host, Identity self, Encryption encryption)
       throws BindException {
     this.listener = new BusListener(loops.group(), loops.gossip());
-    var unused = listener.bind(host, address.port());
+    var unused = listener.bind(host, self.address().port());
     this.context =
         new BusContext(
-            new Identity(self, address, clusterName, new ClusterSecret(secret)),
-            BusLimits.defaults(),
-            encryption,
-            new SecureRandom(),
-            System::nanoTime);
+            self, BusLimits.defaults(), encryption, new SecureRandom(), System::nanoTime);
     this.transport = new NettyTransport(loops.group(), loops.gossip(), context);
   }
 

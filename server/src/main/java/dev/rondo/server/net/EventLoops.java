@@ -8,6 +8,9 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** The threads that serve clients and other nodes. */
@@ -43,5 +46,13 @@ public final class EventLoops implements AutoCloseable {
     var unused = gossip.shutdownGracefully(0, MAX_QUIET_SECONDS, TimeUnit.SECONDS);
     group.shutdownGracefully(0, MAX_QUIET_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
     gossip.terminationFuture().syncUninterruptibly();
+  }
+
+  /** All event loops, including that for gossip. */
+  public List<Executor> executors() {
+    List<Executor> all = new ArrayList<>();
+    group().forEach(all::add);
+    all.add(gossip());
+    return all;
   }
 }

@@ -8,16 +8,16 @@ import dev.rondo.server.metrics.NodeMetrics;
 import dev.rondo.server.metrics.StoredDataMeters;
 import dev.rondo.server.metrics.TlsMeters;
 import dev.rondo.server.tls.Tls;
-import dev.rondo.storage.store.Store;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
 
 /** Connects the HTTP pages for metrics and health with the parts of a node. */
 final class AdminPages {
   private AdminPages() {}
 
   /** Serves the pages, if {@code admin-port} is set. */
-  static void open(NodeParts parts) throws IOException {
+  static void open(NodeParts parts, BooleanSupplier isStopping) throws IOException {
     NodeBase base = parts.base();
     Config config = base.config();
     int port = config.get(MonitoringSettings.ADMIN_PORT);
@@ -30,7 +30,11 @@ final class AdminPages {
             new InetSocketAddress(config.get(MonitoringSettings.ADMIN_BIND), port),
             tls != null && config.get(MonitoringSettings.ADMIN_TLS) ? tls.forPages() : null,
             meters(parts)::scrape,
-            () -> health(base.store()));
+            new Probes(
+                    () -> isStopping.getAsBoolean() ? Service.STOPPING : parts.others().service(),
+                    () -> base.store().statistics().writable(),
+                    base.loops().executors())
+                .byPath());
     base.resources().add(pages, AdminServer::close);
   }
 
@@ -55,11 +59,5 @@ final class AdminPages {
     new NodeCapacity(base.config(), base.store(), metrics.load())
         .bind(parts.bigKeys(), parts.others(), meters.registry());
     return meters;
-  }
-
-  private static AdminServer.Health health(Store store) {
-    return store.statistics().writable()
-        ? new AdminServer.Health(true, "serving")
-        : new AdminServer.Health(false, "the disk is full or failed: reads and deletes only");
   }
 }

@@ -7,11 +7,16 @@ import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.netty.Admission;
+import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
+import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.backup.Manifest;
@@ -146,14 +151,26 @@ final class ClusterMember implements OtherNodes {
 
   private ClusterBus openBus(NodeId self, NodeAddresses addresses) throws IOException {
     Tls tls = base.tls();
+    String secret = config.get(ClusterSettings.SECRET);
     return new ClusterBus(
         base.loops(),
         addresses.bindHost(),
-        self,
-        addresses.bus(),
-        config.get(ClusterSettings.NAME),
-        config.get(ClusterSettings.SECRET),
+        new Identity(
+            self,
+            addresses.bus(),
+            config.get(ClusterSettings.NAME),
+            new ClusterSecret(secret),
+            secret.isEmpty()
+                ? new PasswordAdmission(
+                    clients.users().users().defaultAccount(), this::isMember, () -> ring() != null)
+                : Admission.BY_SECRET),
         tls == null ? Encryption.NONE : tls.betweenNodes());
+  }
+
+  /** The saved ring is asked, too: after a start, gossip has not named any member yet. */
+  private boolean isMember(NodeId id) {
+    Topology topology = node.topology();
+    return node.members().member(id) != null || (topology != null && topology.contains(id));
   }
 
   private Node createNode(NodeId self, NodeAddresses addresses) {
@@ -206,8 +223,17 @@ final class ClusterMember implements OtherNodes {
   public ClusterControl control() {
     return new ClusterControl(
         this::report,
+        () -> service().reads(),
         new NodeRingChanges(node),
         new RepairControl(node.repair()::status, node.repair()::begin));
+  }
+
+  @Override
+  public Service service() {
+    return Service.of(
+        node,
+        config.get(StorageSettings.CONSISTENCY_READ),
+        config.get(StorageSettings.CONSISTENCY_WRITE));
   }
 
   @Override
@@ -305,6 +331,8 @@ final class ClusterMember implements OtherNodes {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     libraries.start();
     users.start();
+    new ClusterWarnings(config, clients.users().users(), this::report, this::isReplacing, scheduler)
+        .start();
     admitCommands(MAX_START_MILLIS);
   }
 
@@ -323,6 +351,15 @@ final class ClusterMember implements OtherNodes {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     var unused = scheduler.schedule(0, () -> node.handOver(() -> done.complete(true)));
     done.completeOnTimeout(false, MAX_HANDOVER_SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  /** Whether this node is already taking the place of a lost one. */
+  private boolean isReplacing() {
+    Topology topology = node.topology();
+    Plan plan = topology == null ? null : topology.plan();
+    return plan != null
+        && plan.kind() == Plan.Kind.REPLACE
+        && plan.other().contains(node.state().self());
   }
 
   private ClusterReport report() {

@@ -54,6 +54,9 @@ interface OtherNodes {
   /** What the CLUSTER commands use; null if they are refused. */
   @Nullable ClusterControl control();
 
+  /** What this node can serve now. */
+  Service service();
+
   /** The number of reachable nodes, including this one. */
   int liveNodes();
 

@@ -53,7 +53,7 @@ public final class RondoServer {
     ClientPorts ports =
         new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
     address = ports.open();
-    AdminPages.open(parts);
+    AdminPages.open(parts, stopping::get);
     parts.others().start(dispatcher);
     clients.housekeeping().start(report::sample, parts.dataLimits().maxMemory()::tick);
     // a stop begins with these, while all other parts still work

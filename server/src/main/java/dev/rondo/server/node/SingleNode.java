@@ -61,6 +61,11 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
+  public Service service() {
+    return Service.FULL;
+  }
+
+  @Override
   public int liveNodes() {
     return 1;
   }

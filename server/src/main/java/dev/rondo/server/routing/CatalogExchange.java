@@ -156,11 +156,11 @@ public final class CatalogExchange implements Exchange {
   }
 
   private List<NodeId> live() {
-    return Members.others(state).stream().filter(this::understands).toList();
+    return state.liveOthers().stream().filter(this::understands).toList();
   }
 
   private boolean understands(NodeId node) {
-    return state.isLive(node) && state.messageLevelOf(node) >= kind.level();
+    return state.messageLevelOf(node) >= kind.level();
   }
 
   @Override

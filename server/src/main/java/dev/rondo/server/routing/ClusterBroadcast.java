@@ -23,10 +23,6 @@ public final class ClusterBroadcast implements Broadcast {
   private final ClusterState state;
   private final Forwarder forwarder;
   private final Attempts.Dependencies dependencies;
-  private volatile Known known = new Known(-1, List.of());
-
-  /** The other nodes of a ring, cached because they are expensive to compute. */
-  private record Known(long epoch, List<NodeId> others) {}
 
   public ClusterBroadcast(
       ClusterState state,
@@ -48,21 +44,9 @@ public final class ClusterBroadcast implements Broadcast {
   @Override
   public void toOtherNodes(SubscriptionKind kind, byte[] channel, byte[] message) {
     byte[] request = ForwardCodec.encode(new ForwardRequest.Publish(kind, channel, message));
-    for (NodeId node : others()) {
-      if (state.isLive(node)) {
-        forwarder.forward(node, request, new FailureLogger(node));
-      }
+    for (NodeId node : state.liveOthers()) {
+      forwarder.forward(node, request, new FailureLogger(node));
     }
-  }
-
-  private List<NodeId> others() {
-    long epoch = state.epoch();
-    Known now = known;
-    if (now.epoch() != epoch) {
-      now = new Known(epoch, Members.others(state));
-      known = now;
-    }
-    return now.others();
   }
 
   /** Logs a failure; no client waits for the result. */

@@ -25,10 +25,6 @@ public final class EventBroadcast implements RemoteSubscribers {
   private final ClusterState state;
   private final Forwarder forwarder;
   private final Map<NodeId, Outbox<KeyNotification>> outboxes = new ConcurrentHashMap<>();
-  private volatile Known known = new Known(-1, List.of());
-
-  /** The other nodes of a ring. */
-  private record Known(long epoch, List<NodeId> others) {}
 
   public EventBroadcast(ClusterState state, Forwarder forwarder) {
     this.state = state;
@@ -37,26 +33,18 @@ public final class EventBroadcast implements RemoteSubscribers {
 
   @Override
   public void send(KeyNotification notification) {
-    for (NodeId node : others()) {
-      if (state.isLive(node)) {
-        outboxes.computeIfAbsent(node, this::outbox).add(notification);
-      }
+    List<NodeId> others = state.liveOthers();
+    for (NodeId node : others) {
+      outboxes.computeIfAbsent(node, this::outbox).add(notification);
+    }
+    if (outboxes.size() > others.size()) {
+      // a member that is only unreachable keeps its outbox, and so the order of its events
+      outboxes.keySet().removeIf(node -> state.addressOf(node) == null);
     }
   }
 
   private Outbox<KeyNotification> outbox(NodeId node) {
     return new Outbox<>(
         node, forwarder, FORMAT, () -> LOG.debug("node {} may have missed some events", node));
-  }
-
-  private List<NodeId> others() {
-    long epoch = state.epoch();
-    Known now = known;
-    if (now.epoch() != epoch) {
-      now = new Known(epoch, Members.others(state));
-      known = now;
-      outboxes.keySet().retainAll(now.others());
-    }
-    return now.others();
   }
 }

@@ -25,7 +25,7 @@ final class EverywhereCall {
     this.call = call;
     this.dependencies = dependencies;
     this.local = local;
-    this.others = Members.others(state).stream().filter(state::isLive).toList();
+    this.others = state.liveOthers();
     this.missing = new AtomicInteger(others.size());
   }
 

@@ -182,7 +182,7 @@ public final class RemoteTracking implements PutListener {
   }
 
   private boolean holdsEverything() {
-    return Members.all(state).size() <= replicas;
+    return Members.all(state).size() <= replicas && state.replicas(0).contains(state.self());
   }
 
   private List<NodeId> liveOthers() {

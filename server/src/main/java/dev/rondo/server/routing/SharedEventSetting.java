@@ -48,7 +48,7 @@ public final class SharedEventSetting {
    * @param done runs when all live nodes have received it, or failed
    */
   public void set(String text, Runnable done) {
-    List<NodeId> others = liveOthers();
+    List<NodeId> others = state.liveOthers();
     long time = note(text, others);
     if (others.isEmpty()) {
       done.run();
@@ -70,10 +70,6 @@ public final class SharedEventSetting {
     setAt = Math.max(nextTime.getAsLong(), setAt + 1);
     notified = new HashSet<>(others);
     return setAt;
-  }
-
-  private List<NodeId> liveOthers() {
-    return Members.others(state).stream().filter(state::isLive).toList();
   }
 
   private void send(NodeId node, String text, long time, Runnable heard) {
@@ -113,7 +109,7 @@ public final class SharedEventSetting {
 
   /** Sends the setting to nodes that are live again; called several times a second. */
   public void tick() {
-    Set<NodeId> live = new HashSet<>(liveOthers());
+    Set<NodeId> live = new HashSet<>(state.liveOthers());
     Set<NodeId> fresh;
     String text;
     long time;

@@ -50,4 +50,25 @@ class DeployedSettingsTest {
       Files.delete(file);
     }
   }
+
+  @Test
+  void kubernetesAsksThePagesForProbes() throws IOException {
+    List<String> probes =
+        Pattern.compile("(\\w+Probe):\\s+httpGet: \\{path: (/\\w+)")
+            .matcher(Files.readString(DEPLOY.resolve("kubernetes.yaml")))
+            .results()
+            .map(match -> match.group(1) + " " + match.group(2))
+            .toList();
+
+    assertThat(probes)
+        .containsExactly("startupProbe /live", "readinessProbe /ready", "livenessProbe /live");
+  }
+
+  @Test
+  void onlyOneServiceOfComposeBuildsTheImage() throws IOException {
+    String[] parts = Files.readString(DEPLOY.resolve("compose.yaml")).split("\nservices:", 2);
+
+    assertThat(parts[0]).doesNotContain("build:");
+    assertThat(parts[1]).containsOnlyOnce("build:");
+  }
 }

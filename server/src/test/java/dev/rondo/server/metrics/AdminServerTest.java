@@ -14,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +32,7 @@ class AdminServerTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             null,
             () -> text.get(),
-            () -> health);
+            Map.of("/health", () -> health));
   }
 
   @AfterEach
@@ -103,7 +104,7 @@ class AdminServerTest {
 
   @Test
   void saysWhenThePortIsTaken() {
-    assertThatThrownBy(() -> AdminServer.start(server.address(), null, () -> "", () -> health))
+    assertThatThrownBy(() -> AdminServer.start(server.address(), null, () -> "", Map.of()))
         .isInstanceOf(BindException.class);
   }
 }

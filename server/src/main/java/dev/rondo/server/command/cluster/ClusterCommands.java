@@ -77,6 +77,7 @@ public final class ClusterCommands {
 
   private final @Nullable ClusterControl cluster;
   private final Background background;
+  private final SlotsReply slots = new SlotsReply();
 
   /**
    * @param cluster null on a single node
@@ -129,7 +130,11 @@ public final class ClusterCommands {
           .complexity("O(N) with N keys shown")
           .tips("nondeterministic_output"),
       of("help", 2, HELP, "Explains the subcommands.").flags(LOADING, STALE).since("5.0.0"),
-      varying("info", 2, verbatim(InfoText::of), "Returns the state of the cluster."),
+      varying(
+          "info",
+          2,
+          verbatim(it -> InfoText.of(it, cluster().servesKeys().getAsBoolean())),
+          "Returns the state of the cluster."),
       of("keyslot", 3, SlotKeys::slotOf, "Returns the slot of a key.")
           .flags(STALE)
           .complexity("O(N) with N bytes in the key"),
@@ -147,7 +152,7 @@ public final class ClusterCommands {
       varying("shards", 2, topology(TopologyReplies::shards), "Shows slots with their nodes.")
           .complexity(OF_NODES)
           .since("7.0.0"),
-      varying("slots", 2, topology(TopologyReplies::slots), "Shows which nodes have which slots.")
+      varying("slots", 2, this::slots, "Shows which nodes have which slots.")
           .complexity(OF_NODES)
           .deprecated("7.0.0", "`CLUSTER SHARDS`")
     };
@@ -267,6 +272,10 @@ public final class ClusterCommands {
 
   private Handler topology(Function<ClusterReport, Reply> reply) {
     return call -> call.reply(reply.apply(now(call)));
+  }
+
+  private void slots(Invocation call) {
+    call.reply(slots.of(now(call), call.session().connection().isEncrypted()));
   }
 
   private void myId(Invocation call) {

@@ -1,11 +1,16 @@
 package dev.rondo.server.command.cluster;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * What the CLUSTER commands can see and do on a member of a cluster.
  *
  * @param report returns the current state of the cluster
+ * @param servesKeys whether this node can read any keys now
  */
 public record ClusterControl(
-    Supplier<ClusterReport> report, RingChanges changes, RepairControl repair) {}
+    Supplier<ClusterReport> report,
+    BooleanSupplier servesKeys,
+    RingChanges changes,
+    RepairControl repair) {}

@@ -8,8 +8,12 @@ import dev.rondo.cluster.membership.MembershipView.Status;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Ring.SlotRange;
+import dev.rondo.cluster.transport.NodeAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,5 +138,28 @@ public record ClusterReport(
       }
     }
     return null;
+  }
+
+  /**
+   * The unreachable node of the ring whose place a node that waits to join could take; preferably
+   * one that had the same address. Empty for any other node, and while the whole ring is reachable.
+   */
+  public Optional<NodeId> mayReplace(NodeId waiting) {
+    KnownNode fresh = node(waiting);
+    if (fresh == null || !fresh.isLive() || fresh.member().state() != MemberState.JOINING) {
+      return Optional.empty();
+    }
+    List<NodeId> ring = ringNodes();
+    NodeAddress address = fresh.member().busAddress();
+    return ring.stream()
+        .filter(id -> !ring.contains(waiting) && !isKnownAs(id, KnownNode::isLive))
+        .min(
+            Comparator.comparing(
+                id -> !isKnownAs(id, lost -> lost.member().busAddress().equals(address))));
+  }
+
+  private boolean isKnownAs(NodeId id, Predicate<KnownNode> condition) {
+    KnownNode known = node(id);
+    return known != null && condition.test(known);
   }
 }

@@ -8,10 +8,11 @@ final class InfoText {
   private InfoText() {}
 
   /**
-   * The state is ok when each slot has a live replica. A slot without one counts as {@code pfail}
-   * while one of its replicas is only suspected, and as {@code fail} otherwise.
+   * The state is ok when this node can serve keys, and each slot has a live replica. A slot without
+   * one counts as {@code pfail} while one of its replicas is only suspected, and as {@code fail}
+   * otherwise.
    */
-  static String of(ClusterReport report) {
+  static String of(ClusterReport report, boolean servesKeys) {
     int served = 0;
     int suspected = 0;
     int failed = 0;
@@ -26,7 +27,7 @@ final class InfoText {
       }
     }
     int assigned = served + suspected + failed;
-    boolean ok = assigned > 0 && served == assigned;
+    boolean ok = servesKeys && assigned > 0 && served == assigned;
     StringBuilder text = new StringBuilder();
     add(text, "cluster_state", ok ? "ok" : "fail");
     add(text, "cluster_slots_assigned", assigned);

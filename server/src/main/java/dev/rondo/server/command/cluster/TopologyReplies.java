@@ -192,6 +192,7 @@ final class TopologyReplies {
     if (clockOffsetMillis != null) {
       fields.put("clock-offset-ms", clockOffsetMillis);
     }
+    report.mayReplace(node.id()).ifPresent(lost -> fields.put("may-replace", ClusterIds.of(lost)));
     out.map(fields.size());
     fields.forEach(
         (name, value) -> {

@@ -70,7 +70,9 @@ final class ClusterCommandsTest {
     List<CommandSpec> rows =
         new ArrayList<>(
             new ClusterCommands(
-                    report == null ? null : new ClusterControl(report, new TestChanges(), repair),
+                    report == null
+                        ? null
+                        : new ClusterControl(report, () -> true, new TestChanges(), repair),
                     new Background(Runnable::run))
                 .rows());
     rows.addAll(new StringCommands(() -> 512L << 20).rows());

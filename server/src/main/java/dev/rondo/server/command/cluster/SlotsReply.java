@@ -1,0 +1,62 @@
+package dev.rondo.server.command.cluster;
+
+import dev.rondo.cluster.ring.Ring.SlotRange;
+import dev.rondo.resp.ReplyBuffer;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.resp.RespVersion;
+import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Keeps the encoded reply of CLUSTER SLOTS until the ring or a member changes: PHP's clients ask
+ * for it with every page. Thread-safe.
+ */
+final class SlotsReply {
+  /** Clients of one kind get the same bytes. */
+  private record Kind(boolean encrypted, RespVersion version) {}
+
+  /** Everything that the reply depends on. */
+  private record Source(List<SlotRange> ranges, List<KnownNode> nodes) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Encoded(Source source, byte[] bytes) {}
+
+  private final Map<Kind, Encoded> latest = new ConcurrentHashMap<>();
+
+  /**
+   * The reply for a client.
+   *
+   * @param report with the ports that the client uses
+   */
+  Reply of(ClusterReport report, boolean encrypted) {
+    return out -> out.encoded(bytes(report, new Kind(encrypted, out.version())));
+  }
+
+  private byte[] bytes(ClusterReport report, Kind kind) {
+    Source source =
+        new Source(
+            report.ranges(),
+            report.nodes().stream()
+                .map(node -> new KnownNode(node.member(), node.status(), null))
+                .toList());
+    Encoded known = latest.get(kind);
+    if (known == null || !known.source().equals(source)) {
+      known = new Encoded(source, encode(report, kind.version()));
+      latest.put(kind, known);
+    }
+    return known.bytes();
+  }
+
+  private static byte[] encode(ClusterReport report, RespVersion version) {
+    ReplyBuffer buffer = ReplyBuffer.pooled();
+    try {
+      TopologyReplies.slots(report).writeTo(new ReplyWriter(buffer, version));
+      return buffer.takeBytes();
+    } finally {
+      buffer.release();
+    }
+  }
+}

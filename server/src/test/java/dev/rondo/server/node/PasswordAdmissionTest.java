@@ -1,0 +1,51 @@
+package dev.rondo.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.netty.Admission.Demand;
+import dev.rondo.server.acl.CommandNames;
+import dev.rondo.server.acl.RuleException;
+import dev.rondo.server.acl.Users;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class PasswordAdmissionTest {
+  private static final NodeId MEMBER = new NodeId(1);
+  private static final NodeId SEED = new NodeId(2);
+  private static final NodeId STRANGER = new NodeId(3);
+
+  private final Users users = new Users(() -> "secret", () -> false);
+  private boolean hasRing;
+  private final PasswordAdmission admission =
+      new PasswordAdmission(users.defaultAccount(), MEMBER::equals, () -> hasRing);
+
+  @ParameterizedTest
+  @CsvSource({
+    "on, PASSWORD",
+    "nopass, NOTHING",
+    "off, CERTIFICATE",
+    "off nopass, CERTIFICATE",
+    "resetpass, CERTIFICATE"
+  })
+  void aNewNodeNeedsWhatAClientNeedsAndAMemberNothing(String rules, Demand demand)
+      throws RuleException {
+    users.change("default", List.of(rules.split(" ")), CommandNames.ANY);
+
+    assertThat(admission.demandOf(STRANGER)).isEqualTo(demand);
+    assertThat(admission.demandOf(MEMBER)).isEqualTo(Demand.NOTHING);
+  }
+
+  @Test
+  void onlyANodeWithoutARingTrustsAnOlderSeed() {
+    assertThat(admission.admitsOlderSeed(SEED)).isTrue();
+    assertThat(admission.demandOf(SEED)).isEqualTo(Demand.NOTHING);
+
+    hasRing = true;
+
+    assertThat(admission.admitsOlderSeed(STRANGER)).isFalse();
+    assertThat(admission.demandOf(STRANGER)).isEqualTo(Demand.PASSWORD);
+  }
+}
