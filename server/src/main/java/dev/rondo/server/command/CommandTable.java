@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class CommandTable {
   private final byte[][] names;
   private final int longestName;
   private final CommandTable ofScripts;
+  private final BooleanSupplier isUpgraded;
 
   /** Creates a table without renamed commands. */
   public CommandTable(List<CommandSpec> rows) {
@@ -37,11 +39,25 @@ public final class CommandTable {
    * @throws ConfigException when there is no such command, or the new name is taken
    */
   public CommandTable(List<CommandSpec> rows, Map<String, String> renamed) {
-    this(rows, renamed, null);
+    this(rows, renamed, () -> true);
+  }
+
+  /**
+   * Creates the table of a node whose cluster may have nodes of older releases.
+   *
+   * @param isUpgraded whether all nodes have the commands and options of Redis 8
+   */
+  public CommandTable(
+      List<CommandSpec> rows, Map<String, String> renamed, BooleanSupplier isUpgraded) {
+    this(rows, renamed, isUpgraded, null);
   }
 
   private CommandTable(
-      List<CommandSpec> rows, Map<String, String> renamed, @Nullable CommandTable ofScripts) {
+      List<CommandSpec> rows,
+      Map<String, String> renamed,
+      BooleanSupplier isUpgraded,
+      @Nullable CommandTable ofScripts) {
+    this.isUpgraded = isUpgraded;
     this.rows = List.copyOf(rows);
     this.ofScripts = ofScripts == null ? this : ofScripts;
     for (CommandSpec row : rows) {
@@ -90,7 +106,7 @@ public final class CommandTable {
    * from other nodes still use the names of this table.
    */
   public CommandTable withOwnNames() {
-    return new CommandTable(rows, Map.of(), this);
+    return new CommandTable(rows, Map.of(), isUpgraded, this);
   }
 
   /** The names used in ACL rules: the original ones, even for renamed commands. */
@@ -112,9 +128,19 @@ public final class CommandTable {
     return ofScripts;
   }
 
-  /** All top-level commands, sorted by name. */
+  /** Whether all nodes have the commands and options of Redis 8. */
+  public boolean isUpgraded() {
+    return isUpgraded.getAsBoolean();
+  }
+
+  /** Whether clients may use a command: a new one appears when all nodes have it. */
+  public boolean offers(CommandSpec row) {
+    return !row.isOfRedis8() || isUpgraded();
+  }
+
+  /** All top-level commands that clients may use, sorted by name. */
   public Collection<CommandSpec> commands() {
-    return byName.values();
+    return byName.values().stream().filter(this::offers).toList();
   }
 
   /** The declaration of a command, or null. Subcommands are found by {@link #resolve}. */

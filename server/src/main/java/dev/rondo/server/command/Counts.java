@@ -27,4 +27,13 @@ public final class Counts {
     }
     return Numbers.parseLong(text);
   }
+
+  /** As {@link #atLeast}, for a count from 1 to 2^31 - 1. */
+  public static int positiveInt(byte[] text, String error) {
+    long count = atLeast(1, text, error);
+    if (count > Integer.MAX_VALUE) {
+      throw new CommandException("ERR " + error);
+    }
+    return (int) count;
+  }
 }

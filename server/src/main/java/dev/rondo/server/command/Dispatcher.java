@@ -205,7 +205,7 @@ public final class Dispatcher {
       crossProtocol.close(session.connection());
       return Verdict.ACCEPTED;
     }
-    if (spec == null) {
+    if (spec == null || !table.offers(spec)) {
       return refuse(session, null, UnknownCommand.reply(table, arguments), target);
     }
     session.touched(clock.millis(), spec.name());

@@ -9,7 +9,8 @@ final class UnknownCommand {
   private UnknownCommand() {}
 
   static String reply(CommandTable table, byte[][] arguments) {
-    if (table.find(arguments[0]) != null) {
+    CommandSpec known = table.find(arguments[0]);
+    if (known != null && known.isContainer()) {
       return "ERR unknown subcommand '%s'. Try %s HELP."
           .formatted(
               shown(arguments[1], MAX_SHOWN), Bytes.text(arguments[0]).toUpperCase(Locale.ROOT));

@@ -28,7 +28,20 @@ public final class BitOps {
     AND,
     OR,
     XOR,
-    NOT
+    NOT,
+    /** The bits of the first source that no other has. */
+    DIFF,
+    /** The bits of the other sources that the first does not have. */
+    DIFF1,
+    /** The bits of the first source that another has, too. */
+    ANDOR,
+    /** The bits that exactly one source has. */
+    ONE;
+
+    /** Whether it compares the first source with the others, and so needs two. */
+    public boolean singlesOutFirst() {
+      return this == DIFF || this == DIFF1 || this == ANDOR;
+    }
   }
 
   /**
@@ -151,7 +164,7 @@ public final class BitOps {
    * BITOP: combines the sources bit by bit. The result is as long as the longest; shorter ones
    * count as followed by zeros.
    *
-   * @throws IllegalArgumentException unless there is a source, and only one for NOT
+   * @throws IllegalArgumentException for a number of sources that the operator does not take
    */
   public static byte[] combine(Operator operator, List<byte[]> sources) {
     if (sources.isEmpty() || (operator == Operator.NOT && sources.size() != 1)) {
@@ -164,10 +177,26 @@ public final class BitOps {
         result[i] = (byte) ~result[i];
       }
     }
-    for (byte[] source : sources.subList(1, sources.size())) {
-      combineInto(result, operator, source);
+    List<byte[]> others = sources.subList(1, sources.size());
+    if (operator.singlesOutFirst()) {
+      combineInto(result, operator, Arrays.copyOf(combine(Operator.OR, others), length));
+    } else if (operator == Operator.ONE) {
+      keepSingleBits(result, others);
+    } else {
+      others.forEach(source -> combineInto(result, operator, source));
     }
     return result;
+  }
+
+  private static void keepSingleBits(byte[] result, List<byte[]> others) {
+    byte[] repeated = new byte[result.length];
+    for (byte[] source : others) {
+      for (int i = 0; i < source.length; i++) {
+        repeated[i] |= (byte) (result[i] & source[i]);
+        result[i] |= source[i];
+      }
+    }
+    combineInto(result, Operator.DIFF, repeated);
   }
 
   private static void combineInto(byte[] result, Operator operator, byte[] source) {
@@ -187,10 +216,12 @@ public final class BitOps {
 
   private static long apply(Operator operator, long mine, long theirs) {
     return switch (operator) {
-      case AND -> mine & theirs;
+      case AND, ANDOR -> mine & theirs;
       case OR -> mine | theirs;
       case XOR -> mine ^ theirs;
-      case NOT -> throw new IllegalArgumentException("NOT combines nothing");
+      case DIFF -> mine & ~theirs;
+      case DIFF1 -> ~mine & theirs;
+      case NOT, ONE -> throw new IllegalArgumentException(operator + " does not combine pairs");
     };
   }
 

@@ -22,6 +22,12 @@ public final class LongDouble {
   private static final int LOWEST_EXPONENT = -16445;
   private static final int HIGHEST_BIT_LENGTH = 16384;
 
+  /** The highest finite number. */
+  public static final LongDouble MAX =
+      new LongDouble(
+          BigInteger.ONE.shiftLeft(PRECISION_BITS).subtract(BigInteger.ONE),
+          HIGHEST_BIT_LENGTH - PRECISION_BITS);
+
   /**
    * Texts of this many bytes and more are refused: Redis reads them into a buffer of 5 KiB, with a
    * closing NUL.
@@ -96,6 +102,16 @@ public final class LongDouble {
             .shiftLeft(exponent - common)
             .add(other.significand.shiftLeft(other.exponent - common));
     return round(sum, common);
+  }
+
+  /** This number with the opposite sign. */
+  public LongDouble negate() {
+    return new LongDouble(significand.negate(), exponent);
+  }
+
+  /** Whether this is less than another number; false if one is NaN. */
+  public boolean isBelow(LongDouble other) {
+    return plus(other.negate()).significand.signum() < 0;
   }
 
   /** Whether this is neither an infinity nor NaN. */

@@ -54,11 +54,18 @@ final class BitCommands {
         (old, out) -> out.integer(old));
   }
 
-  /** BITOP AND|OR|XOR|NOT destination key [key ...]. */
+  /** BITOP AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination key [key ...]. */
   static void bitop(Invocation call) {
     Operator operator = operator(call);
     if (operator == Operator.NOT && call.argumentCount() != 4) {
       throw new CommandException("ERR BITOP NOT must be called with a single source key.");
+    }
+    if (operator.singlesOutFirst() || operator == Operator.ONE) {
+      call.usesNewOption();
+    }
+    if (operator.singlesOutFirst() && call.argumentCount() == 4) {
+      throw new CommandException(
+          "ERR BITOP " + operator + " must be called with at least two source keys.");
     }
     List<Key> keys = Strings.keys(call, 2, 1);
     call.transact(

@@ -81,7 +81,7 @@ final class ClientCommands {
       Unblocking unblocking,
       InstantSource clock) {
     list = new ClientList(sessions, clock);
-    kill = new ClientKill(users, sessions);
+    kill = new ClientKill(users, sessions, clock);
     flow = new ClientFlow(pause, unblocking, clock);
     tracking = new ClientTracking(sessions, tracked);
   }

@@ -3,10 +3,12 @@ package dev.rondo.server.command.connection;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.text.Numbers;
+import java.time.InstantSource;
 import java.util.function.Predicate;
 
 /**
@@ -18,8 +20,10 @@ final class ClientKill {
 
   private final Users users;
   private final Sessions sessions;
+  private final InstantSource clock;
 
-  ClientKill(Users users, Sessions sessions) {
+  ClientKill(Users users, Sessions sessions, InstantSource clock) {
+    this.clock = clock;
     this.users = users;
     this.sessions = sessions;
   }
@@ -67,6 +71,11 @@ final class ClientKill {
     if (call.argumentIs(at, "LADDR")) {
       return session -> session.connection().localAddress().equals(value);
     }
+    if (call.argumentIs(at, "MAXAGE")) {
+      long seconds = maxAge(call.argument(at + 1));
+      long nowMillis = clock.millis();
+      return session -> (nowMillis - session.createdMillis()) / 1000 >= seconds;
+    }
     if (call.argumentIs(at, "USER")) {
       Account account = users.find(value);
       if (account == null) {
@@ -86,6 +95,13 @@ final class ClientKill {
       throw new CommandException("ERR client-id should be greater than 0");
     }
     return Numbers.parseLong(argument);
+  }
+
+  private static long maxAge(byte[] argument) {
+    if (!Numbers.isLong(argument)) {
+      throw new CommandException("ERR maxage is not an integer or out of range");
+    }
+    return Counts.atLeast(1, argument, "maxage should be greater than 0");
   }
 
   private static boolean isYes(Invocation call, int at) {

@@ -49,24 +49,41 @@ record FieldExpiry(long expireAtMillis, Condition condition, List<byte[]> fields
    * @param unitMillis its unit: 1 or 1000
    */
   static FieldExpiry parse(Invocation call, long baseMillis, int unitMillis) {
-    long expireAt = time(call, baseMillis, unitMillis);
-    Condition condition =
-        switch (call.text(CONDITION_AT).toUpperCase(Locale.ROOT)) {
-          case "NX" -> Condition.NX;
-          case "XX" -> Condition.XX;
-          case "GT" -> Condition.GT;
-          case "LT" -> Condition.LT;
-          default -> Condition.NONE;
-        };
+    long expireAt = time(call, TIME_AT, baseMillis, unitMillis);
+    Condition condition = conditionAt(call, CONDITION_AT);
     int fieldsAt = condition == Condition.NONE ? CONDITION_AT : CONDITION_AT + 1;
+    int end = call.argumentCount();
+    if (condition == Condition.NONE && endsWithCondition(call)) {
+      call.usesNewOption();
+      condition = conditionAt(call, --end);
+    }
     return new FieldExpiry(
         expireAt,
         condition,
-        fields(call, fieldsAt, "ERR Parameter `numFields` should be greater than 0"));
+        fields(call, fieldsAt, end, "ERR Parameter `numFields` should be greater than 0"));
   }
 
-  private static long time(Invocation call, long baseMillis, int unitMillis) {
-    long time = Numbers.parseLong(call.argument(TIME_AT));
+  private static Condition conditionAt(Invocation call, int at) {
+    return switch (call.text(at).toUpperCase(Locale.ROOT)) {
+      case "NX" -> Condition.NX;
+      case "XX" -> Condition.XX;
+      case "GT" -> Condition.GT;
+      case "LT" -> Condition.LT;
+      default -> Condition.NONE;
+    };
+  }
+
+  /** Since Redis 8.4 the condition may follow the fields. Their count tells it from a field. */
+  private static boolean endsWithCondition(Invocation call) {
+    int last = call.argumentCount() - 1;
+    int countAt = CONDITION_AT + 1;
+    return conditionAt(call, last) != Condition.NONE
+        && call.argumentIs(countAt, Integer.toString(last - countAt - 1));
+  }
+
+  /** The expiry that the argument at a position asks for, in milliseconds since 1970. */
+  static long time(Invocation call, int at, long baseMillis, int unitMillis) {
+    long time = Numbers.parseLong(call.argument(at));
     if (time < 0) {
       throw new CommandException("ERR invalid expire time, must be >= 0");
     }
@@ -76,12 +93,12 @@ record FieldExpiry(long expireAtMillis, Condition condition, List<byte[]> fields
     return baseMillis + time * unitMillis;
   }
 
-  /**
-   * Reads {@code FIELDS count field...}, which ends the arguments.
-   *
-   * @param notPositive the error for a count that is not a positive integer
-   */
-  static List<byte[]> fields(Invocation call, int at, String notPositive) {
+  /** Reads {@code FIELDS count field...}, which follows the key and ends the arguments. */
+  static List<byte[]> fields(Invocation call) {
+    return fields(call, 2, call.argumentCount(), "ERR Number of fields must be a positive integer");
+  }
+
+  private static List<byte[]> fields(Invocation call, int at, int end, String notPositive) {
     if (!call.argumentIs(at, "FIELDS")) {
       throw new CommandException(
           "ERR Mandatory argument FIELDS is missing or not at the right position");
@@ -91,10 +108,10 @@ record FieldExpiry(long expireAtMillis, Condition condition, List<byte[]> fields
       throw new CommandException(notPositive);
     }
     byte[][] arguments = call.arguments();
-    if (Numbers.parseLong(count) != arguments.length - at - 2) {
+    if (Numbers.parseLong(count) != end - at - 2) {
       throw new CommandException(
           "ERR The `numfields` parameter must match the number of arguments");
     }
-    return List.of(Arrays.copyOfRange(arguments, at + 2, arguments.length));
+    return List.of(Arrays.copyOfRange(arguments, at + 2, end));
   }
 }

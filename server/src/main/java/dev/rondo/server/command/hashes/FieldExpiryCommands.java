@@ -28,13 +28,12 @@ import org.jspecify.annotations.Nullable;
  * the key's type is checked before the arguments.
  */
 final class FieldExpiryCommands {
-  private static final int FIELDS_AT = 2;
+
   private static final int NO_FIELD = -2;
   private static final int NO_EXPIRY = -1;
   private static final int NOT_ALLOWED = 0;
   private static final int DONE = 1;
   private static final int DELETED = 2;
-  private static final String COUNT_ERROR = "ERR Number of fields must be a positive integer";
 
   private final InstantSource clock;
 
@@ -141,7 +140,7 @@ final class FieldExpiryCommands {
         call.key(1),
         (current, nowMillis) -> {
           Hash hash = Hash.of(current, nowMillis);
-          List<byte[]> fields = FieldExpiry.fields(call, FIELDS_AT, COUNT_ERROR);
+          List<byte[]> fields = FieldExpiry.fields(call);
           ElementEdits edits = hash.edits();
           List<Integer> answers = new ArrayList<>();
           for (byte[] field : fields) {
@@ -170,7 +169,7 @@ final class FieldExpiryCommands {
         call.key(1),
         (entry, out) -> {
           Hash hash = Hash.of(entry, clock.millis());
-          List<byte[]> fields = FieldExpiry.fields(call, FIELDS_AT, COUNT_ERROR);
+          List<byte[]> fields = FieldExpiry.fields(call);
           out.array(fields.size());
           for (byte[] field : fields) {
             out.integer(figure(hash.stored(field), figure));

@@ -41,6 +41,7 @@ public final class HashCommands {
     rows.addAll(counters());
     rows.addAll(ofAllFields());
     rows.addAll(expiries.rows());
+    rows.addAll(FieldAccessCommands.rows());
     return rows;
   }
 

@@ -153,7 +153,7 @@ final class HashReads {
     }
   }
 
-  /** HSCAN key cursor [MATCH pattern] [COUNT count]. */
+  /** HSCAN key cursor [MATCH pattern] [COUNT count] [NOVALUES]. */
   void hscan(Invocation call) {
     long cursor = ElementScan.cursor(call);
     call.read(
@@ -165,11 +165,16 @@ final class HashReads {
             return;
           }
           Hash hash = Hash.of(entry, clock.millis());
-          ElementScan scan = ElementScan.of(elements, cursor, call.arguments(), hash::isLive);
-          scan.writeHeader(out, 2);
+          ElementScan scan = ElementScan.ofHash(elements, cursor, call.arguments(), hash::isLive);
+          if (!scan.withValues()) {
+            call.usesNewOption();
+          }
+          scan.writeHeader(out, scan.withValues() ? 2 : 1);
           for (int place : scan.places()) {
             out.bulk(elements.key(place));
-            Hash.writeStored(elements.value(place), out);
+            if (scan.withValues()) {
+              Hash.writeStored(elements.value(place), out);
+            }
           }
         });
   }

@@ -24,8 +24,10 @@ public final class ElementScan {
 
   private final long nextCursor;
   private final int[] places;
+  private final boolean withValues;
 
-  private ElementScan(long nextCursor, int[] places) {
+  private ElementScan(long nextCursor, int[] places, boolean withValues) {
+    this.withValues = withValues;
     this.nextCursor = nextCursor;
     this.places = places;
   }
@@ -55,10 +57,20 @@ public final class ElementScan {
    */
   public static ElementScan of(
       MapElements elements, long cursor, byte[][] arguments, IntPredicate shown) {
-    ScanOptions asked = ScanOptions.parseWithoutType(arguments, 3);
+    return of(elements, cursor, ScanOptions.ofElements(arguments, 3, false), shown);
+  }
+
+  /** As {@link #of}, for HSCAN, which also takes NOVALUES. */
+  public static ElementScan ofHash(
+      MapElements elements, long cursor, byte[][] arguments, IntPredicate shown) {
+    return of(elements, cursor, ScanOptions.ofElements(arguments, 3, true), shown);
+  }
+
+  private static ElementScan of(
+      MapElements elements, long cursor, ScanOptions asked, IntPredicate shown) {
     IntPredicate matching = place -> shown.test(place) && asked.filter().shows(elements.key(place));
     if (elements.size() <= MAX_WHOLE) {
-      return new ElementScan(END, places(elements.size(), matching));
+      return new ElementScan(END, places(elements.size(), matching), asked.withValues());
     }
     MapElements.Scanned order = elements.scanned();
     int size = elements.size();
@@ -70,7 +82,7 @@ public final class ElementScan {
     }
     long next = to == size ? END : hash(elements, order, to);
     int[] places = IntStream.range(from, to).map(order::place).filter(matching).toArray();
-    return new ElementScan(next, places);
+    return new ElementScan(next, places, asked.withValues());
   }
 
   private static int[] places(int size, IntPredicate matching) {
@@ -79,6 +91,11 @@ public final class ElementScan {
 
   private static long hash(MapElements elements, MapElements.Scanned order, int position) {
     return MapElements.hashOf(elements.key(order.place(position)));
+  }
+
+  /** False if the client asked for NOVALUES. */
+  public boolean withValues() {
+    return withValues;
   }
 
   /** The indexes of the elements to return. Must not be changed. */

@@ -14,30 +14,41 @@ import org.jspecify.annotations.Nullable;
  * @param filter MATCH
  * @param count COUNT: about how many keys or elements to look at
  * @param typeName TYPE in lower case, null for any
+ * @param withValues false with NOVALUES
  */
-record ScanOptions(KeyFilter filter, long count, @Nullable String typeName) {
+record ScanOptions(KeyFilter filter, long count, @Nullable String typeName, boolean withValues) {
   private static final long DEFAULT_COUNT = 10;
 
   /** Reads options from position {@code from} to the end; if one is repeated, the last counts. */
   static ScanOptions parse(byte[][] arguments, int from) {
-    return parse(arguments, from, true);
+    return parse(arguments, from, true, false);
   }
 
-  /** As {@link #parse(byte[][], int)}, without TYPE, which only keys have. */
-  static ScanOptions parseWithoutType(byte[][] arguments, int from) {
-    return parse(arguments, from, false);
+  /** The options of an {@link ElementScan}: no TYPE, and NOVALUES only for a hash. */
+  static ScanOptions ofElements(byte[][] arguments, int from, boolean ofHash) {
+    return parse(arguments, from, false, ofHash);
   }
 
-  private static ScanOptions parse(byte[][] arguments, int from, boolean mayHaveType) {
+  private static ScanOptions parse(
+      byte[][] arguments, int from, boolean mayHaveType, boolean mayOmitValues) {
     KeyFilter filter = KeyFilter.ALL;
     long count = DEFAULT_COUNT;
     String typeName = null;
-    for (int i = from; i < arguments.length; i += 2) {
-      if (i + 1 == arguments.length) {
+    boolean withValues = true;
+    for (int i = from; i < arguments.length; i++) {
+      String option = Bytes.text(arguments[i]).toUpperCase(Locale.ROOT);
+      if (option.equals("NOVALUES")) {
+        if (!mayOmitValues) {
+          throw new CommandException("ERR NOVALUES option can only be used in HSCAN");
+        }
+        withValues = false;
+        continue;
+      }
+      if (++i == arguments.length) {
         throw CommandException.syntaxError();
       }
-      byte[] value = arguments[i + 1];
-      switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
+      byte[] value = arguments[i];
+      switch (option) {
         case "MATCH" -> filter = KeyFilter.matching(value);
         case "COUNT" -> count = parseCount(value);
         case "TYPE" -> {
@@ -49,7 +60,7 @@ record ScanOptions(KeyFilter filter, long count, @Nullable String typeName) {
         default -> throw CommandException.syntaxError();
       }
     }
-    return new ScanOptions(filter, count, typeName);
+    return new ScanOptions(filter, count, typeName, withValues);
   }
 
   private static long parseCount(byte[] value) {

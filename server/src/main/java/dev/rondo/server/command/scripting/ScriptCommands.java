@@ -103,7 +103,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   @Override
   public LuaData call(byte[][] arguments) {
     CommandSpec spec = call.dispatcher().table().ofScripts().resolve(arguments);
-    if (spec == null) {
+    if (spec == null || !call.dispatcher().table().offers(spec)) {
       throw refused(null, "ERR Unknown Redis command called from script");
     }
     check(spec, arguments);

@@ -36,6 +36,7 @@ record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int
     private StreamId minId = StreamId.MIN;
     private boolean limited;
     private long limit;
+    private @Nullable References references;
 
     Parser(Invocation call, boolean adds) {
       this.call = call;
@@ -57,6 +58,9 @@ record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int
         } else if (call.argumentIs(at, "LIMIT") && more) {
           limited = true;
           limit = natural("LIMIT");
+        } else if (references == null && References.at(call, at) != null) {
+          call.usesNewOption();
+          references = References.at(call, at);
         } else if (adds && call.argumentIs(at, "NOMKSTREAM")) {
           create = false;
         } else if (adds) {
@@ -100,7 +104,12 @@ record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int
         throw syntaxError("LIMIT cannot be used without the special ~ option");
       }
       return trims
-          ? new Trim(maxLength, minId, approximate, limited ? limit : Trim.DEFAULT_LIMIT)
+          ? new Trim(
+              maxLength,
+              minId,
+              approximate,
+              limited ? limit : Trim.DEFAULT_LIMIT,
+              references == null ? References.KEEPREF : references)
           : Trim.NOTHING;
     }
 

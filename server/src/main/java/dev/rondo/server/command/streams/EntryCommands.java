@@ -76,7 +76,11 @@ final class EntryCommands {
             return Change.keep(0);
           }
           StreamEdits edits = new StreamEdits(stream);
-          return edits.change(edits.delete(ids(call, 2)));
+          int deleted = 0;
+          for (StreamId id : ids(call, 2)) {
+            deleted += edits.delete(id) ? 1 : 0;
+          }
+          return edits.change(deleted);
         },
         (deleted, out) -> out.integer(deleted));
   }

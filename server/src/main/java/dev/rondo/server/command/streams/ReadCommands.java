@@ -15,6 +15,7 @@ import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamGroup;
 import dev.rondo.storage.stream.StreamId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -28,9 +29,10 @@ final class ReadCommands {
    * What was read from one stream.
    *
    * @param key not to be changed
+   * @param claims whether the entries are written in the form of CLAIM
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Found(byte[] key, List<StreamEntry> entries) {}
+  private record Found(byte[] key, List<ReadEntry> entries, boolean claims) {}
 
   static void xread(Invocation call) {
     ReadOptions options = ReadOptions.parse(call.arguments(), false);
@@ -42,6 +44,9 @@ final class ReadCommands {
     ReadOptions.Reader reader = options.reader();
     if (reader == null) {
       throw new IllegalStateException("XREADGROUP without a group");
+    }
+    if (options.claims()) {
+      call.usesNewOption();
     }
     run(call, options, view -> new GroupRead(call, options, reader, view).run());
   }
@@ -67,7 +72,8 @@ final class ReadCommands {
         out.array(2);
       }
       out.bulk(found.key());
-      StreamEntry.writeAll(found.entries(), out);
+      out.array(found.entries().size());
+      found.entries().forEach(entry -> entry.write(found.claims(), out));
     }
   }
 
@@ -83,15 +89,21 @@ final class ReadCommands {
             "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group>"
                 + " <consumer> option.");
       }
-      // Resolve $ only once, before the client blocks.
-      StreamId after =
-          call.argumentIs(idAt, "$")
-              ? stream.figures().lastId()
-              : StreamIds.parse(call.argument(idAt));
-      again[idAt] = after.toText();
-      List<StreamEntry> entries = stream.after(after, options.count());
+      List<StreamEntry> entries;
+      if (call.argumentIs(idAt, "+")) {
+        call.usesNewOption();
+        entries = stream.range(StreamId.MIN, StreamId.MAX, 1, true);
+      } else {
+        // Resolve $ only once, before the client blocks.
+        StreamId after =
+            call.argumentIs(idAt, "$")
+                ? stream.figures().lastId()
+                : StreamIds.parse(call.argument(idAt));
+        again[idAt] = after.toText();
+        entries = stream.after(after, options.count());
+      }
       if (!entries.isEmpty()) {
-        all.add(new Found(call.argument(options.firstKey() + i), entries));
+        all.add(new Found(call.argument(options.firstKey() + i), ReadEntry.of(entries), false));
       }
     }
     return all.isEmpty() ? Attempt.nothing(again) : Attempt.found(all);
@@ -129,7 +141,12 @@ final class ReadCommands {
                         ? readHistory(stream, after.get(stream), current, nowMillis)
                         : readNew(stream, current, nowMillis))
             .ifPresent(
-                entries -> all.add(new Found(call.argument(options.firstKey() + stream), entries)));
+                entries ->
+                    all.add(
+                        new Found(
+                            call.argument(options.firstKey() + stream),
+                            entries,
+                            options.claims() && !isHistory)));
       }
       return all.isEmpty() ? Attempt.nothing() : Attempt.found(all);
     }
@@ -152,11 +169,12 @@ final class ReadCommands {
 
     /** An id of XREADGROUP; the highest one stands for new entries, as in Redis. */
     private static StreamId idOf(Invocation call, int at) {
-      if (call.argumentIs(at, "$")) {
+      if (call.argumentIs(at, "$") || call.argumentIs(at, "+")) {
         throw new CommandException(
-            "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history"
-                + " of this consumer by specifying a proper ID, or use the > ID to get new"
-                + " messages. The $ ID would just return an empty result set.");
+            ("ERR The %1$s ID is meaningless in the context of XREADGROUP: you want to read the"
+                    + " history of this consumer by specifying a proper ID, or use the > ID to get new"
+                    + " messages. The %1$s ID would just return an empty result set.")
+                .formatted(call.text(at)));
       }
       return call.argumentIs(at, ">") ? StreamId.MAX : StreamIds.parse(call.argument(at));
     }
@@ -165,7 +183,7 @@ final class ReadCommands {
       return options.count() == 0 ? Long.MAX_VALUE : options.count();
     }
 
-    private Change<Optional<List<StreamEntry>>> readHistory(
+    private Change<Optional<List<ReadEntry>>> readHistory(
         int index, StreamId after, @Nullable Entry current, long nowMillis) {
       StreamView stream = StreamView.of(current);
       GroupView group = groupOf(index, current);
@@ -187,18 +205,24 @@ final class ReadCommands {
         entries.add(entry == null ? new StreamEntry(pending.id(), null) : entry);
       }
       changes.seen(reader.consumer(), false, nowMillis);
-      return edits.change(Optional.of(entries));
+      return edits.change(Optional.of(ReadEntry.of(entries)));
     }
 
-    private Change<Optional<List<StreamEntry>>> readNew(
+    private Change<Optional<List<ReadEntry>>> readNew(
         int index, @Nullable Entry current, long nowMillis) {
       StreamView stream = StreamView.of(current);
       GroupView group = groupOf(index, current);
       StreamEdits edits = new StreamEdits(stream);
       GroupEdits changes = new GroupEdits(group, edits);
       StreamGroup state = group.state();
-      List<StreamEntry> entries = stream.after(state.lastDeliveredId(), options.count());
-      if (entries.isEmpty()) {
+      List<ReadEntry> all =
+          options.claims() ? claim(stream, group, changes, nowMillis) : new ArrayList<>();
+      List<StreamEntry> entries =
+          all.size() == most()
+              ? List.of()
+              : stream.after(state.lastDeliveredId(), most() - all.size());
+      all.addAll(ReadEntry.of(entries));
+      if (all.isEmpty()) {
         // A blocked client retries repeatedly; its attempts must not count as changes.
         if (!options.waits() || group.consumer(reader.consumer()) == null) {
           changes.seen(reader.consumer(), false, nowMillis);
@@ -213,7 +237,36 @@ final class ReadCommands {
       }
       changes.putState(state);
       changes.seen(reader.consumer(), true, nowMillis);
-      return edits.change(Optional.of(entries));
+      return edits.change(Optional.of(all));
+    }
+
+    /** Takes over the entries that have been pending long enough, the longest first. */
+    private List<ReadEntry> claim(
+        StreamView stream, GroupView group, GroupEdits changes, long nowMillis) {
+      List<Pending> idle =
+          group.pending(
+              null,
+              StreamId.MIN,
+              StreamId.MAX,
+              Long.MAX_VALUE,
+              delivery -> idleMillis(delivery, nowMillis) >= options.claimIdleMillis());
+      idle.sort(Comparator.comparingLong(pending -> pending.delivery().deliveredMillis()));
+      List<ReadEntry> claimed = new ArrayList<>();
+      for (int i = 0; i < idle.size() && claimed.size() < most(); i++) {
+        StreamEntry entry = stream.find(idle.get(i).id());
+        StreamDelivery before = idle.get(i).delivery();
+        if (entry != null) {
+          claimed.add(new ReadEntry(entry, idleMillis(before, nowMillis), before.deliveries()));
+          changes.deliver(
+              entry.id(),
+              new StreamDelivery(nowMillis, before.deliveries() + 1, reader.consumer()));
+        }
+      }
+      return claimed;
+    }
+
+    private static long idleMillis(StreamDelivery delivery, long nowMillis) {
+      return Math.max(0, nowMillis - delivery.deliveredMillis());
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.KeyUse;
 import dev.rondo.server.text.Numbers;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutMillis for how long the client waits, 0 forever; -1 when it does not
  * @param reader for which group and consumer; null for XREAD
  * @param acknowledged NOACK: whether returned entries do not become pending
+ * @param claimIdleMillis CLAIM: the idle time from which pending entries are taken over; -1 without
  * @param firstKey the position of the first key
  * @param streams the number of keys; the same number of ids follows them
  */
@@ -24,9 +26,11 @@ record ReadOptions(
     long timeoutMillis,
     @Nullable Reader reader,
     boolean acknowledged,
+    long claimIdleMillis,
     int firstKey,
     int streams) {
   private static final long NO_WAIT = -1;
+  private static final long NO_CLAIM = -1;
   private static final List<String> USE = List.of("RO", "access");
 
   /** A consumer of a group; the arrays are not to be changed. */
@@ -36,6 +40,11 @@ record ReadOptions(
   /** Whether the client blocks if there are no entries. */
   boolean waits() {
     return timeoutMillis != NO_WAIT;
+  }
+
+  /** Whether pending entries of other consumers are taken over. */
+  boolean claims() {
+    return claimIdleMillis != NO_CLAIM;
   }
 
   /** The position of a stream's id. */
@@ -54,6 +63,7 @@ record ReadOptions(
     long timeoutMillis = NO_WAIT;
     Reader reader = null;
     boolean acknowledged = false;
+    long claimIdleMillis = NO_CLAIM;
     int firstKey = 0;
     for (int i = 1; i < arguments.length && firstKey == 0; i++) {
       int more = arguments.length - i - 1;
@@ -62,6 +72,10 @@ record ReadOptions(
         case "BLOCK" -> timeoutMillis = timeout(arguments[++i]);
         case "COUNT" -> count = Math.max(0, Numbers.parseLong(arguments[++i]));
         case "STREAMS" -> firstKey = i + 1;
+        case "CLAIM" -> {
+          requireGroup(ofGroup, "CLAIM");
+          claimIdleMillis = minIdleMillis(arguments[++i]);
+        }
         case "NOACK" -> {
           requireGroup(ofGroup, "NOACK");
           acknowledged = true;
@@ -80,7 +94,8 @@ record ReadOptions(
     if (ofGroup && reader == null) {
       throw new CommandException("ERR Missing GROUP option for XREADGROUP");
     }
-    return new ReadOptions(count, timeoutMillis, reader, acknowledged, firstKey, streams);
+    return new ReadOptions(
+        count, timeoutMillis, reader, acknowledged, claimIdleMillis, firstKey, streams);
   }
 
   /**
@@ -91,7 +106,7 @@ record ReadOptions(
     int firstKey = arguments.length;
     for (int i = 1; i < arguments.length && firstKey == arguments.length; i++) {
       switch (word(arguments[i])) {
-        case "BLOCK", "COUNT" -> i++;
+        case "BLOCK", "CLAIM", "COUNT" -> i++;
         case "GROUP" -> i += 2;
         case "STREAMS" -> firstKey = i + 1;
         default -> {}
@@ -126,6 +141,13 @@ record ReadOptions(
       throw new CommandException("ERR timeout is negative");
     }
     return millis;
+  }
+
+  private static long minIdleMillis(byte[] text) {
+    if (!Numbers.isLong(text)) {
+      throw new CommandException("ERR min-idle-time is not an integer or out of range");
+    }
+    return Counts.atLeast(0, text, "min-idle-time must be a positive integer");
   }
 
   private static void requireGroup(boolean ofGroup, String option) {

@@ -44,10 +44,14 @@ record ReadWaiting(boolean ofGroup) implements Waiting {
     return Bytes.without(arguments, keysAndIds);
   }
 
+  /**
+   * A client with CLAIM may be served when the clients before it are not, so it has its own queue.
+   */
   @Override
   public @Nullable String line(byte[][] arguments) {
-    ReadOptions.Reader reader = ReadOptions.parse(arguments, ofGroup).reader();
-    return reader == null ? null : Bytes.text(reader.group());
+    ReadOptions options = ReadOptions.parse(arguments, ofGroup);
+    ReadOptions.Reader reader = options.reader();
+    return reader == null ? null : options.claimIdleMillis() + " " + Bytes.text(reader.group());
   }
 
   @Override

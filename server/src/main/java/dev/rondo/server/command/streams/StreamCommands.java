@@ -67,6 +67,18 @@ public final class StreamCommands {
             .keys(DELETE)
             .complexity(PER_ID)
             .summary("Deletes entries by their ids."),
+        row("xdelex", -5, DeleteCommands::xdelex)
+            .flags(WRITE, FAST)
+            .keys(DELETE)
+            .since("8.2.0")
+            .complexity(PER_ID)
+            .summary("Deletes entries, with regard to the groups that refer to them."),
+        row("xackdel", -6, DeleteCommands::xackdel)
+            .flags(WRITE, FAST)
+            .keys(KeySpec.one("RW", "update", "delete"))
+            .since("8.2.0")
+            .complexity(PER_ID)
+            .summary("Acknowledges pending entries of a group, and deletes them."),
         row("xsetid", -3, EntryCommands::xsetid)
             .flags(WRITE, DENYOOM, FAST)
             .repeatable()

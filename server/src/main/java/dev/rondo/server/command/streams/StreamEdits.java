@@ -73,35 +73,39 @@ final class StreamEdits {
     StreamId last = added;
     int length = stream.length() + (last == null ? 0 : 1);
     Trim.Ids ids = place -> last != null && place == stream.length() ? last : stream.id(place);
-    int excess = trim.excess(length, ids);
-    for (int i = 0; i < excess; i++) {
-      edits.remove(StreamKeys.entry(ids.get(i)));
-    }
-    if (excess > 0) {
-      publish(Events.XTRIM);
-    }
-    return excess;
-  }
-
-  /** Deletes entries; returns how many there were. */
-  int delete(List<StreamId> ids) {
-    int deleted = 0;
-    StreamId highest = figures.maxDeletedId();
-    for (StreamId id : ids) {
-      byte[] key = StreamKeys.entry(id);
-      if (stream.contains(id) && !edits.removes(key)) {
-        edits.remove(key);
-        highest = StreamId.max(highest, id);
-        deleted++;
+    Removals removals = new Removals(stream, this, trim.references());
+    int end = trim.end(length, ids);
+    int removed = 0;
+    for (int place = 0; place < end && trim.wantsMore(length, removed); place++) {
+      StreamId id = ids.get(place);
+      if (removals.keepsAllFrom(id)) {
+        break;
+      }
+      if (removals.release(id)) {
+        edits.remove(StreamKeys.entry(id));
+        removed++;
       }
     }
-    if (deleted > 0) {
+    if (removed > 0) {
+      publish(Events.XTRIM);
+    }
+    return removed;
+  }
+
+  /** Deletes an entry; returns whether it existed. */
+  boolean delete(StreamId id) {
+    byte[] key = StreamKeys.entry(id);
+    if (!stream.contains(id) || edits.removes(key)) {
+      return false;
+    }
+    edits.remove(key);
+    if (!events.contains(Events.XDEL)) {
       publish(Events.XDEL);
     }
-    if (highest.isAfter(figures.maxDeletedId())) {
-      putFigures(new StreamFigures(figures.lastId(), figures.entriesAdded(), highest));
+    if (id.isAfter(figures.maxDeletedId())) {
+      putFigures(new StreamFigures(figures.lastId(), figures.entriesAdded(), id));
     }
-    return deleted;
+    return true;
   }
 
   void putFigures(StreamFigures changed) {

@@ -16,6 +16,11 @@ record StreamEntry(StreamId id, byte @Nullable [] stored) {
   /** Writes {@code [id, [field, value, ...]]}. */
   void write(ReplyWriter out) {
     out.array(2);
+    writeParts(out);
+  }
+
+  /** Writes the id and the fields, as two replies. */
+  void writeParts(ReplyWriter out) {
     out.bulk(id.toText());
     if (stored == null) {
       out.nilArray();

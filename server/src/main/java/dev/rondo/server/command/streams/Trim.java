@@ -9,8 +9,10 @@ import dev.rondo.storage.stream.StreamId;
  * @param minId the lowest id that may stay
  * @param approximate whether only whole blocks are removed, as in Redis, so more entries may stay
  * @param limit how many entries may be removed at most, if approximate; 0 for any number
+ * @param references what happens to entries that groups refer to
  */
-record Trim(long maxLength, StreamId minId, boolean approximate, long limit) {
+record Trim(
+    long maxLength, StreamId minId, boolean approximate, long limit, References references) {
   /** Redis's default maximum number of entries per block. */
   private static final int BLOCK_ENTRIES = 100;
 
@@ -18,7 +20,7 @@ record Trim(long maxLength, StreamId minId, boolean approximate, long limit) {
   static final long DEFAULT_LIMIT = 100L * BLOCK_ENTRIES;
 
   /** No trimming. */
-  static final Trim NOTHING = new Trim(Long.MAX_VALUE, StreamId.MIN, false, 0);
+  static final Trim NOTHING = new Trim(Long.MAX_VALUE, StreamId.MIN, false, 0, References.KEEPREF);
 
   /** Returns the id of the entry at a position. */
   @FunctionalInterface
@@ -27,13 +29,25 @@ record Trim(long maxLength, StreamId minId, boolean approximate, long limit) {
   }
 
   /**
-   * How many of the lowest entries are to be removed.
+   * How many of the lowest entries may be removed.
    *
    * @param length how many there are
    * @param ids those of the entries, ascending
    */
-  int excess(int length, Ids ids) {
-    return approximate ? blocks(length, ids) : exact(length, ids);
+  int end(int length, Ids ids) {
+    if (approximate && references == References.KEEPREF) {
+      return blocks(length, ids);
+    }
+    // with ACKED a later entry goes in place of one that must stay
+    int end = maxLength >= 0 && references == References.ACKED ? length : exact(length, ids);
+    return approximate && limit > 0 && limit < length
+        ? Math.min(end, (int) (limit - limit % BLOCK_ENTRIES))
+        : end;
+  }
+
+  /** Whether a stream that had this length is still too long. */
+  boolean wantsMore(int length, int removed) {
+    return length - removed > maxLength;
   }
 
   private int exact(int length, Ids ids) {

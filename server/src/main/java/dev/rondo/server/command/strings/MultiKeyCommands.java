@@ -3,6 +3,7 @@ package dev.rondo.server.command.strings;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -10,7 +11,7 @@ import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Several strings at once: MGET, MSET, MSETNX. */
+/** Several strings at once: MGET, MSET, MSETNX, MSETEX. */
 final class MultiKeyCommands {
   private MultiKeyCommands() {}
 
@@ -63,6 +64,33 @@ final class MultiKeyCommands {
             putAll(call, keys, view);
           }
           return noneExists;
+        },
+        (done, out) -> out.integer(done ? 1 : 0));
+  }
+
+  /** MSETEX numkeys key value [key value ...] [NX | XX] [expiry | KEEPTTL]. */
+  static void msetex(Invocation call) {
+    long pairs = Counts.positiveInt(call.argument(1), "invalid numkeys value");
+    if (2 * pairs > call.argumentCount() - 2) {
+      throw new CommandException("ERR wrong number of key-value pairs");
+    }
+    SetOptions options = SetOptions.ofSeveral(call, 2 + 2 * (int) pairs);
+    List<Key> keys = call.keys();
+    String command = call.spec().name();
+    call.transact(
+        keys,
+        view -> {
+          // an invalid time is an error even if the condition fails
+          long unused = options.expireAtMillis(null, view.nowMillis(), command);
+          Condition condition = options.condition();
+          boolean holds =
+              condition.kind() == Condition.Kind.ALWAYS
+                  || keys.stream().allMatch(key -> condition.holds(view.read(key)));
+          for (int i = 0; holds && i < keys.size(); i++) {
+            view.update(
+                keys.get(i), SetCommand.overwrite(call.argument(2 * i + 3), options, command));
+          }
+          return holds;
         },
         (done, out) -> out.integer(done ? 1 : 0));
   }

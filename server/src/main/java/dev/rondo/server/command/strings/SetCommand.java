@@ -7,7 +7,6 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.Expiry.Kind;
-import dev.rondo.server.command.strings.SetOptions.Condition;
 import dev.rondo.storage.entry.Entry;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +27,7 @@ final class SetCommand {
       call.update(call.key(1), overwrite(call.argument(2)), (done, out) -> out.ok());
       return;
     }
-    SetOptions options = SetOptions.parse(call);
+    SetOptions options = SetOptions.ofSet(call);
     if (options.returnOld()) {
       setAndGet(call, options, call.argument(2));
     } else {
@@ -66,26 +65,42 @@ final class SetCommand {
     return Update.ofExistence((current, nowMillis) -> Change.putString(true, value).as(Events.SET));
   }
 
+  /** One key of MSETEX, whose condition was tested. Its events come in another order than SET's. */
+  static Update<Boolean> overwrite(byte[] value, SetOptions options, String command) {
+    return readingNoMoreThanNeeded(
+        options,
+        (current, nowMillis) ->
+            Change.putString(true, value, options.expireAtMillis(current, nowMillis, command))
+                .as(
+                    options.expiry() == null
+                        ? Events.SET.alone()
+                        : List.of(Events.EXPIRE, Events.SET)));
+  }
+
   private static SetOptions expiring(Kind kind, byte[] number) {
     return new SetOptions(Condition.ALWAYS, false, false, new Expiry(kind, number));
   }
 
-  /** Sets a key without reading the old value; the reply shows whether the condition was met. */
+  /** Sets a key; the reply shows whether the condition was met. */
   private static void set(
       Invocation call, SetOptions options, byte[] value, BiConsumer<Boolean, ReplyWriter> reply) {
     String command = call.spec().name();
     Update<Boolean> update =
         (current, nowMillis) -> {
           long expireAtMillis = options.expireAtMillis(current, nowMillis, command);
-          return options.condition().holds(current != null)
+          return options.condition().holds(current)
               ? Change.putString(true, value, expireAtMillis)
                   .as(namesOf(current, options.expiry() != null, false))
               : Change.keep(false);
         };
-    call.update(
-        call.key(1),
-        options.keepTtl() ? Update.ofVersion(update) : Update.ofExistence(update),
-        reply);
+    call.update(call.key(1), readingNoMoreThanNeeded(options, update), reply);
+  }
+
+  private static <T> Update<T> readingNoMoreThanNeeded(SetOptions options, Update<T> update) {
+    if (options.condition().compares()) {
+      return update;
+    }
+    return options.keepTtl() ? Update.ofVersion(update) : Update.ofExistence(update);
   }
 
   /** Sets and answers the old value, whether the condition held or not. */
@@ -96,7 +111,7 @@ final class SetCommand {
         (current, nowMillis) -> {
           long expireAtMillis = options.expireAtMillis(current, nowMillis, command);
           Optional<byte[]> old = Strings.value(current);
-          return options.condition().holds(current != null)
+          return options.condition().holds(current)
               ? Change.putString(old, value, expireAtMillis)
                   .as(namesOf(current, options.expiry() != null, true))
               : keepUnchanged(current, old);

@@ -6,8 +6,9 @@ import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of SET: {@code [NX | XX] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]}, in any
- * order. An option may be repeated; its last value wins.
+ * The options of SET: {@code [NX | XX | IFEQ v | IFNE v | IFDEQ digest | IFDNE digest] [GET] [EX s
+ * | PX ms | EXAT s | PXAT ms | KEEPTTL]}, in any order. An option may be repeated; its last value
+ * wins.
  *
  * @param condition the condition for writing
  * @param returnOld GET: return the old value
@@ -16,34 +17,38 @@ import org.jspecify.annotations.Nullable;
  */
 record SetOptions(
     Condition condition, boolean returnOld, boolean keepTtl, @Nullable Expiry expiry) {
-  /** When a value is written. */
-  enum Condition {
-    ALWAYS,
-    /** NX: only a new key. */
-    IF_ABSENT,
-    /** XX: only a key that exists. */
-    IF_PRESENT;
-
-    boolean holds(boolean present) {
-      return this == ALWAYS || (this == IF_PRESENT) == present;
-    }
-  }
-
   /**
-   * Reads the options of a call from argument 3 on.
+   * Reads the options of SET.
    *
    * @throws CommandException "ERR syntax error" for anything unknown, incomplete or contradictory
    */
-  static SetOptions parse(Invocation call) {
+  static SetOptions ofSet(Invocation call) {
+    SetOptions options = parse(call, 3);
+    if (options.condition.compares()) {
+      call.usesNewOption();
+    }
+    return options;
+  }
+
+  /** Reads the options of MSETEX, which has neither GET nor comparisons. */
+  static SetOptions ofSeveral(Invocation call, int from) {
+    SetOptions options = parse(call, from);
+    if (options.returnOld || options.condition.compares()) {
+      throw CommandException.syntaxError();
+    }
+    return options;
+  }
+
+  private static SetOptions parse(Invocation call, int from) {
     Condition condition = Condition.ALWAYS;
     boolean returnOld = false;
     boolean keepTtl = false;
     Expiry expiry = null;
-    for (int i = 3; i < call.argumentCount(); i++) {
-      if (call.argumentIs(i, "NX") && condition != Condition.IF_PRESENT) {
-        condition = Condition.IF_ABSENT;
-      } else if (call.argumentIs(i, "XX") && condition != Condition.IF_ABSENT) {
-        condition = Condition.IF_PRESENT;
+    for (int i = from; i < call.argumentCount(); i++) {
+      Condition named = conditionAt(call, i);
+      if (named != null && named.mayFollow(condition)) {
+        condition = named;
+        i += named.compares() ? 1 : 0;
       } else if (call.argumentIs(i, "GET")) {
         returnOld = true;
       } else if (call.argumentIs(i, "KEEPTTL") && expiry == null) {
@@ -55,6 +60,13 @@ record SetOptions(
       }
     }
     return new SetOptions(condition, returnOld, keepTtl, expiry);
+  }
+
+  private static @Nullable Condition conditionAt(Invocation call, int at) {
+    if (call.argumentIs(at, "NX")) {
+      return Condition.IF_ABSENT;
+    }
+    return call.argumentIs(at, "XX") ? Condition.IF_PRESENT : Condition.comparison(call, at);
   }
 
   /**

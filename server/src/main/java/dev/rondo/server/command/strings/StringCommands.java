@@ -38,6 +38,7 @@ public final class StringCommands {
     List<CommandSpec> rows = new ArrayList<>();
     rows.addAll(wholeValues());
     rows.addAll(settersWithOneOption());
+    rows.addAll(comparisons());
     rows.addAll(severalKeys());
     rows.addAll(counters());
     rows.addAll(parts());
@@ -63,12 +64,51 @@ public final class StringCommands {
             .summary("Returns the value of a string, and sets or removes its expiry."),
         row("set", -3, SetCommand::set)
             .flags(WRITE, DENYOOM)
-            .repeatableWhen(args -> !Bytes.containsWord(args, 3, "NX", "XX", "GET"))
+            .repeatableWhen(
+                args -> !Bytes.containsWord(args, 3, "NX", "XX", "GET") && !compares(args))
             .keys(
                 KeySpec.one("RW", "access", "update", "variable_flags")
                     .withNotes("RW and ACCESS due to the optional `GET` argument"))
-            .keyFlags(args -> Bytes.containsWord(args, 3, "GET") ? READ_AND_UPDATE : REPLACE)
+            .keyFlags(StringCommands::keyOfSet)
             .summary("Sets a string, optionally with a condition and an expiry."));
+  }
+
+  private static boolean compares(byte[][] args) {
+    return Bytes.containsWord(args, 3, "IFEQ", "IFNE", "IFDEQ", "IFDNE");
+  }
+
+  private static KeySpec keyOfSet(byte[][] args) {
+    if (args.length == 3) {
+      return REPLACE;
+    }
+    if (Bytes.containsWord(args, 3, "GET")) {
+      return READ_AND_UPDATE;
+    }
+    return compares(args) ? KeySpec.one("RW", "update") : REPLACE;
+  }
+
+  private static List<CommandSpec> comparisons() {
+    return List.of(
+        row("delex", -2, CompareCommands::delex)
+            .flags(WRITE, FAST)
+            .repeatableWhen(args -> args.length == 2)
+            .keys(KeySpec.one("RW", "delete", "variable_flags"))
+            .keyFlags(args -> KeySpec.one(args.length == 2 ? "RM" : "RW", "delete"))
+            .since("8.4.0")
+            .complexity("O(N) for a value of N bytes")
+            .summary("Deletes a key, optionally only if its value meets a condition."),
+        row("delifeq", 3, CompareCommands::delifeq)
+            .flags(WRITE, FAST)
+            .keys(KeySpec.one("RM", "delete"))
+            .since("9.0.0")
+            .complexity("O(N) for a value of N bytes")
+            .summary("Deletes a key if it has a given value."),
+        row("digest", 2, CompareCommands::digest)
+            .flags(READONLY, FAST)
+            .keys(READ)
+            .since("8.4.0")
+            .complexity("O(N) for a value of N bytes")
+            .summary("Returns a hash of a string, for the conditions of SET and DELEX."));
   }
 
   private static List<CommandSpec> settersWithOneOption() {
@@ -121,6 +161,19 @@ public final class StringCommands {
             .complexity("O(N) for N keys")
             .tips("request_policy:multi_shard", "response_policy:all_succeeded")
             .summary("Sets several strings at once."),
+        row("msetex", -4, MultiKeyCommands::msetex)
+            .flags(WRITE, DENYOOM)
+            .repeatableWhen(args -> !Bytes.containsWord(args, 4, "NX", "XX"))
+            .keys(
+                new KeySpec(
+                    Set.of("OW", "update"),
+                    new KeySpec.Index(1),
+                    new KeySpec.KeyCount(0, 1, 2),
+                    null))
+            .since("8.4.0")
+            .complexity("O(N) for N keys")
+            .tips("request_policy:multi_shard", "response_policy:all_succeeded")
+            .summary("Sets several strings at once, optionally with a condition and an expiry."),
         row("msetnx", -3, MultiKeyCommands::msetnx)
             .flags(WRITE, DENYOOM)
             .keys(KeySpec.allFrom(1, 2, "OW", "insert"))
@@ -140,7 +193,10 @@ public final class StringCommands {
             .summary("Increments an integer by a given amount."),
         counter("incrbyfloat", 3, CounterCommands::incrbyfloat)
             .since("2.6.0")
-            .summary("Increments a number by a floating-point amount."));
+            .summary("Increments a number by a floating-point amount."),
+        counter("increx", -2, IncrexCommand::increx)
+            .since("8.8.0")
+            .summary("Increments a number within bounds, and sets its expiry."));
   }
 
   private List<CommandSpec> parts() {

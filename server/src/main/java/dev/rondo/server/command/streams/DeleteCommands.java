@@ -1,0 +1,138 @@
+package dev.rondo.server.command.streams;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Counts;
+import dev.rondo.server.command.Invocation;
+import dev.rondo.storage.stream.StreamId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * XDELEX and XACKDEL: delete entries with regard to the groups. Both answer a number for each id.
+ */
+final class DeleteCommands {
+  private static final int NO_ENTRY = -1;
+  private static final int DELETED = 1;
+  private static final int STILL_REFERENCED = 2;
+
+  private DeleteCommands() {}
+
+  /**
+   * {@code [KEEPREF | DELREF | ACKED] IDS count id...}, in any order.
+   *
+   * @param ids not parsed yet, because Redis does not check them if the key is missing
+   */
+  private record Options(References references, List<byte[]> ids) {
+    static Options parse(Invocation call, int from) {
+      References references = null;
+      List<byte[]> ids = null;
+      for (int i = from; i < call.argumentCount(); i++) {
+        References named = References.at(call, i);
+        if (named != null && references == null) {
+          references = named;
+        } else if (call.argumentIs(i, "IDS") && i + 1 < call.argumentCount()) {
+          long count =
+              Counts.atLeast(1, call.argument(++i), "Number of IDs must be a positive integer");
+          if (count >= call.argumentCount() - i) {
+            throw new CommandException(
+                "ERR The `numids` parameter must match the number of arguments");
+          }
+          ids = Arrays.asList(call.arguments()).subList(i + 1, i + 1 + (int) count);
+          i += ids.size();
+        } else {
+          throw CommandException.syntaxError();
+        }
+      }
+      if (ids == null) {
+        throw new CommandException("ERR IDS option is required");
+      }
+      return new Options(references == null ? References.KEEPREF : references, ids);
+    }
+
+    List<StreamId> parsedIds() {
+      return ids.stream().map(StreamIds::parse).toList();
+    }
+
+    List<Integer> noneFound() {
+      return Collections.nCopies(ids.size(), NO_ENTRY);
+    }
+  }
+
+  /** XDELEX key [options] IDS count id [id ...]. */
+  static void xdelex(Invocation call) {
+    call.update(
+        call.key(1),
+        (current, nowMillis) -> {
+          StreamView stream = StreamView.of(current);
+          Options options = Options.parse(call, 2);
+          return stream.exists() ? delete(stream, options) : Change.keep(options.noneFound());
+        },
+        DeleteCommands::write);
+  }
+
+  private static Change<List<Integer>> delete(StreamView stream, Options options) {
+    StreamEdits edits = new StreamEdits(stream);
+    Removals removals = new Removals(stream, edits, options.references());
+    List<Integer> answers = new ArrayList<>();
+    for (StreamId id : options.parsedIds()) {
+      if (!removals.release(id)) {
+        answers.add(STILL_REFERENCED);
+      } else {
+        answers.add(edits.delete(id) ? DELETED : NO_ENTRY);
+      }
+    }
+    return edits.change(answers);
+  }
+
+  /** XACKDEL key group [options] IDS count id [id ...]. */
+  static void xackdel(Invocation call) {
+    call.update(
+        call.key(1),
+        (current, nowMillis) -> {
+          StreamView stream = StreamView.of(current);
+          Options options = Options.parse(call, 3);
+          if (!stream.exists()) {
+            return Change.keep(options.noneFound(), KeyEvent.MISSED);
+          }
+          GroupView group = stream.group(call.argument(2));
+          return group == null
+              ? Change.keep(options.noneFound())
+              : acknowledgeAndDelete(stream, group, options);
+        },
+        DeleteCommands::write);
+  }
+
+  /**
+   * Only entries that are pending in the group count. One that is already gone counts as deleted.
+   */
+  private static Change<List<Integer>> acknowledgeAndDelete(
+      StreamView stream, GroupView group, Options options) {
+    StreamEdits edits = new StreamEdits(stream);
+    Removals removals = new Removals(stream, edits, options.references());
+    GroupEdits pending = removals.editsOf(group, edits);
+    List<Integer> answers = new ArrayList<>();
+    for (StreamId id : options.parsedIds()) {
+      if (pending.delivery(id) == null) {
+        answers.add(NO_ENTRY);
+        continue;
+      }
+      pending.settle(id);
+      boolean isReleased = removals.release(id);
+      if (isReleased) {
+        edits.delete(id);
+      }
+      answers.add(isReleased ? DELETED : STILL_REFERENCED);
+    }
+    return edits.change(answers);
+  }
+
+  private static void write(List<Integer> answers, ReplyWriter out) {
+    out.array(answers.size());
+    answers.forEach(out::integer);
+  }
+}

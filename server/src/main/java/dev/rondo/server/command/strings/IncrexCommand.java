@@ -1,0 +1,88 @@
+package dev.rondo.server.command.strings;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Events;
+import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.strings.BoundedStep.Outcome;
+import dev.rondo.storage.entry.Entry;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code INCREX key [BYINT n | BYFLOAT x] [LBOUND l] [UBOUND u] [SATURATE] [EX s | PX ms | EXAT s |
+ * PXAT ms | PERSIST] [ENX]}: a counter with bounds and an expiry. Each option may stand once, in
+ * any order.
+ */
+final class IncrexCommand {
+  private final BoundedStep step;
+  private boolean saturates;
+  private @Nullable Expiry expiry;
+  private boolean persists;
+
+  /** ENX: an expiry that the key has stays. */
+  private boolean keepsExpiry;
+
+  static void increx(Invocation call) {
+    IncrexCommand command = new IncrexCommand(call);
+    call.update(call.key(1), command::apply, command::write);
+  }
+
+  private IncrexCommand(Invocation call) {
+    BoundedStep by = null;
+    byte[] lowest = null;
+    byte[] highest = null;
+    for (int i = 2; i < call.argumentCount(); i++) {
+      boolean more = i + 1 < call.argumentCount();
+      if (call.argumentIs(i, "BYINT") && more && by == null) {
+        by = BoundedStep.OfIntegers.by(call.argument(++i));
+      } else if (call.argumentIs(i, "BYFLOAT") && more && by == null) {
+        by = BoundedStep.OfFloats.by(call.argument(++i));
+      } else if (call.argumentIs(i, "LBOUND") && more && lowest == null) {
+        lowest = call.argument(++i);
+      } else if (call.argumentIs(i, "UBOUND") && more && highest == null) {
+        highest = call.argument(++i);
+      } else if (call.argumentIs(i, "SATURATE") && !saturates) {
+        saturates = true;
+      } else if (call.argumentIs(i, "ENX") && !keepsExpiry && !persists) {
+        keepsExpiry = true;
+      } else if (expiry != null || persists) {
+        throw CommandException.syntaxError();
+      } else if (call.argumentIs(i, "PERSIST") && !keepsExpiry) {
+        persists = true;
+      } else {
+        expiry = Expiry.parse(call, i++, null);
+      }
+    }
+    step = (by == null ? BoundedStep.OfIntegers.ONE : by).between(lowest, highest);
+    if (keepsExpiry && expiry == null) {
+      throw new CommandException("ERR ENX flag requires an expiration");
+    }
+  }
+
+  private Change<Outcome> apply(@Nullable Entry current, long nowMillis) {
+    long asked = expiry == null ? Entry.NO_EXPIRY : expiry.atMillis(nowMillis, "increx");
+    Outcome outcome = step.from(Strings.valueOrNull(current), saturates);
+    if (!outcome.isTaken()) {
+      return Change.keep(outcome);
+    }
+    long present = Strings.expiryOf(current);
+    boolean hasExpiry = present != Entry.NO_EXPIRY;
+    if (expiry != null && !(keepsExpiry && hasExpiry)) {
+      return expiry.isOver(asked, nowMillis)
+          ? Change.delete(outcome)
+          : Change.putString(outcome, outcome.value(), asked)
+              .as(List.of(step.event(), Events.EXPIRE));
+    }
+    return persists && hasExpiry
+        ? Change.putString(outcome, outcome.value()).as(List.of(step.event(), Events.PERSIST))
+        : Change.putString(outcome, outcome.value(), present).as(step.event());
+  }
+
+  private void write(Outcome outcome, ReplyWriter out) {
+    out.array(2);
+    step.write(outcome.value(), out);
+    step.write(outcome.added(), out);
+  }
+}
