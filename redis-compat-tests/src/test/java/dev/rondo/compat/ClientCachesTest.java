@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.CachingClient;
 import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.RedisProcess;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +23,15 @@ class ClientCachesTest extends AgainstEachServer {
   private static final List<String> KEYS =
       IntStream.range(0, 40).mapToObj(number -> "k" + number).toList();
 
+  private CachingClient jedis(InetSocketAddress address) {
+    return server() instanceof RedisProcess
+        ? CachingClient.jedisOfOldRedis(address)
+        : CachingClient.jedis(address);
+  }
+
   private List<CachingClient> caches() {
     List<CachingClient> caches = new ArrayList<>();
-    server().nodes().forEach(node -> caches.add(CachingClient.jedis(node.address())));
+    server().nodes().forEach(node -> caches.add(jedis(node.address())));
     server().nodes().forEach(node -> caches.add(CachingClient.lettuce(node.address())));
     return caches;
   }
@@ -55,7 +63,7 @@ class ClientCachesTest extends AgainstEachServer {
   @Test
   void cachedKeysAreNotRequestedAgain() {
     skipOnACluster("the commands that a node counts are of several clients");
-    try (CachingClient jedis = CachingClient.jedis(server().address());
+    try (CachingClient jedis = jedis(server().address());
         CachingClient lettuce = CachingClient.lettuce(server().address());
         RawClient admin = server().connect()) {
       admin.call("SET", "k", "v");

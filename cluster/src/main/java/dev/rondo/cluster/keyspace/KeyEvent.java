@@ -1,6 +1,8 @@
 package dev.rondo.cluster.keyspace;
 
+import dev.rondo.storage.entry.DataType;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of a key as clients see it (Redis documentation, "Redis keyspace notifications"). There
@@ -23,6 +25,10 @@ public final class KeyEvent {
     EVICTED,
     /** A new key was created. */
     NEW,
+    /** A key was replaced as a whole. */
+    OVERWRITTEN,
+    /** A key was replaced by a value of another type. */
+    TYPE_CHANGED,
     /** A client asked for a key that does not exist. */
     MISS
   }
@@ -45,7 +51,11 @@ public final class KeyEvent {
   /** A client asked for the key, and it does not exist. */
   public static final KeyEvent MISSED = new KeyEvent(Kind.MISS, "keymiss");
 
+  private static final KeyEvent OVERWRITTEN = new KeyEvent(Kind.OVERWRITTEN, "overwritten");
+  private static final KeyEvent TYPE_CHANGED = new KeyEvent(Kind.TYPE_CHANGED, "type_changed");
+
   private final Kind kind;
+  private final boolean replaces;
   private final String name;
   private final List<KeyEvent> alone = List.of(this);
 
@@ -53,8 +63,31 @@ public final class KeyEvent {
    * @param name as clients see it: lower case letters and {@code _}
    */
   public KeyEvent(Kind kind, String name) {
+    this(kind, name, false);
+  }
+
+  private KeyEvent(Kind kind, String name, boolean replaces) {
     this.kind = kind;
     this.name = name;
+    this.replaces = replaces;
+  }
+
+  /** The event of a command that replaces its key as a whole, such as SET. */
+  public static KeyEvent replacing(Kind kind, String name) {
+    return new KeyEvent(kind, name, true);
+  }
+
+  /** The events that say that a value was replaced; none if there was no old value. */
+  public static List<KeyEvent> ofReplacement(@Nullable DataType old, DataType written) {
+    if (old == null) {
+      return List.of();
+    }
+    return old == written ? OVERWRITTEN.alone() : List.of(OVERWRITTEN, TYPE_CHANGED);
+  }
+
+  /** Whether the events {@link #ofReplacement} accompany this one. */
+  public boolean replaces() {
+    return replaces;
   }
 
   public Kind kind() {

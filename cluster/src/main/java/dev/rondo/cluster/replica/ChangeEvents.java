@@ -39,6 +39,10 @@ final class ChangeEvents {
       all.add(all.indexOf(KeyEvent.MISSED) + 1, KeyEvent.NEW);
     } else if (effect instanceof Change.Edit && hasExpiredFields(current, nowMillis)) {
       all.add(0, KeyEvent.FIELDS_EXPIRED);
+    } else if (written != null && !isGone && all.stream().anyMatch(KeyEvent::replaces)) {
+      // RESTORE counts the key as new, and publishes these last
+      int at = all.contains(KeyEvent.NEW) ? all.size() : 0;
+      all.addAll(at, KeyEvent.ofReplacement(current.type(), written.type()));
     }
     if (isGone) {
       // Redis stores an entry with a past expiry and notices that later

@@ -19,9 +19,11 @@ import org.redisson.api.RBlockingQueue;
 import org.redisson.api.RLock;
 import org.redisson.api.RMap;
 import org.redisson.api.RMapCache;
+import org.redisson.api.RMapCacheNative;
 import org.redisson.api.RRateLimiter;
 import org.redisson.api.RateType;
 import org.redisson.api.RedissonClient;
+import org.redisson.api.map.PutArgs;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
@@ -109,6 +111,7 @@ class RedissonTest extends AppTestCase {
     contendersWaitForEachOther(one, other);
     mapsAreShared(one, other);
     entriesOfAMapExpire(one);
+    entriesOfANativeMapExpire(one, other);
     permitsAreGivenOnce(one, other);
     aQueueBlocks(one, other);
   }
@@ -195,6 +198,28 @@ class RedissonTest extends AppTestCase {
     }
     Loss.await("all are put", () -> same.size() == 1_001);
     assertThat(same.keySet("many:*", 100)).hasSize(1_000);
+  }
+
+  /** This map uses the expiry of hash fields, and HSETEX, instead of scripts that sweep. */
+  private static void entriesOfANativeMapExpire(RedissonClient one, RedissonClient other) {
+    RMapCacheNative<String, String> cache = one.getMapCacheNative("native", StringCodec.INSTANCE);
+    RMapCacheNative<String, String> same = other.getMapCacheNative("native", StringCodec.INSTANCE);
+    Duration hour = Duration.ofHours(1);
+    assertThat(cache.put("long", "0", hour)).isNull();
+    assertThat(cache.put("long", "1", hour)).isEqualTo("0");
+    assertThat(cache.fastPut("short", "2", Duration.ofMillis(300))).isTrue();
+    assertThat(same.putIfAbsent("long", "other", hour)).isEqualTo("1");
+    assertThat(same.fastPutIfAbsent("kept", "3", hour)).isTrue();
+    cache.putAll(PutArgs.entries(Map.of("a", "4", "b", "5")).timeToLive(hour));
+    assertThat(same.clearExpire("kept")).isTrue();
+    assertThat(same.expireEntry("b", Duration.ofMillis(300))).isTrue();
+
+    Loss.await("two entries expire", () -> same.size() == 3);
+    Loss.await(
+        "the others stay",
+        () -> same.readAllMap().equals(Map.of("long", "1", "kept", "3", "a", "4")));
+    assertThat(cache.remainTimeToLive("long")).isBetween(1L, hour.toMillis());
+    assertThat(cache.remainTimeToLive("kept")).isEqualTo(-1);
   }
 
   private static void entriesOfAMapExpire(RedissonClient one) {

@@ -151,6 +151,12 @@ final class Arguments {
         "pattern",
         r -> oneOf(r, "*", "k*", "k?", "k[1-2]", "k[^1]", "*:*", "\\k1", "{t}*", "7"),
         List.of("", "[", "k[", "k[1-", "\\", "**", "k[1-\\", "[^", "?", "\u0000*"));
+    type("compared", r -> oneOf(r, "a", "b", "10", ""), List.of("A", "010", "a\u0000"));
+    // those of "a" and of "b"
+    type(
+        "digest",
+        r -> oneOf(r, "e6c632b61e964e1f", "E6C632B61E964E1F", "575a0b1c44d8843f"),
+        List.of("", "e6c632b61e964e1", "zzzzzzzzzzzzzzzz", "0e6c632b61e964e1f"));
     type("payload", DumpPayload::draw, List.of("", "abc", "\u0000", "\u0000\u0001a"));
     type("length", r -> oneOf(r, "0", "1", "3", "100"), ODD_INTEGERS);
   }

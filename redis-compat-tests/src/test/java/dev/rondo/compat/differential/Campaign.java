@@ -30,9 +30,10 @@ final class Campaign {
    * What a campaign found.
    *
    * @param sequences how many were run
+   * @param replies how many pairs of replies were compared
    * @param differences how each kind of difference shows, ready to print
    */
-  record Report(int sequences, Map<String, String> differences) {
+  record Report(int sequences, long replies, Map<String, String> differences) {
 
     /** All differences, with what it takes to see each of them again. */
     @Override
@@ -62,8 +63,8 @@ final class Campaign {
               describe(sequenceSeed, found.get(), small.orElse(null)));
         }
       }
+      return new Report(done, lockstep.compared(), differences);
     }
-    return new Report(done, differences);
   }
 
   private static String describe(long seed, Difference found, @Nullable Difference small) {

@@ -57,7 +57,8 @@ public final class CompatibilityTable {
 
   private void print() {
     Replay replay = new Replay(server);
-    replay.run(Recording.load());
+    replay.run(Recording.load(Recording.OF_REDIS_7));
+    replay.run(Recording.load(Recording.OF_REDIS_8));
     replay.run(scripts());
     print(replay.outcomes());
   }

@@ -2,6 +2,7 @@ package dev.rondo.compat.differential;
 
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.TestReporter;
 
 /**
  * Asks Rondo, one node and then a cluster of them, and a real Redis the same random questions and
- * expects the same answers.
+ * expects the same answers: the installed Redis, and Redis 8 if there is one.
  *
  * <p>System properties: {@code rondo.differential.seed} (default: always the same in the ordinary
  * build, a new one with sequences), {@code rondo.differential.sequences} (default: 500, on a
@@ -34,23 +35,59 @@ class DifferentialTest {
 
   @Test
   void rondoAnswersLikeRedis(TestReporter reporter) {
-    try (RedisUnderTest redis = ServerKind.REDIS.start();
-        RedisUnderTest rondo = ServerKind.RONDO.start()) {
-      Terms terms = Terms.ofOneNode(ReferenceVersion.of(redis));
+    try (RedisUnderTest redis = ServerKind.REDIS.start()) {
+      compareOneNode(redis, reporter);
+    }
+  }
+
+  @Test
+  void rondoAnswersLikeRedis8(TestReporter reporter) {
+    try (RedisUnderTest redis = RedisProcess.startVersion8()) {
+      compareOneNode(redis, reporter);
+    }
+  }
+
+  @Test
+  void aClusterAnswersLikeRedis(SharedServers cluster, TestReporter reporter) {
+    try (RedisUnderTest redis = ServerKind.REDIS.start()) {
+      compareCluster(redis, cluster, reporter);
+    }
+  }
+
+  @Test
+  void aClusterAnswersLikeRedis8(SharedServers cluster, TestReporter reporter) {
+    try (RedisUnderTest redis = RedisProcess.startVersion8()) {
+      compareCluster(redis, cluster, reporter);
+    }
+  }
+
+  private static void compareOneNode(RedisUnderTest redis, TestReporter reporter) {
+    try (RedisUnderTest rondo = ServerKind.RONDO.start()) {
+      Terms terms = Terms.ofOneNode(version(redis, reporter));
       run(new Campaign(terms, redis, rondo, InstantSource.system()), ORDINARY_SEQUENCES, reporter);
     }
   }
 
   /** Each connection of a sequence is to another node. */
-  @Test
-  void aClusterAnswersLikeRedis(SharedServers cluster, TestReporter reporter) {
-    try (RedisUnderTest redis = ServerKind.REDIS.start()) {
-      Terms terms = Terms.ofCluster(ReferenceVersion.of(redis));
-      run(
-          new Campaign(terms, redis, cluster.get(ServerKind.CLUSTER), InstantSource.system()),
-          ORDINARY_SEQUENCES_ON_CLUSTER,
-          reporter);
-    }
+  private static void compareCluster(
+      RedisUnderTest redis, SharedServers cluster, TestReporter reporter) {
+    Terms terms = Terms.ofCluster(version(redis, reporter));
+    run(
+        new Campaign(terms, redis, cluster.get(ServerKind.CLUSTER), InstantSource.system()),
+        ORDINARY_SEQUENCES_ON_CLUSTER,
+        reporter);
+  }
+
+  private static double version(RedisUnderTest redis, TestReporter reporter) {
+    double version = ReferenceVersion.of(redis);
+    publish(reporter, "compared with Redis", version);
+    return version;
+  }
+
+  /** Also prints it, because Maven does not show a reporter's entries. */
+  private static void publish(TestReporter reporter, String name, Object value) {
+    reporter.publishEntry(name, value.toString());
+    System.out.println("DifferentialTest: " + name + " " + value);
   }
 
   private static void run(Campaign campaign, int ordinarySequences, TestReporter reporter) {
@@ -67,6 +104,7 @@ class DifferentialTest {
             wanted == null ? ORDINARY_LIMIT : LONG_LIMIT,
             Integer.getInteger("rondo.differential.kinds", 10));
     reporter.publishEntry("sequences", Integer.toString(report.sequences()));
+    publish(reporter, "replies compared", report.replies());
     if (!report.differences().isEmpty()) {
       fail("seed %d, %s", seed, report);
     }

@@ -99,8 +99,8 @@ final class DumpPayload {
       case 1, 10, 14, 18 -> Optional.of("list");
       case 2, 11, 20 -> Optional.of("set");
       case 3, 5, 12, 17 -> Optional.of("zset");
-      case 4, 13, 16 -> Optional.of("hash");
-      case 15, 19, 21 -> Optional.of("stream");
+      case 4, 13, 16, 22, 23, 24, 25 -> Optional.of("hash");
+      case 15, 19, 21, 26, 27 -> Optional.of("stream");
       default -> Optional.empty();
     };
   }

@@ -60,6 +60,11 @@ record Grammar(List<Row> rows) {
     return new Grammar(rows.stream().filter(row -> !row.oneNodeOnly()).toList());
   }
 
+  /** Those rows that need at least this version of Redis. */
+  Grammar since(double redisVersion) {
+    return new Grammar(rows.stream().filter(row -> row.since() >= redisVersion).toList());
+  }
+
   /** Reads rows from text: one a line; empty lines and those that start with # are left out. */
   static Grammar parse(String text, double redisVersion) {
     List<Row> rows = new ArrayList<>();

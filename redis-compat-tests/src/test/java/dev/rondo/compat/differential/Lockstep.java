@@ -49,6 +49,8 @@ final class Lockstep implements AutoCloseable {
   /** Whether the sequence under way cannot be compared any further. */
   private boolean refused;
 
+  private long compared;
+
   Lockstep(RedisUnderTest reference, RedisUnderTest subject, Normalization normalization) {
     this.normalization = normalization;
     this.reference = new Side(reference);
@@ -129,8 +131,17 @@ final class Lockstep implements AutoCloseable {
     }
   }
 
+  /** How many pairs of replies were compared so far. */
+  long compared() {
+    return compared;
+  }
+
   /** The first difference between the servers, if there is one. */
-  Optional<Difference> run(List<Step> steps) {
+  Optional<Difference> run(List<Step> drawn) {
+    List<Step> steps =
+        drawn.stream()
+            .filter(step -> step.commands().stream().noneMatch(normalization.version()::diverges))
+            .toList();
     Set<String> names =
         steps.stream()
             .flatMap(step -> step.commands().stream())
@@ -167,7 +178,9 @@ final class Lockstep implements AutoCloseable {
     Link link =
         links.computeIfAbsent(
             step.connection(), number -> new Link(reference.server, subject.server));
-    if (link.inMulti && !(step instanceof Step.Call)) {
+    if (link.inMulti
+        && (!(step instanceof Step.Call)
+            || normalization.version().breaksTransaction(step.commands().get(0)))) {
       return Optional.empty();
     }
     Reply expected;
@@ -189,10 +202,11 @@ final class Lockstep implements AutoCloseable {
         actual = lookAgain(step, link.subject);
       }
     }
-    if (isRefused(last, link, actual)) {
+    if (isRefused(last, link, actual) || normalization.version().hasDiverged(expected)) {
       refused = true;
       return Optional.empty();
     }
+    compared++;
     if (isDifferent(last, link, expected, actual)) {
       return Optional.of(new Reply[] {expected, actual});
     }

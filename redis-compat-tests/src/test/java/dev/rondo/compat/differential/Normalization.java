@@ -11,10 +11,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The only place that says which replies may differ from Redis's, and why.
+ * Says which replies may differ from Redis's, and why. {@link VersionDifferences} has the rules
+ * that concern only some versions of Redis.
  *
  * <p>Replies whose bytes are equal never come here. For others, each rule that applies to the
  * command says whether they still mean the same.
@@ -55,6 +57,14 @@ final class Normalization {
               "As above, in milliseconds.",
               names("PTTL", "PEXPIRETIME", "LASTSAVE"),
               within(TOLERANCE_MILLIS)),
+          rule(
+              "As above, for each field.",
+              names("HTTL", "HEXPIRETIME"),
+              each(within(TOLERANCE_MILLIS / 1000))),
+          rule(
+              "As above, in milliseconds.",
+              names("HPTTL", "HPEXPIRETIME"),
+              each(within(TOLERANCE_MILLIS))),
           rule(
               "Redis's clock for idle times ticks coarsely, and small integers share one object.",
               words("OBJECT", "IDLETIME"),
@@ -153,7 +163,7 @@ final class Normalization {
               Normalization::areDumpsOfOneType),
           rule(
               "How long an entry has been pending is counted from each server's own clock.",
-              names("XPENDING"),
+              names("XPENDING").or(Normalization::claims),
               same(Streams::withoutTimes)),
           rule(
               "As above; moreover Redis 7.2 tells one time more of consumers, which exist there from"
@@ -217,10 +227,28 @@ final class Normalization {
 
   private final List<Rule> rules;
   private final boolean ofCluster;
+  private final VersionDifferences version;
 
   private Normalization(List<Rule> rules, boolean ofCluster) {
+    this(rules, ofCluster, new VersionDifferences(7.0));
+  }
+
+  private Normalization(List<Rule> rules, boolean ofCluster, VersionDifferences version) {
     this.rules = rules;
     this.ofCluster = ofCluster;
+    this.version = version;
+  }
+
+  /** These rules, and those for a reference of this version. */
+  Normalization against(double redisVersion) {
+    VersionDifferences other = new VersionDifferences(redisVersion);
+    return new Normalization(
+        Stream.concat(rules.stream(), other.rules().stream()).toList(), ofCluster, other);
+  }
+
+  /** What cannot be compared with the reference's version. */
+  VersionDifferences version() {
+    return version;
   }
 
   /**
@@ -294,6 +322,22 @@ final class Normalization {
         && (words == 1 || (words == 2 && Set.of("INFO", "DOCS", "LIST").contains(command.word(1))));
   }
 
+  private static boolean claims(Command command) {
+    return command.name().equals("XREADGROUP") && command.words().contains("CLAIM");
+  }
+
+  private static BiPredicate<Reply, Reply> each(BiPredicate<Reply, Reply> equivalent) {
+    return (a, b) ->
+        a.type() == '*'
+            && b.type() == '*'
+            && a.children().size() == b.children().size()
+            && IntStream.range(0, a.children().size())
+                .allMatch(
+                    i ->
+                        a.children().get(i).equals(b.children().get(i))
+                            || equivalent.test(a.children().get(i), b.children().get(i)));
+  }
+
   private static boolean keepsOrder(Command command) {
     List<String> words = command.words();
     if (!command.name().startsWith("SORT")) {
@@ -307,21 +351,21 @@ final class Normalization {
     return false;
   }
 
-  private static Rule rule(
+  static Rule rule(
       String reason, Predicate<Command> applies, BiPredicate<Reply, Reply> equivalent) {
     return new Rule(reason, applies, equivalent);
   }
 
-  private static Predicate<Command> names(String... names) {
+  static Predicate<Command> names(String... names) {
     Set<String> all = Set.of(names);
     return command -> all.contains(command.name());
   }
 
-  private static Predicate<Command> words(String... words) {
+  static Predicate<Command> words(String... words) {
     return command -> command.startsWith(words);
   }
 
-  private static BiPredicate<Reply, Reply> same(UnaryOperator<Reply> simplify) {
+  static BiPredicate<Reply, Reply> same(UnaryOperator<Reply> simplify) {
     return (a, b) -> simplify.apply(a).equals(simplify.apply(b));
   }
 
@@ -349,7 +393,11 @@ final class Normalization {
 
   private static boolean isScanPage(Reply reply) {
     return reply.children().size() == 2
-        && reply.children().get(0).string().matches("\\d+")
+        && reply
+            .children()
+            .get(0)
+            .string()
+            .matches("\\d+(\\.0)?") // that of ZSCAN was taken for a score
         && reply.children().get(1).type() == '*';
   }
 
@@ -414,7 +462,7 @@ final class Normalization {
     return reply.isAggregate() && !reply.isNull() ? fromPairs(reply, pairs(reply)) : reply;
   }
 
-  private static Reply withoutPairs(Reply reply, Set<String> keys) {
+  static Reply withoutPairs(Reply reply, Set<String> keys) {
     if (!reply.isAggregate()) {
       return reply;
     }

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Commands about keys, and what a real Redis answered to them, in the file {@value #RESOURCE}.
- * {@code RecordingTest} writes it. Every key begins with {@value #PREFIX}, so a server that has
- * other data can be asked the same.
+ * Commands about keys, and what a real Redis answered to them, in the files {@value #OF_REDIS_7}
+ * and, for the newer commands, {@value #OF_REDIS_8}. {@code RecordingTest} writes it. Every key
+ * begins with {@value #PREFIX}, so a server that has other data can be asked the same.
  *
  * @param groups commands that use the same keys, to be run in order from no keys
  */
@@ -21,7 +21,8 @@ record Recording(List<List<Exchange>> groups) {
   /** Its hash tag puts all keys into one slot, for a node of a Redis Cluster. */
   static final String PREFIX = "{rondo-compat}:";
 
-  private static final String RESOURCE = "replies.recording";
+  static final String OF_REDIS_7 = "replies.recording";
+  static final String OF_REDIS_8 = "replies8.recording";
   private static final String BETWEEN_WORDS = "  ";
   private static final String BETWEEN_COMMANDS = "  ;  ";
 
@@ -62,9 +63,9 @@ record Recording(List<List<Exchange>> groups) {
     return keys;
   }
 
-  static Recording load() {
+  static Recording load(String resource) {
     List<Exchange> all = new ArrayList<>();
-    for (Transcript.Exchange line : Transcript.load(Recording.class, RESOURCE)) {
+    for (Transcript.Exchange line : Transcript.load(Recording.class, resource)) {
       List<Command> commands =
           Arrays.stream(line.request().split(BETWEEN_COMMANDS, -1))
               .map(Recording::command)

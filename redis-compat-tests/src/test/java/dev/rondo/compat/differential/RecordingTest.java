@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.RedisProcess;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
@@ -18,17 +19,17 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * What {@code scripts/compat} asks, against Redis and Rondo. With {@code
- * -Drondo.recording.write=true} the recording is made anew from the differential test's grammar and
- * the installed redis-server.
+ * -Drondo.recording.write=true} the recordings are made anew from the differential test's grammar:
+ * one with the installed redis-server, and one of the newer commands with Redis 8.8.
  */
 class RecordingTest {
-  private static final Path FILE =
-      Path.of("src/test/resources/dev/rondo/compat/differential/replies.recording");
+  private static final Path DIRECTORY = Path.of("src/test/resources/dev/rondo/compat/differential");
   private static final long SEED = 20_261_218L;
   private static final int ROUNDS = 4;
 
   /** Their answers depend on the time of the recording, or on the server's settings. */
-  private static final Set<String> UNREPEATABLE = Set.of("EXPIRETIME", "PEXPIRETIME");
+  private static final Set<String> UNREPEATABLE =
+      Set.of("EXPIRETIME", "PEXPIRETIME", "HEXPIRETIME", "HPEXPIRETIME", "HTTL", "HPTTL");
 
   private static final Set<String> WITHOUT_KEYS = Set.of("MULTI", "EXEC", "PING", "ECHO");
 
@@ -51,18 +52,27 @@ class RecordingTest {
   @Test
   @EnabledIfSystemProperty(named = "rondo.recording.write", matches = "true")
   void write() throws IOException {
+    try (RedisUnderTest redis = ServerKind.REDIS.start()) {
+      write(redis, Grammar.load(7.0), ROUNDS, Recording.OF_REDIS_7);
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "rondo.recording.write", matches = "true")
+  void writeOfRedis8() throws IOException {
+    try (RedisUnderTest redis = RedisProcess.startVersion8()) {
+      write(redis, Grammar.load(8.8).since(7.4), 2 * ROUNDS, Recording.OF_REDIS_8);
+    }
+  }
+
+  private static void write(RedisUnderTest redis, Grammar grammar, int rounds, String file)
+      throws IOException {
     List<Recording.Exchange> exchanges = new ArrayList<>();
-    try (RedisUnderTest redis = ServerKind.REDIS.start();
-        RawClient client = redis.connect()) {
+    try (RawClient client = redis.connect()) {
       double version = ReferenceVersion.of(redis);
+      Terms terms = new Terms(grammar, Normalization.OF_ONE_NODE, false);
       Script script =
-          Script.draw(
-              Terms.ofOneNode(version),
-              SEED,
-              ROUNDS,
-              client,
-              Recording.PREFIX,
-              RecordingTest::isRepeatable);
+          Script.draw(terms, SEED, rounds, client, Recording.PREFIX, RecordingTest::isRepeatable);
       for (Script.Part part : script.parts()) {
         if (part.commands().stream().allMatch(command -> isAboutItsKeys(command, client))) {
           Reply reply = Reply.line("+");
@@ -73,7 +83,7 @@ class RecordingTest {
         }
       }
       Files.writeString(
-          FILE,
+          DIRECTORY.resolve(file),
           "# Commands and what redis-server "
               + version
               + " answered. RecordingTest writes this file and says how.\n"
@@ -99,20 +109,22 @@ class RecordingTest {
 
   @Test
   void redisAnswersAsRecorded() {
-    assertAnswersAreRedis(ServerKind.REDIS);
+    assertAnswersAreRedis(ServerKind.REDIS, Recording.OF_REDIS_7);
   }
 
   @Test
   void rondoAnswersAsRecorded() {
-    assertAnswersAreRedis(ServerKind.RONDO);
+    assertAnswersAreRedis(ServerKind.RONDO, Recording.OF_REDIS_7, Recording.OF_REDIS_8);
   }
 
-  private static void assertAnswersAreRedis(ServerKind kind) {
+  private static void assertAnswersAreRedis(ServerKind kind, String... recordings) {
     try (RedisUnderTest server = kind.start();
         RawClient client = server.connect()) {
       client.call("SET", "k1", "mine");
       Replay replay = new Replay(client);
-      replay.run(Recording.load());
+      for (String recording : recordings) {
+        replay.run(Recording.load(recording));
+      }
       replay.run(CompatibilityTable.scripts());
 
       assertThat(replay.outcomes()).hasSizeGreaterThan(120);

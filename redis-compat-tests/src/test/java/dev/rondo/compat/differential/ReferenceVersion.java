@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** Which features the reference has. */
 final class ReferenceVersion {
 
-  private static final Pattern VERSION = Pattern.compile("redis_version:(\\d+\\.\\d+)");
+  private static final Pattern VERSION = Pattern.compile("redis_version:(\\d+)\\.(\\d+)");
 
   private ReferenceVersion() {}
 
@@ -19,7 +19,9 @@ final class ReferenceVersion {
       if (!matcher.find()) {
         throw new IllegalStateException(server.name() + " doesn't tell its version");
       }
-      return Double.parseDouble(matcher.group(1));
+      // 8.10 must not count as 8.1
+      return Double.parseDouble(
+          matcher.group(1) + "." + Math.min(9, Integer.parseInt(matcher.group(2))));
     }
   }
 }

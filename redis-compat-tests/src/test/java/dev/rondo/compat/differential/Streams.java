@@ -18,6 +18,7 @@ final class Streams {
           "active-time",
           "radix-tree-keys",
           "radix-tree-nodes",
+          "nacked-count",
           "consumers");
 
   private Streams() {}
@@ -43,6 +44,18 @@ final class Streams {
     }
     return reply.withChildren(
         parts.stream().filter(part -> !isIdle(part)).map(Streams::withoutTimes).toList());
+  }
+
+  /** XINFO STREAM without the fields that Redis 8.6 has about idempotent producers. */
+  static Reply withoutProducers(Reply reply) {
+    List<Reply> parts = reply.children();
+    List<Reply> kept = new ArrayList<>();
+    for (int i = 0; i + 1 < parts.size(); i += 2) {
+      if (!parts.get(i).string().matches("(idmp|pids|iids)-.*")) {
+        kept.addAll(parts.subList(i, i + 2));
+      }
+    }
+    return kept.isEmpty() ? reply : reply.withChildren(kept);
   }
 
   private static boolean isNamed(List<Reply> parts) {

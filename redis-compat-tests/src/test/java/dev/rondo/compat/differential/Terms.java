@@ -12,12 +12,16 @@ record Terms(Grammar grammar, Normalization normalization, boolean sharesSlots) 
 
   /** For a subject that is one node. */
   static Terms ofOneNode(double redisVersion) {
-    return new Terms(Grammar.load(redisVersion), Normalization.OF_ONE_NODE, false);
+    return new Terms(
+        Grammar.load(redisVersion), Normalization.OF_ONE_NODE.against(redisVersion), false);
   }
 
   /** For a subject of several nodes, where connections are to different ones. */
   static Terms ofCluster(double redisVersion) {
-    return new Terms(Grammar.load(redisVersion).forCluster(), Normalization.OF_CLUSTER, true);
+    return new Terms(
+        Grammar.load(redisVersion).forCluster(),
+        Normalization.OF_CLUSTER.against(redisVersion),
+        true);
   }
 
   /** The generator of such sequences. */

@@ -72,14 +72,16 @@ final class CommandPage {
     return "| %s | %s | %s | %s |\n"
         .formatted(
             row.name().replace('|', ' ').toUpperCase(Locale.ROOT),
-            redis.containsKey(row.name()) || isOfRedis(row) ? row.since() : "Rondo",
+            since(row),
             supported(row.name()),
             rondo.containsKey(row.name()) ? tests(mentions.of(row.name())) : "");
   }
 
-  /** Whether a command that is missing in Redis's list came with a later version of Redis. */
-  private static boolean isOfRedis(Documented row) {
-    return row.group().equals("hash") && row.since().startsWith("7.4");
+  private String since(Documented row) {
+    if (redis.containsKey(row.name())) {
+      return row.since();
+    }
+    return row.name().equals("delifeq") ? "Valkey 9" : "Rondo";
   }
 
   private String supported(String name) {

@@ -6,6 +6,7 @@ import dev.rondo.cluster.linearizability.Linearizability;
 import dev.rondo.compat.support.Reply;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,6 +114,9 @@ final class RecordedClients extends Workload {
     /** The value that this client set last, which is that of a lock that it holds. */
     private String last = "";
 
+    /** For each key, the value that this client saw last; conditions compare with it. */
+    private final Map<String, String> lastSeen = new HashMap<>();
+
     Client(int number, long seed) {
       this.number = number;
       this.random = new SplittableRandom(seed);
@@ -130,10 +134,11 @@ final class RecordedClients extends Workload {
       String value = Long.toString((number * MAX_COMMANDS + ++commands) * INCREMENTS);
       long millis = 200L + random.nextInt(1_000);
       String expiry = Long.toString(millis);
+      String known = lastSeen.getOrDefault(key, "none");
       Command set = Command.set(value);
       Command setWithExpiry = Command.set(value, millis);
       Request request =
-          switch (random.nextInt(13)) {
+          switch (random.nextInt(17)) {
             case 0 -> Request.of(set, "SET", key, value);
             case 1 -> Request.of(setWithExpiry, "SET", key, value, "PX", expiry);
             case 2 -> Request.of(Command.ifAbsent(set), "SET", key, value, "NX");
@@ -148,10 +153,24 @@ final class RecordedClients extends Workload {
             case 6 -> Request.of(Command.del(), "DEL", key);
             case 7 -> Request.of(Command.expire(millis), "PEXPIRE", key, expiry);
             case 8, 9 -> Request.of(Command.incr(), "INCR", key);
+            case 10, 11 ->
+                Request.of(Command.setIfEqual(known, set), "SET", key, value, "IFEQ", known);
+            case 12 -> Request.of(Command.delIfEqual(known), "DELEX", key, "IFEQ", known);
+            case 13 ->
+                Request.of(Command.setIfNotEqual(known, set), "SET", key, value, "IFNE", known);
             default -> Request.of(Command.get(), "GET", key);
           };
       last = request.words().get(0).equals("SET") ? value : last;
       return request;
+    }
+
+    private void remember(String key, Request request, Reply reply) {
+      String name = request.words().get(0);
+      if (name.matches("GET|INCR") && !reply.isNull() && !reply.isError()) {
+        lastSeen.put(key, reply.string());
+      } else if (name.equals("SET") && reply.equals(Reply.line("+OK"))) {
+        lastSeen.put(key, request.words().get(2));
+      }
     }
 
     private void send(String key, Request request) {
@@ -160,6 +179,7 @@ final class RecordedClients extends Workload {
       long endNanos = System.nanoTime();
       String name = "%d at node %d".formatted(number, connection.node());
       if (outcome instanceof RoamingClient.Answered answered) {
+        remember(key, request, answered.reply());
         record(
             key,
             Call.answered(name, request.command(), startNanos, endNanos, shown(answered.reply())));

@@ -39,9 +39,11 @@ class RollingUpgradeTest {
       createValues(cluster.node(0));
       run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
       for (RondoProcess node : cluster.nodes()) {
+        cluster.nodes().forEach(RollingUpgradeTest::offersNothingNew);
         upgradeUnderLoad(cluster, node);
         cluster.nodes().forEach(this::useValues);
       }
+      cluster.nodes().forEach(RollingUpgradeTest::awaitNewCommands);
       cluster.nodes().forEach(this::awaitOwnCopies);
       overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
     }
@@ -86,6 +88,25 @@ class RollingUpgradeTest {
       client.call("INCR", "{t}a");
       client.call("RPUSH", "{t}b", "x");
       assertThat(client.call("EXEC").children()).containsExactly(number(uses), number(uses));
+    }
+  }
+
+  private static void offersNothingNew(RondoProcess node) {
+    try (RawClient client = node.connect()) {
+      assertThat(client.call("INFO", "server").string()).contains("redis_version:7.2.5");
+      assertThat(client.call("DELEX", "lock").string()).startsWith("ERR unknown command");
+      assertThat(client.call("SET", "lock", "a", "IFNE", "b").string())
+          .isEqualTo("ERR syntax error");
+    }
+  }
+
+  private static void awaitNewCommands(RondoProcess node) {
+    try (RawClient client = node.connect()) {
+      await()
+          .atMost(LIMIT)
+          .until(() -> client.call("INFO", "server").string().contains("redis_version:8.4.0"));
+      assertThat(client.call("SET", "lock", "a", "IFNE", "b").string()).isEqualTo("OK");
+      assertThat(client.call("DELEX", "lock", "IFEQ", "a")).isEqualTo(number(1));
     }
   }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
+import redis.clients.jedis.csc.Cache;
+import redis.clients.jedis.csc.CacheConfig;
+import redis.clients.jedis.csc.CacheFactory;
 import redis.clients.jedis.csc.DefaultCache;
 
 /** A client that keeps what it reads until the server says that it has changed. */
@@ -34,7 +37,12 @@ public interface CachingClient extends AutoCloseable {
 
   /** Jedis's cache. */
   static CachingClient jedis(InetSocketAddress address) {
-    return new OfJedis(address);
+    return new OfJedis(address, CacheFactory.getCache(CacheConfig.builder().maxSize(1000).build()));
+  }
+
+  /** Jedis's cache for a Redis before 7.4, which Jedis refuses otherwise. */
+  static CachingClient jedisOfOldRedis(InetSocketAddress address) {
+    return new OfJedis(address, new OfAnyServer());
   }
 
   /** Lettuce's cache. */
@@ -47,14 +55,14 @@ public interface CachingClient extends AutoCloseable {
     private final InetSocketAddress address;
     private final RedisClient client;
 
-    OfJedis(InetSocketAddress address) {
+    OfJedis(InetSocketAddress address, Cache cache) {
       this.address = address;
       client =
           RedisClient.builder()
               .hostAndPort(address.getHostString(), address.getPort())
               .clientConfig(
                   DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build())
-              .cache(new OfAnyServer())
+              .cache(cache)
               .build();
     }
 

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,36 @@ public final class RedisProcess extends ServerProcess {
     RedisProcess redis = new RedisProcess(executable, List.of(options));
     redis.start();
     return redis;
+  }
+
+  /**
+   * Starts the Redis 8 that the variable {@code REDIS8_SERVER} names, or that {@code
+   * scripts/install-redis} has installed, or that is on the {@code PATH}. Skips the test if there
+   * is none.
+   */
+  public static RedisProcess startVersion8() {
+    Optional<Path> executable =
+        Stream.of(
+                Optional.ofNullable(System.getenv("REDIS8_SERVER")).map(Path::of),
+                Optional.of(Path.of("../.redis8/bin/redis-server").toAbsolutePath()),
+                find("redis-server"))
+            .flatMap(Optional::stream)
+            .filter(Files::isExecutable)
+            .filter(RedisProcess::isVersion8)
+            .findFirst();
+    ServerKind.demand(
+        executable.isPresent(),
+        "redis8.required",
+        "Redis 8 is not installed, see scripts/install-redis");
+    RedisProcess redis = new RedisProcess(executable.orElseThrow(), List.of());
+    redis.start();
+    return redis;
+  }
+
+  private static boolean isVersion8(Path executable) {
+    return Program.run(Duration.ofSeconds(30), "", List.of(executable.toString(), "--version"))
+        .output()
+        .contains(" v=8.");
   }
 
   /** Where a program is on the {@code PATH}, for instance {@code redis-cli}. */

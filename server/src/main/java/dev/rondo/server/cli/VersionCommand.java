@@ -1,7 +1,7 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.server.config.RedisCompatibility;
 import dev.rondo.server.config.Version;
-import dev.rondo.server.metrics.RedisCompatibility;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -25,10 +25,10 @@ public final class Events {
   public static final KeyEvent MOVE_FROM = new KeyEvent(GENERIC, "move_from");
   public static final KeyEvent MOVE_TO = new KeyEvent(GENERIC, "move_to");
   public static final KeyEvent COPY_TO = new KeyEvent(GENERIC, "copy_to");
-  public static final KeyEvent RESTORE = new KeyEvent(GENERIC, "restore");
+  public static final KeyEvent RESTORE = KeyEvent.replacing(GENERIC, "restore");
 
   // Strings.
-  public static final KeyEvent SET = new KeyEvent(STRING, "set");
+  public static final KeyEvent SET = KeyEvent.replacing(STRING, "set");
   public static final KeyEvent APPEND = new KeyEvent(STRING, "append");
   public static final KeyEvent SETRANGE = new KeyEvent(STRING, "setrange");
   public static final KeyEvent SETBIT = new KeyEvent(STRING, "setbit");
@@ -48,15 +48,15 @@ public final class Events {
   public static final KeyEvent LSET = new KeyEvent(LIST, "lset");
   public static final KeyEvent LREM = new KeyEvent(LIST, "lrem");
   public static final KeyEvent LTRIM = new KeyEvent(LIST, "ltrim");
-  public static final KeyEvent SORTSTORE = new KeyEvent(LIST, "sortstore");
+  public static final KeyEvent SORTSTORE = KeyEvent.replacing(LIST, "sortstore");
 
   // Sets.
   public static final KeyEvent SADD = new KeyEvent(KeyEvent.Kind.SET, "sadd");
   public static final KeyEvent SREM = new KeyEvent(KeyEvent.Kind.SET, "srem");
   public static final KeyEvent SPOP = new KeyEvent(KeyEvent.Kind.SET, "spop");
-  public static final KeyEvent SINTERSTORE = new KeyEvent(KeyEvent.Kind.SET, "sinterstore");
-  public static final KeyEvent SUNIONSTORE = new KeyEvent(KeyEvent.Kind.SET, "sunionstore");
-  public static final KeyEvent SDIFFSTORE = new KeyEvent(KeyEvent.Kind.SET, "sdiffstore");
+  public static final KeyEvent SINTERSTORE = KeyEvent.replacing(KeyEvent.Kind.SET, "sinterstore");
+  public static final KeyEvent SUNIONSTORE = KeyEvent.replacing(KeyEvent.Kind.SET, "sunionstore");
+  public static final KeyEvent SDIFFSTORE = KeyEvent.replacing(KeyEvent.Kind.SET, "sdiffstore");
 
   // Hashes.
   public static final KeyEvent HSET = new KeyEvent(HASH, "hset");
@@ -75,12 +75,12 @@ public final class Events {
   public static final KeyEvent ZREMRANGEBYRANK = new KeyEvent(SORTED_SET, "zremrangebyrank");
   public static final KeyEvent ZREMRANGEBYSCORE = new KeyEvent(SORTED_SET, "zremrangebyscore");
   public static final KeyEvent ZREMRANGEBYLEX = new KeyEvent(SORTED_SET, "zremrangebylex");
-  public static final KeyEvent ZRANGESTORE = new KeyEvent(SORTED_SET, "zrangestore");
-  public static final KeyEvent ZUNIONSTORE = new KeyEvent(SORTED_SET, "zunionstore");
-  public static final KeyEvent ZINTERSTORE = new KeyEvent(SORTED_SET, "zinterstore");
-  public static final KeyEvent ZDIFFSTORE = new KeyEvent(SORTED_SET, "zdiffstore");
-  public static final KeyEvent GEOSEARCHSTORE = new KeyEvent(SORTED_SET, "geosearchstore");
-  public static final KeyEvent GEORADIUSSTORE = new KeyEvent(SORTED_SET, "georadiusstore");
+  public static final KeyEvent ZRANGESTORE = KeyEvent.replacing(SORTED_SET, "zrangestore");
+  public static final KeyEvent ZUNIONSTORE = KeyEvent.replacing(SORTED_SET, "zunionstore");
+  public static final KeyEvent ZINTERSTORE = KeyEvent.replacing(SORTED_SET, "zinterstore");
+  public static final KeyEvent ZDIFFSTORE = KeyEvent.replacing(SORTED_SET, "zdiffstore");
+  public static final KeyEvent GEOSEARCHSTORE = KeyEvent.replacing(SORTED_SET, "geosearchstore");
+  public static final KeyEvent GEORADIUSSTORE = KeyEvent.replacing(SORTED_SET, "georadiusstore");
 
   // Streams.
   public static final KeyEvent XADD = new KeyEvent(STREAM, "xadd");

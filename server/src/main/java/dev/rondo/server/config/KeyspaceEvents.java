@@ -25,6 +25,8 @@ public record KeyspaceEvents(Set<EventClass> classes) {
     STREAM('t'),
     MODULE('d'),
     NEW('n'),
+    OVERWRITTEN('o'),
+    TYPE_CHANGED('c'),
     /** Events on channels {@code __keyspace@<db>__:<key>}. */
     KEYSPACE('K'),
     /** Events on channels {@code __keyevent@<db>__:<event>}. */
@@ -48,6 +50,11 @@ public record KeyspaceEvents(Set<EventClass> classes) {
     classes = Set.copyOf(classes);
   }
 
+  /** Whether it has a class that nodes of older releases do not know. */
+  public boolean needsUpgrade() {
+    return classes.contains(EventClass.OVERWRITTEN) || classes.contains(EventClass.TYPE_CHANGED);
+  }
+
   static final ValueType<KeyspaceEvents> TYPE =
       new ValueType<>() {
         @Override
@@ -69,8 +76,8 @@ public record KeyspaceEvents(Set<EventClass> classes) {
           boolean all = value.classes().containsAll(ALL);
           StringBuilder text = new StringBuilder(all ? "A" : "");
           for (EventClass eventClass : EventClass.values()) {
-            // Redis also omits n after A
-            boolean coveredByAll = all && eventClass.compareTo(EventClass.NEW) <= 0;
+            // Redis also omits n, o and c after A
+            boolean coveredByAll = all && eventClass.compareTo(EventClass.TYPE_CHANGED) <= 0;
             if (value.classes().contains(eventClass) && !coveredByAll) {
               text.append(eventClass.letter);
             }
@@ -80,7 +87,7 @@ public record KeyspaceEvents(Set<EventClass> classes) {
 
         @Override
         public String allowed() {
-          return "letters of Ag$lshzxeKEtmdn, or \"\"";
+          return "letters of Ag$lshzxeKEtmdnoc, or \"\"";
         }
       };
 

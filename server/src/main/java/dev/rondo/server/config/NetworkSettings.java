@@ -121,6 +121,14 @@ public final class NetworkSettings {
           1_000_000,
           "Maximum number of keys tracked for client-side caching; 0 for no limit.");
 
+  public static final Setting<String> REPORTED_REDIS_VERSION =
+      changeable(
+          "reported-redis-version",
+          choice(RedisCompatibility.VERSION, RedisCompatibility.FORMER_VERSION),
+          RedisCompatibility.VERSION,
+          "The version of Redis that INFO, HELLO and scripts report; clients choose their commands"
+              + " by it. All commands work with either.");
+
   public static final Setting<String> ACLFILE =
       fixed("aclfile", text(), "", "File of the users; empty for none. Relative to dir.");
 
@@ -182,6 +190,7 @@ public final class NetworkSettings {
           IO_THREADS,
           ENABLE_DEBUG_COMMAND,
           TRACKING_TABLE_MAX_KEYS,
+          REPORTED_REDIS_VERSION,
           ACLFILE,
           USER,
           ACLLOG_MAX_LEN,

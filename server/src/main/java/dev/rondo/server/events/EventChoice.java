@@ -25,6 +25,8 @@ record EventChoice(boolean onKeyChannel, boolean onEventChannel, Set<KeyEvent.Ki
         case EVICTED -> kinds.add(KeyEvent.Kind.EVICTED);
         case EXPIRED -> kinds.add(KeyEvent.Kind.EXPIRED);
         case NEW -> kinds.add(KeyEvent.Kind.NEW);
+        case OVERWRITTEN -> kinds.add(KeyEvent.Kind.OVERWRITTEN);
+        case TYPE_CHANGED -> kinds.add(KeyEvent.Kind.TYPE_CHANGED);
         case KEY_MISS -> kinds.add(KeyEvent.Kind.MISS);
         case MODULE, KEYSPACE, KEYEVENT -> {
           // there are no modules; the others are not event classes

@@ -6,6 +6,7 @@ import dev.rondo.server.lua.LuaData.Table;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -60,6 +61,7 @@ public final class LuaState implements AutoCloseable {
   private final int run;
   private final int loadLibrary;
   private final int callFunction;
+  private final String version;
   private final Set<String> libraries = new HashSet<>();
   private @Nullable ScriptHost host;
   private LuaOutcome.@Nullable Failed stopped;
@@ -69,6 +71,7 @@ public final class LuaState implements AutoCloseable {
    * @param version what {@code redis.REDIS_VERSION} is, such as 7.2.0
    */
   public LuaState(String version) {
+    this.version = version;
     lua = LuaLibrary.newState();
     natives = lua.getLuaNatives();
     thread = lua.getPointer();
@@ -106,6 +109,11 @@ public final class LuaState implements AutoCloseable {
 
   private LuaStack stack() {
     return new LuaStack(lua, strings, known);
+  }
+
+  /** The version of Redis that scripts see. */
+  public String version() {
+    return version;
   }
 
   /** Whether no script may run in it any more. */
@@ -288,10 +296,16 @@ public final class LuaState implements AutoCloseable {
     function("random", 0, arguments -> List.of(LuaData.of(random.next())));
     function("randomseed", 0, this::seed);
     function("tick", 0, this::tick);
+    function("clock", 0, arguments -> List.of(LuaData.of(processorSeconds())));
     library("bit", 0, BitLibrary.functions());
     library("cjson", MAX_DEPTH, cjson.functions());
     library("cmsgpack", MAX_DEPTH, CmsgpackLibrary.functions());
     library("struct", 0, StructLibrary.functions());
+  }
+
+  /** For {@code os.clock}: only this thread counts, because other scripts run at the same time. */
+  private static double processorSeconds() {
+    return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9;
   }
 
   private static double versionNumber(String version) {

@@ -69,7 +69,11 @@ final class InfoActivitySections {
     addTraffic(section, figures.server());
     addKeys(section, figures);
     addTracking(section, figures);
-    return section;
+    ServerFigures server = figures.server();
+    return section
+        .add("evicted_scripts", server.evictedScripts())
+        .add("client_query_buffer_limit_disconnections", server.queryLimitDisconnections())
+        .add("client_output_buffer_limit_disconnections", server.outputLimitDisconnections());
   }
 
   private static void addTraffic(InfoSection section, ServerFigures server) {

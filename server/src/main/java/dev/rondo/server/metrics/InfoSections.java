@@ -20,7 +20,7 @@ final class InfoSections {
     int hz = figures.limits().hz();
     InfoSection section = new InfoSection("Server");
     section
-        .addText("redis_version", RedisCompatibility.VERSION)
+        .addText("redis_version", figures.limits().redisVersion())
         .addText("redis_git_sha1", "00000000")
         .add("redis_git_dirty", 0)
         .add("redis_build_id", 0)
@@ -105,7 +105,10 @@ final class InfoSections {
         .add("tracking_clients", figures.clients().tracking())
         .add("clients_in_timeout_table", 0)
         .add("total_blocking_keys", figures.clients().blockingKeys())
-        .add("total_blocking_keys_on_nokey", 0);
+        .add("total_blocking_keys_on_nokey", 0)
+        .add("pubsub_clients", figures.clients().subscribers())
+        .add("watching_clients", figures.clients().watching())
+        .add("total_watched_keys", figures.clients().watchedKeys());
   }
 
   static InfoSection memory(NodeFigures figures) {
@@ -124,7 +127,10 @@ final class InfoSections {
         .addText("mem_allocator", "java")
         .add("active_defrag_running", 0)
         .add("lazyfree_pending_objects", 0)
-        .add("lazyfreed_objects", 0);
+        .add("lazyfreed_objects", 0)
+        .add("allocator_muzzy", 0)
+        .add("mem_overhead_db_hashtable_rehashing", 0)
+        .add("mem_replica_full_sync_buffer", 0);
   }
 
   private static void addUse(InfoSection section, NodeFigures figures) {

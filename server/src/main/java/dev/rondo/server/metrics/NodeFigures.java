@@ -92,6 +92,9 @@ public record NodeFigures(
    * @param trackedKeys keys that those clients have read
    * @param trackedItems tracked (key, client) pairs
    * @param trackedPrefixes prefixes of keys that clients track
+   * @param subscribers clients with a subscription
+   * @param watching clients that watch a key
+   * @param watchedKeys different keys that they watch
    */
   public record Clients(
       long connected,
@@ -103,10 +106,13 @@ public record NodeFigures(
       long pubsubShardChannels,
       long trackedKeys,
       long trackedItems,
-      long trackedPrefixes) {}
+      long trackedPrefixes,
+      long subscribers,
+      long watching,
+      long watchedKeys) {}
 
   /** Settings that INFO repeats; names as in the config. */
-  public record Limits(int maxclients, int hz) {}
+  public record Limits(int maxclients, int hz, String redisVersion) {}
 
   /**
    * What is stored, and its limit.

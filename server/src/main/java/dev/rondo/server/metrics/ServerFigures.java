@@ -18,6 +18,9 @@ package dev.rondo.server.metrics;
  * @param inputBytesPerSecond average of the last 1.6 seconds
  * @param outputBytesPerSecond average of the last 1.6 seconds
  * @param peakMemoryBytes the most memory that a sample found in use since start
+ * @param evictedScripts scripts of EVAL that were dropped from the cache
+ * @param queryLimitDisconnections clients that exceeded client-query-buffer-limit
+ * @param outputLimitDisconnections clients that exceeded client-output-buffer-limit
  */
 public record ServerFigures(
     long connectionsReceived,
@@ -34,4 +37,7 @@ public record ServerFigures(
     double commandsPerSecond,
     double inputBytesPerSecond,
     double outputBytesPerSecond,
-    long peakMemoryBytes) {}
+    long peakMemoryBytes,
+    long evictedScripts,
+    long queryLimitDisconnections,
+    long outputLimitDisconnections) {}

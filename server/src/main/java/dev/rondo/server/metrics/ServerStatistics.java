@@ -51,6 +51,9 @@ public final class ServerStatistics {
   private final Counter hits = new Counter();
   private final Counter misses = new Counter();
   private final Counter evicted = new Counter();
+  private final Counter evictedScripts = new Counter();
+  private final Counter overQueryLimit = new Counter();
+  private final Counter overOutputLimit = new Counter();
   private final LongAccumulator peakMemory = new LongAccumulator(Math::max, 0);
   private final RateSampler commandRate;
   private final RateSampler inputRate;
@@ -106,6 +109,21 @@ public final class ServerStatistics {
     evicted.increment();
   }
 
+  /** A script of EVAL was dropped from the cache. */
+  public void scriptEvicted() {
+    evictedScripts.increment();
+  }
+
+  /** A client was disconnected for a request that was too long. */
+  public void queryLimitExceeded() {
+    overQueryLimit.increment();
+  }
+
+  /** A client was disconnected because too many messages waited for it. */
+  public void outputLimitExceeded() {
+    overOutputLimit.increment();
+  }
+
   /** Takes a sample for the peak of memory, see {@link NodeFigures#usedMemoryBytes}. */
   public void sampleMemory(long usedBytes) {
     peakMemory.accumulate(usedBytes);
@@ -136,7 +154,10 @@ public final class ServerStatistics {
         commandRate.perSecond(),
         inputRate.perSecond(),
         outputRate.perSecond(),
-        peakMemory.get());
+        peakMemory.get(),
+        evictedScripts.sinceReset(),
+        overQueryLimit.sinceReset(),
+        overOutputLimit.sinceReset());
   }
 
   /** Counts from zero again, as CONFIG RESETSTAT does; the peak of memory stays. */
@@ -153,7 +174,10 @@ public final class ServerStatistics {
           writes,
           hits,
           misses,
-          evicted
+          evicted,
+          evictedScripts,
+          overQueryLimit,
+          overOutputLimit
         }) {
       counter.reset();
     }

@@ -275,10 +275,12 @@ final class Connection extends ChannelInboundHandlerAdapter
           LOG.warn(
               "client {} is disconnected: node-memory has no room for its request",
               remoteAddress());
-      case REQUEST_TOO_LARGE ->
-          LOG.warn(
-              "client {} is disconnected: its request exceeds client-query-buffer-limit",
-              remoteAddress());
+      case REQUEST_TOO_LARGE -> {
+        context.traffic().queryLimitExceeded();
+        LOG.warn(
+            "client {} is disconnected: its request exceeds client-query-buffer-limit",
+            remoteAddress());
+      }
     }
     replies.give(out -> out.error(e), session.replyMode() != ReplyMode.ON);
     closeAfterReplies();
@@ -529,6 +531,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     push.run();
     enterGate();
     if (context.pushLimit(session).isExceededBy(outputBufferBytes())) {
+      context.traffic().outputLimitExceeded();
       LOG.warn(
           "client {} reads too slowly for client-output-buffer-limit and is disconnected",
           remoteAddress());

@@ -10,4 +10,10 @@ public interface Traffic {
 
   /** A client was rejected. */
   void rejected();
+
+  /** A client is disconnected because of {@code client-query-buffer-limit}. */
+  void queryLimitExceeded();
+
+  /** A client is disconnected because of {@code client-output-buffer-limit}. */
+  void outputLimitExceeded();
 }

@@ -13,7 +13,11 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.tracking.TrackedKeys;
+import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * What a node knows about its clients.
@@ -78,6 +82,15 @@ record Clients(
 
   /** The current numbers of clients, for INFO and metrics. */
   NodeFigures.Clients figures() {
+    long subscribers = 0;
+    long watching = 0;
+    Set<Key> watched = new HashSet<>();
+    for (Session session : sessions.all()) {
+      List<Key> keys = session.watched().keys();
+      watched.addAll(keys);
+      watching += keys.isEmpty() ? 0 : 1;
+      subscribers += session.subscriptions().any() ? 1 : 0;
+    }
     return new NodeFigures.Clients(
         sessions.count(),
         pause.waitingCount() + blocked.count(),
@@ -88,6 +101,9 @@ record Clients(
         subscriptions.count(SubscriptionKind.SHARD_CHANNEL),
         tracked.keys(),
         tracked.items(),
-        tracked.prefixes());
+        tracked.prefixes(),
+        subscribers,
+        watching,
+        watched.size());
   }
 }

@@ -7,6 +7,7 @@ import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.netty.Admission;
 import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
@@ -54,6 +55,9 @@ import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +84,7 @@ final class ClusterMember implements OtherNodes {
   private final ThreadScheduler scheduler;
   private final Node node;
   private final Keyspace keyspace;
+  private final Upgrade upgrade;
   private final ClusterWideSettings settings;
   private final CatalogExchange libraries;
   private final SharedUsers sharedUsers;
@@ -105,6 +110,9 @@ final class ClusterMember implements OtherNodes {
     this.bus = base.resources().add(openBus(self, addresses), ClusterBus::close);
     this.scheduler =
         base.resources().add(new ThreadScheduler("rondo-cluster"), ThreadScheduler::close);
+    this.upgrade =
+        new Upgrade(
+            WholeFile.upgraded(base.directory()), WholeFile.ring(base.directory()).load() == null);
     this.node = base.resources().add(createNode(self, addresses), Node::stop);
 
     Replica replica = base.replica();
@@ -113,7 +121,7 @@ final class ClusterMember implements OtherNodes {
     this.keyspace =
         new ClusterKeyspace(
             state, forwarder, scheduler, System::nanoTime, node.keyspace(), replica, routing);
-    this.settings = new ClusterWideSettings(config, node, replica, scheduler);
+    this.settings = new ClusterWideSettings(config, node, replica, scheduler, upgrade);
     this.libraries =
         CatalogExchange.ofLibraries(
             state, forwarder, scheduler, base.background(), base.data().libraries());
@@ -225,7 +233,8 @@ final class ClusterMember implements OtherNodes {
         this::report,
         () -> service().reads(),
         new NodeRingChanges(node),
-        new RepairControl(node.repair()::status, node.repair()::begin));
+        new RepairControl(node.repair()::status, node.repair()::begin),
+        base.replica());
   }
 
   @Override
@@ -244,6 +253,16 @@ final class ClusterMember implements OtherNodes {
   @Override
   public int liveReplicas(int slot) {
     return (int) node.state().replicas(slot).stream().filter(node.state()::isLive).count();
+  }
+
+  @Override
+  public boolean haveRedis8() {
+    return upgrade.isComplete();
+  }
+
+  @Override
+  public boolean acceptRedis8() {
+    return upgrade.isKnownToAll();
   }
 
   @Override
@@ -381,6 +400,18 @@ final class ClusterMember implements OtherNodes {
     settings.tick();
     remoteTracking.tick();
     Objects.requireNonNull(forwards).tick();
+    followUpgrade();
+  }
+
+  private void followUpgrade() {
+    Map<NodeId, Integer> levels = new HashMap<>();
+    for (Member member : node.members().members()) {
+      levels.put(member.id(), member.hasLeft() ? Member.MESSAGE_LEVEL : member.messageLevel());
+    }
+    Ring ring = node.ring();
+    upgrade.tick(
+        Collections.min(levels.values()),
+        ring != null && ring.nodes().stream().allMatch(each -> levels.containsKey(each.id())));
   }
 
   private void runForwarded(

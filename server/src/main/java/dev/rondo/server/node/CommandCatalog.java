@@ -50,7 +50,6 @@ import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.metrics.InfoReport;
 import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.metrics.RedisCompatibility;
 import dev.rondo.server.net.CommandSender;
 import dev.rondo.server.script.ScriptCache;
 import dev.rondo.server.script.ScriptThreads;
@@ -90,7 +89,7 @@ final class CommandCatalog {
   }
 
   CommandTable table() {
-    return new CommandTable(rows(), config.get(NetworkSettings.RENAME_COMMAND));
+    return new CommandTable(rows(), config.get(NetworkSettings.RENAME_COMMAND), others::haveRedis8);
   }
 
   private List<CommandSpec> rows() {
@@ -131,7 +130,7 @@ final class CommandCatalog {
   private Stream<List<CommandSpec>> clientCommands() {
     return Stream.of(
         new ConnectionCommands(
-                RedisCompatibility.VERSION,
+                parts::redisVersion,
                 ClusterSettings.isCluster(config),
                 databases(),
                 clients.users().users(),
@@ -158,7 +157,7 @@ final class CommandCatalog {
     ScriptThreads scriptThreads =
         new ScriptThreads(
             base.memory().scriptThreads(),
-            RedisCompatibility.VERSION,
+            parts::redisVersion,
             System::nanoTime,
             () -> config.get(MonitoringSettings.BUSY_REPLY_THRESHOLD));
     base.resources().add(scriptThreads, ScriptThreads::close);
@@ -169,7 +168,7 @@ final class CommandCatalog {
             base.replica(),
             base.memory().interpreterBytes(),
             clients.waiting()::hold),
-        new ScriptCache(),
+        new ScriptCache(parts.metrics().server()::scriptEvicted),
         base.data().libraries(),
         others.libraries(),
         clients.subscriptions(),
@@ -209,7 +208,7 @@ final class CommandCatalog {
                 () -> store.statistics().diskBytes(),
                 background)
             .rows(),
-        new LolwutCommand(RedisCompatibility.VERSION, new SecureRandom()).rows(),
+        new LolwutCommand(parts::redisVersion, new SecureRandom()).rows(),
         new MemoryCommands(figures, System::gc, background).rows(),
         new MonitorCommand(clients.monitors()).rows(),
         new PersistenceCommands(parts.snapshots().checkpoints()).rows(),

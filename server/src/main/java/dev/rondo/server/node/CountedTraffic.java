@@ -24,4 +24,14 @@ record CountedTraffic(ServerStatistics statistics) implements Traffic {
   public void rejected() {
     statistics.rejected();
   }
+
+  @Override
+  public void queryLimitExceeded() {
+    statistics.queryLimitExceeded();
+  }
+
+  @Override
+  public void outputLimitExceeded() {
+    statistics.outputLimitExceeded();
+  }
 }

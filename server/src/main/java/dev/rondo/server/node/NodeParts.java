@@ -8,6 +8,8 @@ import dev.rondo.server.command.MinReplicas;
 import dev.rondo.server.command.connection.ClientLine;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.RedisCompatibility;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.events.KeyspaceNotifications;
 import dev.rondo.server.load.BigKeys;
@@ -67,6 +69,13 @@ record NodeParts(
     bigKeys.removed(key);
     clients.tracked().changed(key, 0);
     others.expired(key);
+  }
+
+  /** The version of Redis that clients see now. */
+  String redisVersion() {
+    return others.acceptRedis8()
+        ? base.config().get(NetworkSettings.REPORTED_REDIS_VERSION)
+        : RedisCompatibility.FORMER_VERSION;
   }
 
   /** Creates the dispatcher for the commands of this node's clients. */

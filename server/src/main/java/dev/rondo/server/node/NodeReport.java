@@ -67,7 +67,7 @@ final class NodeReport {
             store.actor()),
         ChronoUnit.MICROS.between(Instant.EPOCH, parts.base().clock().instant()),
         parts.clients().figures(),
-        new NodeFigures.Limits(config.get(NetworkSettings.MAXCLIENTS), HZ),
+        new NodeFigures.Limits(config.get(NetworkSettings.MAXCLIENTS), HZ, parts.redisVersion()),
         parts.dataLimits().figures(),
         process.figures(),
         server.figures(),

@@ -76,6 +76,16 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
+  public boolean haveRedis8() {
+    return true;
+  }
+
+  @Override
+  public boolean acceptRedis8() {
+    return true;
+  }
+
+  @Override
   public Broadcast broadcast() {
     return Broadcast.NONE;
   }

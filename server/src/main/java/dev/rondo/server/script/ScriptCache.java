@@ -21,6 +21,14 @@ public final class ScriptCache {
   private final Map<String, Script> loaded = new LinkedHashMap<>();
   private long evaluatedBytes;
   private long loadedBytes;
+  private final Runnable whenEvicted;
+
+  /**
+   * @param whenEvicted counts the scripts that are dropped
+   */
+  public ScriptCache(Runnable whenEvicted) {
+    this.whenEvicted = whenEvicted;
+  }
 
   /** The script with a SHA-1, in any case; null when it is not known. */
   public synchronized @Nullable Script find(String sha) {
@@ -40,6 +48,7 @@ public final class ScriptCache {
     while (evaluated.size() > MAX_EVALUATED || evaluatedBytes > MAX_EVALUATED_BYTES) {
       evaluatedBytes -= oldest.next().body().length;
       oldest.remove();
+      whenEvicted.run();
     }
   }
 

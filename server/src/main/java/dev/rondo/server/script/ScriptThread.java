@@ -2,6 +2,7 @@ package dev.rondo.server.script;
 
 import dev.rondo.server.lua.LuaState;
 import dev.rondo.server.script.ScriptQueue.Task;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,13 +18,13 @@ public final class ScriptThread {
   private static final long STACK_BYTES = 32L << 20;
 
   private final String name;
-  private final String luaVersion;
+  private final Supplier<String> luaVersion;
   private @Nullable LuaState lua;
   private volatile @Nullable Execution execution;
   private volatile @Nullable Thread thread;
   private volatile long usedBytes;
 
-  ScriptThread(String name, String luaVersion) {
+  ScriptThread(String name, Supplier<String> luaVersion) {
     this.name = name;
     this.luaVersion = luaVersion;
   }
@@ -42,6 +43,7 @@ public final class ScriptThread {
     for (Task task = scriptThreads.take(this); task != null; task = scriptThreads.take(this)) {
       execution = task.execution();
       try {
+        dropIfOutdated();
         task.run();
       } catch (RuntimeException | Error e) {
         LOG.error("a script thread failed", e);
@@ -53,6 +55,17 @@ public final class ScriptThread {
     LuaState last = lua;
     if (last != null) {
       last.close();
+    }
+  }
+
+  /**
+   * The reported version is a constant of the interpreter, so another one needs a new interpreter.
+   */
+  private void dropIfOutdated() {
+    LuaState state = lua;
+    if (state != null && !state.version().equals(luaVersion.get())) {
+      lua = null;
+      state.close();
     }
   }
 
@@ -69,7 +82,7 @@ public final class ScriptThread {
       state = null;
     }
     if (state == null) {
-      state = new LuaState(luaVersion);
+      state = new LuaState(luaVersion.get());
       lua = state;
     }
     return state;

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ public final class ScriptThreads implements AutoCloseable {
   private static final long MAX_IDLE_MILLIS = 10_000;
 
   private final int usualCount;
-  private final String luaVersion;
+  private final Supplier<String> luaVersion;
   private final LongSupplier nanoClock;
   private final LongSupplier busyMillis;
   private final List<ScriptThread> scriptThreads = new CopyOnWriteArrayList<>();
@@ -52,7 +53,7 @@ public final class ScriptThreads implements AutoCloseable {
    * @param busyMillis how long a script may run before waiting ones get BUSY; 0 for no limit
    */
   public ScriptThreads(
-      int count, String luaVersion, LongSupplier nanoClock, LongSupplier busyMillis) {
+      int count, Supplier<String> luaVersion, LongSupplier nanoClock, LongSupplier busyMillis) {
     this.usualCount = count;
     this.luaVersion = luaVersion;
     this.nanoClock = nanoClock;

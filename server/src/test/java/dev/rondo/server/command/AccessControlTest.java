@@ -39,7 +39,7 @@ final class AccessControlTest {
                     clients.clock)
                 .rows(),
             new ConnectionCommands(
-                    "7.2.5",
+                    () -> "7.2.5",
                     false,
                     16,
                     clients.users,

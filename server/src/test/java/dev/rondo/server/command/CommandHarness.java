@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,7 @@ public final class CommandHarness implements AutoCloseable {
   private final Keyspace keyspace;
   private final Dispatcher dispatcher;
   private final Session session;
+  private volatile boolean isUpgraded = true;
 
   private CommandHarness(Store store, SettableClock clock, List<CommandSpec> rows) {
     this.clock = clock;
@@ -72,7 +74,7 @@ public final class CommandHarness implements AutoCloseable {
     this.keyspace = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     this.dispatcher =
         new Dispatcher(
-            new CommandTable(rows),
+            new CommandTable(rows, Map.of(), () -> isUpgraded),
             keyspace,
             CommandObserver.NONE,
             new Monitors(clock),
@@ -120,6 +122,11 @@ public final class CommandHarness implements AutoCloseable {
 
   public Dispatcher dispatcher() {
     return dispatcher;
+  }
+
+  /** Sets whether all nodes have the commands of Redis 8. */
+  public void upgraded(boolean all) {
+    isUpgraded = all;
   }
 
   /** The clock of the node; it can be moved. */

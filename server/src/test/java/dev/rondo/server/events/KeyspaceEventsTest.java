@@ -40,10 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which events each command means, against a recording of Redis 7.0.15. */
+/** Which events each command means, against recordings of Redis 7.0.15 and 8.8.0. */
 final class KeyspaceEventsTest {
   private final List<String> heard = new ArrayList<>();
   private CommandHarness harness;
+
+  /** Whether the events of Redis 8 about replaced keys are recorded. */
+  private boolean hearsReplacements;
 
   @BeforeEach
   void open(@TempDir Path directory) {
@@ -58,6 +61,12 @@ final class KeyspaceEventsTest {
 
           @Override
           public void happened(Key key, KeyEvent event) {
+            boolean ofReplacement =
+                event.kind() == KeyEvent.Kind.OVERWRITTEN
+                    || event.kind() == KeyEvent.Kind.TYPE_CHANGED;
+            if (ofReplacement && !hearsReplacements) {
+              return;
+            }
             int database = key.database();
             heard.add(
                 event + " " + Bytes.text(key.bytes()) + (database == 0 ? "" : " " + database));
@@ -99,7 +108,29 @@ final class KeyspaceEventsTest {
   /** The scenes of the recording follow each other on the same keys. */
   @TestFactory
   Stream<DynamicTest> tellsWhatRedisTells() throws IOException {
-    return recording().stream()
+    return scenes("events.recording");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> tellsWhatRedis8Tells() throws IOException {
+    hearsReplacements = true;
+    return scenes("events8.recording");
+  }
+
+  @Test
+  void restoreTellsOfTheReplacementLast() {
+    hearsReplacements = true;
+    harness.run("SET", "k", "v");
+    String dump = harness.run("DUMP", "k");
+    harness.run("SADD", "s", "a");
+    heard.clear();
+    harness.run(
+        "RESTORE", "s", "0", dump.substring(dump.indexOf('\n') + 1, dump.length() - 2), "REPLACE");
+    assertThat(heard).containsExactly("new s", "restore s", "overwritten s", "type_changed s");
+  }
+
+  private Stream<DynamicTest> scenes(String resource) throws IOException {
+    return recording(resource).stream()
         .map(
             scene ->
                 dynamicTest(
@@ -107,9 +138,9 @@ final class KeyspaceEventsTest {
                     () -> assertThat(replay(scene)).containsExactlyElementsOf(scene)));
   }
 
-  private static List<List<String>> recording() throws IOException {
+  private static List<List<String>> recording(String resource) throws IOException {
     List<List<String>> scenes = new ArrayList<>();
-    try (InputStream in = KeyspaceEventsTest.class.getResourceAsStream("events.recording")) {
+    try (InputStream in = KeyspaceEventsTest.class.getResourceAsStream(resource)) {
       assertThat(in).isNotNull();
       String text = new String(in.readAllBytes(), StandardCharsets.US_ASCII);
       for (String line : text.lines().toList()) {

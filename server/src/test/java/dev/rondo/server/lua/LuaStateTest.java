@@ -142,7 +142,6 @@ class LuaStateTest {
 
   @ParameterizedTest
   @CsvSource({
-    "os",
     "io",
     "debug",
     "require",
@@ -164,6 +163,15 @@ class LuaStateTest {
                 .formatted(name));
     assertThat(value("return rawget(_G, '%s')".formatted(name))).isEqualTo(LuaData.NIL);
     assertThat(error("return loadstring('return %s')()".formatted(name))).contains(name);
+  }
+
+  @Test
+  void osHasNothingButItsClock() {
+    assertThat(
+            value(
+                "local names = '' for name in pairs(os) do names = names .. name end return names == 'clock'"))
+        .isEqualTo(LuaData.of(true));
+    assertThat(error("os.clock = nil")).contains("readonly table");
   }
 
   @Test

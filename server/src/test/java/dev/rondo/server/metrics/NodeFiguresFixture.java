@@ -37,13 +37,14 @@ final class NodeFiguresFixture {
     return new NodeFigures(
         node(),
         1_700_000_090_123_456L,
-        new Clients(11, 12, 0, 13, 14, 15, 0, 0, 0, 0),
-        new Limits(10_000, 10),
+        new Clients(11, 12, 0, 13, 14, 15, 0, 0, 0, 0, 16, 17, 18),
+        new Limits(10_000, 10, "7.2.5"),
         new StoredData(90 * MB, 100 * MB, "allkeys-lru", true, 301, 302),
         new ProcessFigures(
             100 * MB, 200 * MB, 400 * MB, 50 * MB, 60 * MB, 600 * MB, 24_000 * MB, 1.25, 0.5),
         new ServerFigures(
-            101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 303, 111.6, 2_048, 3_072, 500 * MB),
+            101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 303, 111.6, 2_048, 3_072, 500 * MB,
+            304, 305, 306),
         store(),
         new NodeFigures.Saves(true, 1_700_000_089_000L, false, 3_456, 1_700_000_088_000L, 7),
         commands.figures(),

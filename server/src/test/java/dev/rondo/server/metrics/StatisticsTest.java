@@ -116,7 +116,8 @@ class StatisticsTest {
 
     assertThat(statistics.figures())
         .isEqualTo(
-            new ServerFigures(1, 1, 1, 1, 160, 1_600, 2, 1, 1, 2, 1, 10.0 / 16, 100, 1_000, 77));
+            new ServerFigures(
+                1, 1, 1, 1, 160, 1_600, 2, 1, 1, 2, 1, 10.0 / 16, 100, 1_000, 77, 0, 0, 0));
   }
 
   @Test

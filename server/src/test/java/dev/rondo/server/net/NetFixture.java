@@ -403,5 +403,11 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public void rejected() {}
+
+    @Override
+    public void queryLimitExceeded() {}
+
+    @Override
+    public void outputLimitExceeded() {}
   }
 }

@@ -302,7 +302,7 @@ final class FrontEnds implements AutoCloseable {
               .rows());
       rows.addAll(
           new ConnectionCommands(
-                  "7.2.0",
+                  () -> "7.2.0",
                   true,
                   DATABASES,
                   new Users(() -> "", () -> false),

@@ -186,7 +186,8 @@ class JoinedChangesTest {
   @ParameterizedTest
   @EnumSource(Deletions.class)
   void leaveWhatSingleChangesLeave(Deletions deletions) throws Exception {
-    ScriptThreads scriptThreads = new ScriptThreads(2, "7.2.5", System::nanoTime, () -> 60_000L);
+    ScriptThreads scriptThreads =
+        new ScriptThreads(2, () -> "7.2.5", System::nanoTime, () -> 60_000L);
     try (Node one = new Node(directory.resolve("one"), deletions);
         Node other = new Node(directory.resolve("other"), deletions)) {
       ScriptTransactions scripts =

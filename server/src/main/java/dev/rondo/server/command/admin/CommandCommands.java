@@ -142,7 +142,8 @@ public final class CommandCommands {
     CommandTable table = call.dispatcher().table();
     List<@Nullable CommandSpec> found = new ArrayList<>();
     for (int i = FIRST_NAME; i < call.argumentCount(); i++) {
-      found.add(table.findFullName(call.text(i)));
+      CommandSpec spec = table.findFullName(call.text(i));
+      found.add(spec != null && table.offers(spec) ? spec : null);
     }
     return found;
   }

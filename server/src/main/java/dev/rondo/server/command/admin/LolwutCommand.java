@@ -8,6 +8,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.text.Numbers;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** LOLWUT: draws a ring of slots and which of three nodes owns which arc. */
@@ -21,14 +22,14 @@ public final class LolwutCommand {
   private static final String NODES = "abc";
   private static final int TOKENS = 24;
 
-  private final String redisVersion;
+  private final Supplier<String> redisVersion;
   private final RandomGenerator random;
 
   /**
    * @param redisVersion the version of Redis that the last line names, as clients expect
    * @param random chooses the owners; used on any thread
    */
-  public LolwutCommand(String redisVersion, RandomGenerator random) {
+  public LolwutCommand(Supplier<String> redisVersion, RandomGenerator random) {
     this.redisVersion = redisVersion;
     this.random = random;
   }
@@ -47,7 +48,7 @@ public final class LolwutCommand {
       // There is one drawing only, but an invalid version is an error.
       long unused = Numbers.parseLong(call.argument(2));
     }
-    String text = drawing() + "\nRedis ver. " + redisVersion + "\n";
+    String text = drawing() + "\nRedis ver. " + redisVersion.get() + "\n";
     call.reply(out -> out.verbatim("txt", text));
   }
 

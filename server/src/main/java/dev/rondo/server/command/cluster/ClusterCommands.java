@@ -70,6 +70,8 @@ public final class ClusterCommands {
           "    Show the replicas of the slots that a node coordinates.",
           "SHARDS",
           "    Show the sets of slots that the same nodes serve, with those nodes.",
+          "SLOT-STATS (SLOTSRANGE <first> <last> | ORDERBY key-count [LIMIT <n>] [ASC|DESC])",
+          "    Count the keys of the slots that this node is the master of.",
           "SLOTS",
           "    Show for each range of slots its master and its replicas.",
           "WEIGH <node-id> <weight>",
@@ -152,6 +154,15 @@ public final class ClusterCommands {
       varying("shards", 2, topology(TopologyReplies::shards), "Shows slots with their nodes.")
           .complexity(OF_NODES)
           .since("7.0.0"),
+      varying(
+              "slot-stats",
+              -4,
+              call -> SlotStats.run(call, now(), cluster().local()),
+              "Counts the keys of this node's slots.")
+          .flags(LOADING)
+          .tips("nondeterministic_output", "request_policy:all_shards")
+          .complexity("O(N) with N keys in the slots")
+          .since("8.2.0"),
       varying("slots", 2, this::slots, "Shows which nodes have which slots.")
           .complexity(OF_NODES)
           .deprecated("7.0.0", "`CLUSTER SHARDS`")

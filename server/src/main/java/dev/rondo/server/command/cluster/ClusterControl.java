@@ -1,5 +1,6 @@
 package dev.rondo.server.command.cluster;
 
+import dev.rondo.cluster.keyspace.Keyspace;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -8,9 +9,11 @@ import java.util.function.Supplier;
  *
  * @param report returns the current state of the cluster
  * @param servesKeys whether this node can read any keys now
+ * @param local this node's own copies of the keys
  */
 public record ClusterControl(
     Supplier<ClusterReport> report,
     BooleanSupplier servesKeys,
     RingChanges changes,
-    RepairControl repair) {}
+    RepairControl repair,
+    Keyspace local) {}

@@ -41,6 +41,7 @@ final class ClientCommands {
           "    * ADDR <ip:port>: they have this remote address.",
           "    * ID <client-id>: they have this ID.",
           "    * LADDR <ip:port>: they have this local address.",
+          "    * MAXAGE <seconds>: they are at least this old.",
           "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB): they are of this type.",
           "    * USER <username>: they are logged in as this user.",
           "    * SKIPME (YES|NO): whether to spare this connection (default: yes).",

@@ -5,7 +5,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TrackingOptions;
 
 /**
- * A client as CLIENT LIST and CLIENT INFO show it, in the fields of Redis 7.2 (command page CLIENT
+ * A client as CLIENT LIST and CLIENT INFO show it, in the fields of Redis 8.4 (command page CLIENT
  * LIST). Fields about Redis's own buffers, which do not exist here, are 0.
  */
 public final class ClientLine {
@@ -59,6 +59,11 @@ public final class ClientLine {
     into.append(" resp=").append(session.respVersion().number());
     into.append(" lib-name=").append(session.libraryName());
     into.append(" lib-ver=").append(session.libraryVersion());
+    into.append(" watch=").append(session.watchedKeyCount());
+    into.append(" io-thread=0");
+    into.append(" tot-net-in=").append(session.inputBytes());
+    into.append(" tot-net-out=").append(session.outputBytes());
+    into.append(" tot-cmds=").append(session.commands());
     into.append('\n');
   }
 

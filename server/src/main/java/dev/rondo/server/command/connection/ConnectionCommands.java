@@ -24,6 +24,7 @@ import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.tracking.TrackedKeys;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The declarations of this package, and the handlers of the short ones. */
 public final class ConnectionCommands {
@@ -45,7 +46,7 @@ public final class ConnectionCommands {
    * @param unblocking ends a client's wait
    */
   public ConnectionCommands(
-      String serverVersion,
+      Supplier<String> serverVersion,
       boolean clusterEnabled,
       int databases,
       Users users,

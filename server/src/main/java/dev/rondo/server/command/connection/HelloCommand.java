@@ -9,6 +9,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.text.Numbers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** HELLO: chooses the protocol, and may log in and name the connection in the same call. */
@@ -18,14 +19,14 @@ final class HelloCommand {
           + " <user> <pass> option can be used to authenticate the client and select the RESP"
           + " protocol version at the same time";
 
-  private final String serverVersion;
+  private final Supplier<String> serverVersion;
   private final String mode;
   private final Login login;
 
   /**
    * @param clusterEnabled whether the node is one of a cluster
    */
-  HelloCommand(String serverVersion, boolean clusterEnabled, Login login) {
+  HelloCommand(Supplier<String> serverVersion, boolean clusterEnabled, Login login) {
     this.serverVersion = serverVersion;
     this.mode = clusterEnabled ? "cluster" : "standalone";
     this.login = login;
@@ -70,7 +71,7 @@ final class HelloCommand {
     out.bulk("server");
     out.bulk("redis");
     out.bulk("version");
-    out.bulk(serverVersion);
+    out.bulk(serverVersion.get());
     out.bulk("proto");
     out.integer(session.respVersion().number());
     out.bulk("id");

@@ -82,21 +82,23 @@ final class FieldOptions {
           expireAtMillis = OptionalLong.of(FieldExpiry.time(call, i, baseMillis, unitMillis));
         }
         case "PERSIST", "KEEPTTL" -> {
-          requireKnown(word.equals(timelessOption()));
+          if (!word.equals(timelessOption())) {
+            throw unknown(i);
+          }
           requireFirstExpiry();
           hasTimelessOption = true;
         }
         case "FNX", "FXX" -> {
-          requireKnown(sets);
+          if (!sets) {
+            throw unknown(i);
+          }
           if (needsAbsent || needsPresent) {
             throw new CommandException("ERR Only one of FXX or FNX arguments can be specified");
           }
           needsAbsent = word.equals("FNX");
           needsPresent = !needsAbsent;
         }
-        default ->
-            throw new CommandException(
-                "ERR unknown argument: " + Bytes.textUntilZero(call.argument(i)));
+        default -> throw unknown(i);
       }
     }
     var unused = block();
@@ -125,11 +127,8 @@ final class FieldOptions {
     return sets ? "KEEPTTL" : "PERSIST";
   }
 
-  /** Redis does not name an option that belongs to the other command. */
-  private static void requireKnown(boolean isKnown) {
-    if (!isKnown) {
-      throw new CommandException("ERR unknown argument");
-    }
+  private CommandException unknown(int at) {
+    return new CommandException("ERR unknown argument: " + Bytes.textUntilZero(call.argument(at)));
   }
 
   private void requireFirstExpiry() {

@@ -74,6 +74,9 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
     if (entry == null || !mayWrite(view)) {
       return false;
     }
+    Entry replaced = view.peek(target);
+    List<KeyEvent> ofReplacement =
+        KeyEvent.ofReplacement(replaced == null ? null : replaced.type(), entry.type());
     if (isByReference(view, entry)) {
       deleteSource(view, List.of());
       put(view, Change.adopt(true, entry, entry.expireAtMillis()));
@@ -91,6 +94,7 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
           case RENAME -> Events.RENAME_TO;
           case MOVE -> Events.MOVE_TO;
         });
+    ofReplacement.forEach(event -> view.happened(target, event));
     return true;
   }
 

@@ -29,7 +29,7 @@ final class CommandCommandsTest {
   static List<CommandSpec> rows(Clients clients) {
     return Stream.of(
             new ConnectionCommands(
-                    "7.2.5",
+                    () -> "7.2.5",
                     false,
                     16,
                     clients.users,

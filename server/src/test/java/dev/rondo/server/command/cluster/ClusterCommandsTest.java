@@ -9,6 +9,8 @@ import dev.rondo.cluster.membership.MembershipView.Status;
 import dev.rondo.cluster.movement.MoveProgress;
 import dev.rondo.cluster.node.ForgetResult;
 import dev.rondo.cluster.repair.RepairStatus;
+import dev.rondo.cluster.replica.Deletions;
+import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
@@ -33,6 +35,10 @@ import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.tracking.TrackedKeys;
+import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.version.HybridClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -40,6 +46,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,12 +74,31 @@ final class ClusterCommandsTest {
   }
 
   private CommandHarness open(@Nullable Supplier<ClusterReport> report) {
+    CommandHarness.SettableClock nodeClock = new CommandHarness.SettableClock();
+    Store store =
+        RocksStore.open(
+            new StoreSettings(
+                directory,
+                CommandHarness.DATABASES,
+                StoreSettings.Fsync.NO,
+                1 << 20,
+                1 << 20,
+                0,
+                1),
+            nodeClock,
+            new Random(1));
     List<CommandSpec> rows =
         new ArrayList<>(
             new ClusterCommands(
                     report == null
                         ? null
-                        : new ClusterControl(report, () -> true, new TestChanges(), repair),
+                        : new ClusterControl(
+                            report,
+                            () -> true,
+                            new TestChanges(),
+                            repair,
+                            new Replica(
+                                store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)),
                     new Background(Runnable::run))
                 .rows());
     rows.addAll(new StringCommands(() -> 512L << 20).rows());
@@ -80,7 +106,7 @@ final class ClusterCommandsTest {
     InstantSource clock = InstantSource.system();
     rows.addAll(
         new ConnectionCommands(
-                "7.2.5",
+                () -> "7.2.5",
                 report != null,
                 CommandHarness.DATABASES,
                 new Users(() -> "", () -> false),
@@ -92,7 +118,7 @@ final class ClusterCommandsTest {
                 Unblocking.NONE,
                 clock)
             .rows());
-    CommandHarness opened = CommandHarness.open(directory, rows);
+    CommandHarness opened = CommandHarness.over(store, nodeClock, rows);
     node = opened;
     return opened;
   }

@@ -97,17 +97,19 @@ final class ClientCommandsTest {
         "id=1 addr=127.0.0.1:50001 laddr=127.0.0.1:6379 fd=8 name=me age=3 idle=0 flags=N db=2"
             + " sub=0 psub=0 ssub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0"
             + " obl=0 oll=0 omem=0 tot-mem=0 events=r cmd=client|%s user=default redir=-1 resp=3"
-            + " lib-name=jedis lib-ver=5.1\n";
+            + " lib-name=jedis lib-ver=5.1 watch=0 io-thread=0 tot-net-in=0 tot-net-out=0"
+            + " tot-cmds=%d\n";
     String it =
         "id=2 addr=127.0.0.1:50002 laddr=127.0.0.1:6379 fd=8 name= age=3 idle=1 flags=x db=0 sub=0"
             + " psub=0 ssub=0 multi=1 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=7 rbs=0 rbp=0 obl=10"
             + " oll=0 omem=10 tot-mem=17 events=rw cmd=echo user=default redir=-1 resp=2 lib-name="
-            + " lib-ver=\n";
+            + " lib-ver= watch=0 io-thread=0 tot-net-in=0 tot-net-out=0 tot-cmds=2\n";
 
-    assertThat(client.send("CLIENT INFO")).isEqualTo(text(me.formatted("info")));
-    assertThat(client.send("CLIENT LIST")).isEqualTo(text(me.formatted("list") + it));
-    assertThat(client.send("CLIENT LIST TYPE normal")).isEqualTo(text(me.formatted("list") + it));
-    assertThat(client.send("CLIENT LIST ID 2 7 1")).isEqualTo(text(it + me.formatted("list")));
+    assertThat(client.send("CLIENT INFO")).isEqualTo(text(me.formatted("info", 5)));
+    assertThat(client.send("CLIENT LIST")).isEqualTo(text(me.formatted("list", 6) + it));
+    assertThat(client.send("CLIENT LIST TYPE normal"))
+        .isEqualTo(text(me.formatted("list", 7) + it));
+    assertThat(client.send("CLIENT LIST ID 2 7 1")).isEqualTo(text(it + me.formatted("list", 8)));
   }
 
   private static String text(String lines) {
@@ -170,6 +172,19 @@ final class ClientCommandsTest {
     assertThat(client.send(line)).isEqualTo(reply);
     assertThat(client.closed).isEqualTo(itself);
     assertThat(second.closed).isEqualTo(other);
+  }
+
+  @Test
+  void killsClientsFromAnAgeOn() {
+    Client old = clients.connect();
+    clients.clock.advanceMillis(1);
+    Client young = clients.connect();
+    clients.clock.advanceMillis(1_999);
+    assertThat(client.send("CLIENT KILL MAXAGE 0"))
+        .isEqualTo("-ERR maxage should be greater than 0");
+    assertThat(client.send("CLIENT KILL MAXAGE 2")).isEqualTo(":1");
+    assertThat(old.closed).isTrue();
+    assertThat(young.closed).isFalse();
   }
 
   @Test

@@ -36,7 +36,7 @@ final class ConnectionCommandsTest {
     List<CommandSpec> rows = new ArrayList<>(new TransactionCommands().rows());
     rows.addAll(
         new ConnectionCommands(
-                "7.2.5",
+                () -> "7.2.5",
                 false,
                 16,
                 clients.users,

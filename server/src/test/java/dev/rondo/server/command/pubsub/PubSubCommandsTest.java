@@ -30,7 +30,7 @@ class PubSubCommandsTest {
                 .rows());
     rows.addAll(
         new ConnectionCommands(
-                "7.2.5",
+                () -> "7.2.5",
                 false,
                 16,
                 with.users,

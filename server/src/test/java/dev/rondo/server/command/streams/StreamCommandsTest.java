@@ -136,6 +136,27 @@ final class StreamCommandsTest {
     return List.of(harness.runLine(command).split("\r\n", -1));
   }
 
+  @Test
+  void claimTakesTheLongestIdleEntriesAndThenNewOnes() {
+    List.of("1", "2", "3", "4", "5").forEach(this::add);
+    harness.runLine("XGROUP CREATE s g 0");
+    harness.runLine("XREADGROUP GROUP g a COUNT 3 STREAMS s >");
+    harness.clock().advanceMillis(10);
+    harness.runLine("XCLAIM s g a 0 1");
+    harness.runLine("XDEL s 2");
+    harness.clock().advanceMillis(100);
+    harness.runLine("XREADGROUP GROUP g a COUNT 1 STREAMS s >");
+
+    assertThat(lines("XREADGROUP GROUP g b CLAIM 100 COUNT 1 STREAMS s >"))
+        .containsSubsequence("*4", "3-0", ":110", ":1")
+        .doesNotContain("1-0", "5-0");
+    assertThat(lines("XREADGROUP GROUP g b CLAIM 100 STREAMS s >"))
+        .containsSubsequence("1-0", ":100", ":2", "5-0", ":0", ":0")
+        .doesNotContain("2-0", "3-0", "4-0");
+    assertThat(lines("XPENDING s g - + 10 b"))
+        .containsSubsequence("1-0", ":0", ":3", "3-0", ":0", ":2", "5-0", ":0", ":1");
+  }
+
   /** One that waits is made a consumer, and then tries without changing anything. */
   @Test
   void attemptsAreNoNews() {

@@ -53,6 +53,9 @@ final class StringCommandsTest {
     "SET k v EX 1 EX 10 NX GET, 1700000010000",
     "SETEX k 10 v, 1700000010000",
     "PSETEX k 10 v, 1700000000010",
+    "SET k v IFNE w EX 10, 1700000010000",
+    "MSETEX 2 a v k v PX 10, 1700000000010",
+    "INCREX k EX 10 ENX, 1700000010000",
     "SET k v PXAT 9223372036854775807, 9223372036854775806",
   })
   void expiryOfANewValue(String command, long expireAtMillis) {
@@ -69,6 +72,12 @@ final class StringCommandsTest {
     "GETEX k, 1700000099000",
     "SET k v KEEPTTL, 1700000099000",
     "INCR k, 1700000099000",
+    "SET k v IFEQ 1 KEEPTTL, 1700000099000",
+    "MSETEX 1 k v KEEPTTL, 1700000099000",
+    "INCREX k, 1700000099000",
+    "INCREX k EX 10 ENX, 1700000099000",
+    "INCREX k UBOUND 1 EX 10, 1700000099000",
+    "INCREX k UBOUND 1 SATURATE EX 10, 1700000010000",
     "DECRBY k 5, 1700000099000",
     "INCRBYFLOAT k 0.5, 1700000099000",
     "APPEND k 1, 1700000099000",
@@ -88,6 +97,9 @@ final class StringCommandsTest {
         "GETSET k v",
         "MSET k v",
         "GETEX k PERSIST",
+        "INCREX k PERSIST",
+        "MSETEX 1 k v",
+        "SET k v IFEQ 1",
         "SET k v XX",
         "SET k v GET"
       })
@@ -182,6 +194,9 @@ final class StringCommandsTest {
                 + " update",
             "decrby 3 1.0.0 string | denyoom fast write | fast string write |  | 1:0:1 RW access"
                 + " update",
+            "delex -2 8.4.0 string | fast write | fast string write |  | 1:0:1 RW delete variable_flags",
+            "delifeq 3 9.0.0 string | fast write | fast string write |  | 1:0:1 RM delete",
+            "digest 2 8.4.0 string | fast readonly | fast read string |  | 1:0:1 RO access",
             "get 2 1.0.0 string | fast readonly | fast read string |  | 1:0:1 RO access",
             "getdel 2 6.2.0 string | fast write | fast string write |  | 1:0:1 RW access delete",
             "getex -2 6.2.0 string | fast write | fast string write |  | 1:0:1 RW access update",
@@ -194,11 +209,13 @@ final class StringCommandsTest {
                 + " update",
             "incrbyfloat 3 2.6.0 string | denyoom fast write | fast string write |  | 1:0:1 RW"
                 + " access update",
+            "increx -2 8.8.0 string | denyoom fast write | fast string write |  | 1:0:1 RW access update",
             "lcs -3 7.0.0 string | readonly | read slow string |  | 1:1:1 RO access",
             "mget -2 1.0.0 string | fast readonly | fast read string | request_policy:multi_shard |"
                 + " 1:-1:1 RO access",
             "mset -3 1.0.1 string | denyoom write | slow string write | request_policy:multi_shard"
                 + " response_policy:all_succeeded | 1:-1:2 OW update",
+            "msetex -4 8.4.0 string | denyoom movablekeys write | slow string write | request_policy:multi_shard response_policy:all_succeeded | Index[position=1] KeyCount[countIndex=0, first=1, step=2] OW update",
             "msetnx -3 1.0.1 string | denyoom write | slow string write |"
                 + " request_policy:multi_shard response_policy:agg_min | 1:-1:2 OW insert",
             "psetex 4 2.6.0 string | denyoom write | slow string write |  | 1:0:1 OW update",

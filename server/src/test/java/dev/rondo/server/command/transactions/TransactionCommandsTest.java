@@ -69,7 +69,7 @@ final class TransactionCommandsTest {
                     SYNCED)
                 .rows(),
             new ConnectionCommands(
-                    "7.2.5",
+                    () -> "7.2.5",
                     false,
                     CommandHarness.DATABASES,
                     new Users(() -> "", () -> false),

@@ -1,0 +1,150 @@
+package dev.rondo.compat.differential;
+
+import static dev.rondo.compat.differential.Normalization.names;
+import static dev.rondo.compat.differential.Normalization.rule;
+import static dev.rondo.compat.differential.Normalization.same;
+import static dev.rondo.compat.differential.Normalization.withoutPairs;
+import static dev.rondo.compat.differential.Normalization.words;
+
+import dev.rondo.compat.differential.Normalization.Rule;
+import dev.rondo.compat.support.Reply;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The rules of {@link Normalization} that depend on the reference's version. Rondo has the commands
+ * of Redis 8, and keeps the replies of Redis 7 where they were changed. docs/COMPATIBILITY.md lists
+ * the same differences.
+ */
+record VersionDifferences(double redisVersion) {
+  private static final String ZERO_CHECKSUM = "\0".repeat(8);
+  private static final String FRACTION = "-?\\d+\\.\\d+(e-\\d+)?";
+  private static final String LOWEST_INTEGER = Long.toString(Long.MIN_VALUE);
+
+  private static final List<Rule> BEFORE_7_4 =
+      List.of(
+          rule(
+              "The id + is new in Redis 7.4.",
+              command -> command.name().startsWith("XREAD") && command.words().contains("+"),
+              (redis, rondo) -> says(redis, "Invalid stream ID")));
+
+  private static final List<Rule> SINCE_7_4 =
+      List.of(
+          rule(
+              "Redis 8 checks the range before it looks at the key.",
+              names("BITCOUNT", "BITPOS"),
+              (redis, rondo) -> says(redis, "syntax error") || says(redis, "not an integer")),
+          rule(
+              "Redis 8 comes with modules.",
+              names("HELLO"),
+              same(reply -> withoutPairs(reply, Set.of("version", "id", "mode", "modules")))),
+          rule(
+              "Help texts are worded differently.",
+              command -> command.word(1).equals("HELP"),
+              (a, b) -> a.type() == '*' && b.type() == '*'),
+          rule(
+              "Redis 8 has more tips, flags and subcommands; name, arity and keys are compared.",
+              words("COMMAND", "INFO"),
+              same(reply -> reply.mapChildren(VersionDifferences::nameArityAndKeys))),
+          rule(
+              "Redis 8 writes a coordinate with as few digits as it needs.",
+              command -> command.name().startsWith("GEO"),
+              VersionDifferences::haveSameNumbers),
+          rule(
+              "Redis 8 refuses an empty or negative cursor, and takes one after a blank.",
+              names("SCAN", "HSCAN", "SSCAN", "ZSCAN").and(VersionDifferences::hasOddCursor),
+              (a, b) -> says(a, "invalid cursor") || says(b, "invalid cursor")),
+          rule(
+              "Redis 8.6 has more fields, about producers that repeat themselves.",
+              words("XINFO", "STREAM"),
+              same(reply -> Streams.withoutTimes(Streams.withoutProducers(reply)))),
+          rule(
+              "Redis 8 refuses the lowest integer as a rank.",
+              names("LPOS").and(command -> command.words().contains(LOWEST_INTEGER)),
+              (redis, rondo) -> says(redis, "out of range")),
+          reworded(names("XREAD", "XREADGROUP"), "ERR Unbalanced "),
+          reworded(
+              words("CONFIG", "SET"),
+              "ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy')"),
+          reworded(command -> command.words().size() == 1, "ERR unknown command "),
+          reworded(names("FUNCTION"), "ERR Unknown "),
+          reworded(names("HGETEX", "HSETEX"), "ERR unknown argument"));
+
+  List<Rule> rules() {
+    return isNew() ? SINCE_7_4 : BEFORE_7_4;
+  }
+
+  private boolean isNew() {
+    return redisVersion >= 7.4;
+  }
+
+  /**
+   * Whether a command may leave different data in the two servers, and so is not sent. Redis 8
+   * restores a payload whose checksum is zero, refuses the lowest count of LREM, and takes a
+   * client's name with a zero byte.
+   */
+  boolean diverges(Command command) {
+    return isNew()
+        && switch (command.name()) {
+          case "RESTORE" -> command.word(3).endsWith(ZERO_CHECKSUM);
+          case "LREM" -> command.word(2).equals(LOWEST_INTEGER);
+          case "CLIENT", "HELLO" -> command.words().stream().anyMatch(word -> word.contains("\0"));
+          default -> false;
+        };
+  }
+
+  /** Redis 8.8 leaves a failed login out of the reply of EXEC, which then never ends. */
+  boolean breaksTransaction(Command command) {
+    return isNew() && command.words().stream().anyMatch("AUTH"::equalsIgnoreCase);
+  }
+
+  /**
+   * Whether the reference refused what Rondo does, so that the rest of a sequence means nothing.
+   */
+  boolean hasDiverged(Reply reference) {
+    return says(reference, "XSETID is smaller than current max_deleted_entry_id")
+        || reference.children().stream().anyMatch(this::hasDiverged);
+  }
+
+  private static boolean haveSameNumbers(Reply a, Reply b) {
+    if (a.equals(b)) {
+      return true;
+    }
+    if (a.isNull() || b.isNull() || a.type() != b.type()) {
+      return false;
+    }
+    if (a.isAggregate()) {
+      return a.children().size() == b.children().size()
+          && IntStream.range(0, a.children().size())
+              .allMatch(i -> haveSameNumbers(a.children().get(i), b.children().get(i)));
+    }
+    return a.string().matches(FRACTION)
+        && b.string().matches(FRACTION)
+        && Math.abs(Double.parseDouble(a.string()) - Double.parseDouble(b.string())) < 1e-17;
+  }
+
+  private static Rule reworded(Predicate<Command> applies, String beginning) {
+    return rule(
+        "The error that begins with " + beginning + " ends differently.",
+        applies,
+        (a, b) -> says(a, beginning) && says(b, beginning));
+  }
+
+  private static boolean says(Reply reply, String text) {
+    return reply.isError() && reply.string().contains(text);
+  }
+
+  private static boolean hasOddCursor(Command command) {
+    return !command.word(command.name().equals("SCAN") ? 1 : 2).matches("\\d+");
+  }
+
+  private static Reply nameArityAndKeys(Reply info) {
+    List<Reply> parts = info.children();
+    return parts.isEmpty()
+        ? info
+        : info.withChildren(Stream.of(0, 1, 3, 4, 5).map(parts::get).toList());
+  }
+}

@@ -1,0 +1,124 @@
+package dev.rondo.server.command.cluster;
+
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.keys.PageChain;
+import dev.rondo.server.text.Numbers;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * CLUSTER SLOT-STATS: how many keys the slots have that clients see this node as the master of. The
+ * keys are counted by a scan of the node's own copies, in the client's database.
+ *
+ * @param first the lowest slot asked for
+ * @param last the highest one
+ * @param order 1 for ascending counts, -1 for descending ones, 0 for the order of the slots
+ * @param limit the most slots to return
+ */
+record SlotStats(int first, int last, int order, int limit) {
+  private static final String KEY_COUNT = "key-count";
+  private static final int DEFAULT_LIMIT = 16;
+  private static final int PAGE_KEYS = 1000;
+
+  static void run(Invocation call, ClusterReport report, Keyspace local) {
+    SlotStats asked = parse(call);
+    if (!call.mayWait()) {
+      throw new CommandException(
+          "ERR CLUSTER SLOT-STATS is not allowed in transactions and scripts");
+    }
+    long[] counts = new long[Slots.COUNT];
+    PageChain.read(
+        local,
+        call.session().database(),
+        ScanPage.cursorAt(asked.first, 0),
+        PAGE_KEYS,
+        page -> {
+          page.rows().forEach(row -> counts[row.key().slot()]++);
+          return page.nextCursor() >>> Integer.SIZE <= asked.last;
+        },
+        call.answering((end, out) -> asked.write(report, counts, out)));
+  }
+
+  private static SlotStats parse(Invocation call) {
+    if (call.argumentIs(2, "ORDERBY")) {
+      return parseOrder(call);
+    }
+    if (!call.argumentIs(2, "SLOTSRANGE") || call.argumentCount() != 5) {
+      throw CommandException.subcommandSyntax("cluster", call.argument(1));
+    }
+    String invalid = "ERR Invalid or out of range slot";
+    int first = between(0, Slots.COUNT - 1, call.argument(3), invalid);
+    int last = between(0, Slots.COUNT - 1, call.argument(4), invalid);
+    if (first > last) {
+      throw new CommandException(
+          "ERR Start slot number " + first + " is greater than end slot number " + last);
+    }
+    return new SlotStats(first, last, 0, Slots.COUNT);
+  }
+
+  private static SlotStats parseOrder(Invocation call) {
+    if (!call.argumentIs(3, KEY_COUNT)) {
+      throw new CommandException("ERR Unrecognized sort metric for ORDERBY.");
+    }
+    int order = 0;
+    int limit = 0;
+    for (int i = 4; i < call.argumentCount(); i++) {
+      boolean isRepeated;
+      if (call.argumentIs(i, "LIMIT") && i + 1 < call.argumentCount()) {
+        isRepeated = limit != 0;
+        limit =
+            between(
+                1,
+                Slots.COUNT,
+                call.argument(++i),
+                "ERR Limit has to lie in between 1 and 16384 (maximum number of slots).");
+      } else if (call.argumentIs(i, "ASC") || call.argumentIs(i, "DESC")) {
+        isRepeated = order != 0;
+        order = call.argumentIs(i, "ASC") ? 1 : -1;
+      } else {
+        throw CommandException.syntaxError();
+      }
+      if (isRepeated) {
+        throw new CommandException("ERR Multiple filters of the same type are disallowed.");
+      }
+    }
+    return new SlotStats(
+        0, Slots.COUNT - 1, order == 0 ? -1 : order, limit == 0 ? DEFAULT_LIMIT : limit);
+  }
+
+  private static int between(int least, int most, byte[] text, String error) {
+    long number = Numbers.isLong(text) ? Numbers.parseLong(text) : -1;
+    if (number < least || number > most) {
+      throw new CommandException(error);
+    }
+    return (int) number;
+  }
+
+  private void write(ClusterReport report, long[] counts, ReplyWriter out) {
+    List<Integer> slots =
+        ServedRange.of(report).stream()
+            .filter(range -> range.master().id().equals(report.self()))
+            .flatMap(
+                range ->
+                    IntStream.rangeClosed(
+                            Math.max(first, range.first()), Math.min(last, range.last()))
+                        .boxed())
+            .sorted(Comparator.comparingLong(slot -> order * counts[slot]))
+            .limit(limit)
+            .toList();
+    out.array(slots.size());
+    for (int slot : slots) {
+      out.array(2);
+      out.integer(slot);
+      out.map(1);
+      out.bulk(KEY_COUNT);
+      out.integer(counts[slot]);
+    }
+  }
+}

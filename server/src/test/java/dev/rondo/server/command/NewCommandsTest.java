@@ -1,0 +1,125 @@
+package dev.rondo.server.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.command.admin.CommandCommands;
+import dev.rondo.server.command.bitmaps.BitmapCommands;
+import dev.rondo.server.command.hashes.HashCommands;
+import dev.rondo.server.command.streams.StreamCommands;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands and options of Redis 8: when they are offered, and which may be repeated. */
+final class NewCommandsTest {
+  private CommandHarness harness;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    harness =
+        CommandHarness.open(
+            directory,
+            clock ->
+                CommonRows.with(
+                    Stream.of(
+                            new HashCommands(clock, new Random(1)).rows(),
+                            new StreamCommands(clock).rows(),
+                            new BitmapCommands(() -> 1 << 20).rows(),
+                            new CommandCommands().rows())
+                        .flatMap(List::stream)
+                        .toList(),
+                    clock));
+    harness.runLine("HSET h f v");
+    harness.runLine("XGROUP CREATE s g 0 MKSTREAM");
+  }
+
+  @AfterEach
+  void close() {
+    harness.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DELEX k",
+        "DELIFEQ k v",
+        "DIGEST k",
+        "MSETEX 1 k v",
+        "INCREX k",
+        "HGETEX h FIELDS 1 f",
+        "HSETEX h FIELDS 1 f v",
+        "HGETDEL h FIELDS 1 f",
+        "XDELEX s IDS 1 1",
+        "XACKDEL s g IDS 1 1"
+      })
+  void commandIsUnknownUntilAllNodesHaveIt(String line) {
+    String name = line.substring(0, line.indexOf(' '));
+    harness.upgraded(false);
+    assertThat(harness.runLine(line)).startsWith("-ERR unknown command '" + name + "'");
+    assertThat(harness.run("COMMAND", "INFO", name)).isEqualTo("*1\r\n$-1\r\n");
+    assertThat(harness.run("COMMAND", "LIST")).doesNotContainIgnoringCase(name);
+
+    harness.upgraded(true);
+    assertThat(harness.runLine(line)).doesNotStartWith("-");
+    assertThat(harness.run("COMMAND", "LIST")).containsIgnoringCase(name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SET k v IFEQ a",
+        "SET k v GET IFDNE a",
+        "BITOP ONE k a",
+        "BITOP DIFF k a b",
+        "HSCAN h 0 NOVALUES",
+        "HEXPIRE h 10 FIELDS 1 f NX",
+        "XREAD STREAMS s +",
+        "XREADGROUP GROUP g c CLAIM 0 STREAMS s >",
+        "XTRIM s MAXLEN 0 ACKED",
+        "XADD s KEEPREF * f v"
+      })
+  void optionIsRefusedUntilAllNodesHaveIt(String line) {
+    harness.upgraded(false);
+    assertThat(harness.runLine(line)).isEqualTo("-ERR syntax error\r\n");
+    harness.upgraded(true);
+    assertThat(harness.runLine(line)).doesNotStartWith("-");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SET k v IFEQ a, false",
+    "SET k v ifne a, false",
+    "SET k v IFDEQ a, false",
+    "SET k v IFDNE a, false",
+    "SET k IFEQ, true",
+    "DELEX k, true",
+    "DELEX k IFEQ a, false",
+    "DELIFEQ k a, false",
+    "MSETEX 1 k v EX 10, true",
+    "MSETEX 1 k v NX, false",
+    "MSETEX 1 k v XX, false",
+    "INCREX k, false",
+    "HSETEX h EX 10 FIELDS 1 f v, true",
+    "HSETEX h FIELDS 1 f v FNX, false",
+    "HSETEX h FXX FIELDS 1 f v, false",
+    "HGETEX h EX 10 FIELDS 1 f, true",
+    "HGETEX h EX 0 FIELDS 1 f, false",
+    "HGETEX h PXAT 1 FIELDS 1 f, false",
+    "HGETDEL h FIELDS 1 f, false",
+    "XDELEX s IDS 1 1, false",
+    "XACKDEL s g IDS 1 1, false"
+  })
+  void isRepeatedOnlyIfASecondRunAnswersAndDoesTheSame(String line, boolean isRepeatable) {
+    byte[][] arguments = Stream.of(line.split(" ", -1)).map(Bytes::of).toArray(byte[][]::new);
+    CommandSpec spec = Objects.requireNonNull(harness.dispatcher().table().resolve(arguments));
+    assertThat(spec.isRepeatable(arguments)).isEqualTo(isRepeatable);
+  }
+}

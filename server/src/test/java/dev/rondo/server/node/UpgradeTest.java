@@ -1,0 +1,58 @@
+package dev.rondo.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a member offers the commands of Redis 8. */
+final class UpgradeTest {
+  private static final int OLD = Upgrade.LEVEL - 1;
+
+  @TempDir private Path directory = Path.of("");
+
+  private Upgrade restart() {
+    return new Upgrade(WholeFile.upgraded(directory), false);
+  }
+
+  @Test
+  void commandsAppearWhenAllNodesHaveThemAndTheVersionLater() {
+    Upgrade upgrade = restart();
+    upgrade.tick(Upgrade.LEVEL, false);
+    assertThat(upgrade.isComplete()).isFalse();
+    upgrade.tick(OLD, true);
+    assertThat(upgrade.isComplete()).isFalse();
+
+    for (int i = 0; i < Upgrade.TICKS_TO_SPREAD; i++) {
+      upgrade.tick(Upgrade.LEVEL, true);
+      assertThat(upgrade.isComplete()).isTrue();
+      assertThat(upgrade.isKnownToAll()).isFalse();
+    }
+    upgrade.tick(Upgrade.LEVEL, true);
+    assertThat(upgrade.isKnownToAll()).isTrue();
+  }
+
+  @Test
+  void restartKeepsThemWhileOtherNodesAreUnknown() throws IOException {
+    restart().tick(Upgrade.LEVEL, true);
+    assertThat(Files.readAllBytes(directory.resolve("UPGRADED"))).containsExactly(1);
+
+    Upgrade upgrade = restart();
+    upgrade.tick(Upgrade.LEVEL, false);
+    assertThat(upgrade.isKnownToAll()).isTrue();
+  }
+
+  @Test
+  void newNodeHasThemUntilItMeetsAnOlderOne() {
+    Upgrade upgrade = new Upgrade(WholeFile.upgraded(directory), true);
+    upgrade.tick(Upgrade.LEVEL, false);
+    assertThat(upgrade.isKnownToAll()).isTrue();
+
+    upgrade.tick(OLD, false);
+    assertThat(upgrade.isComplete()).isFalse();
+    assertThat(restart().isComplete()).isFalse();
+  }
+}
