@@ -150,7 +150,7 @@ final class Detours {
           node.id(),
           node.busAddress(),
           hop.id());
-      paths.relay(node, hop.busAddress());
+      paths.relay(node, hop);
     }
   }
 

@@ -520,7 +520,7 @@ public final class Node implements Inbox {
       if (restarted || !after.isLive(member.id())) {
         // requests to a suspect should go to another node; and writes under way to a former run
         // must become hints before the new run learns that it has everything
-        endRequests(member.id(), member.busAddress());
+        endRequests(member.id());
         world.transport().reset(member.busAddress());
       }
     }
@@ -539,7 +539,7 @@ public final class Node implements Inbox {
     if (message instanceof Message.RelayReply reply) {
       relays.replied(from, reply);
     } else if (message instanceof Message.Reply reply) {
-      transport.answered(from, false);
+      transport.answered(from, from);
       requests.replied(from, reply);
     } else if (message instanceof Message.Relay relay) {
       relays.receive(relay, replyTo);
@@ -585,13 +585,13 @@ public final class Node implements Inbox {
   @Override
   public void disconnected(NodeId node, NodeAddress address) {
     membership.disconnected(node);
-    endRequests(node, address);
+    endRequests(node);
   }
 
   /** Fails the requests to a node, and those that it relays. */
-  private void endRequests(NodeId node, NodeAddress address) {
+  private void endRequests(NodeId node) {
     requests.disconnected(node);
-    transport.relayedBy(address).forEach(requests::disconnected);
+    transport.relayedBy(node).forEach(requests::disconnected);
   }
 
   @Override
@@ -602,6 +602,7 @@ public final class Node implements Inbox {
   @Override
   public void abandoned(NodeId node, long lastId) {
     requests.abandoned(node, lastId);
+    transport.relayedBy(node).forEach(other -> requests.abandoned(other, lastId));
   }
 
   // Used by the server module.

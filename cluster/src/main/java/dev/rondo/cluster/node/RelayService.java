@@ -94,7 +94,7 @@ final class RelayService {
     if (hop.equals(relayed.from())) {
       requests.replied(hop, relayed); // to a second hop, or to a probe of the direct link
     } else if (relayed.reply() != null) {
-      paths.answered(relayed.from(), true);
+      paths.answered(relayed.from(), hop);
       requests.replied(relayed.from(), relayed.reply());
     } else if (relayed.status() == Status.NOT_READY) {
       requests.unsent(relayed.id());

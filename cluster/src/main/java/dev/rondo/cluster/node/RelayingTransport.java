@@ -35,13 +35,18 @@ final class RelayingTransport implements Transport {
   private static final class Path {
     final NodeId node;
     final NodeAddress address;
-    volatile @Nullable NodeAddress relay;
+    volatile @Nullable Member relay;
     volatile boolean hasSent;
     volatile boolean wasAnswered;
 
     Path(Member member) {
       this.node = member.id();
       this.address = member.busAddress();
+    }
+
+    NodeId firstHop() {
+      Member now = relay;
+      return now == null ? node : now.id();
     }
   }
 
@@ -67,10 +72,11 @@ final class RelayingTransport implements Transport {
     if (!path.hasSent && message instanceof Message.Request) {
       path.hasSent = true;
     }
-    NodeAddress relay = path.relay;
+    Member relay = path.relay;
     return relay == null
         ? direct.send(to, connectionClass, message)
-        : direct.send(relay, connectionClass, wrap(path.node, connectionClass, message));
+        : direct.send(
+            relay.busAddress(), connectionClass, wrap(path.node, connectionClass, message));
   }
 
   /** A message of this node for a relay. */
@@ -89,10 +95,10 @@ final class RelayingTransport implements Transport {
             message);
   }
 
-  /** A reply of a node has arrived; it counts if it took the kind of path that is in use. */
-  void answered(NodeId node, boolean wasRelayed) {
+  /** A reply of a node has arrived; it counts if its last hop is that of the path in use. */
+  void answered(NodeId node, NodeId hop) {
     Path path = byNode.get(node);
-    if (path != null && !path.wasAnswered && wasRelayed == (path.relay != null)) {
+    if (path != null && !path.wasAnswered && hop.equals(path.firstHop())) {
       path.wasAnswered = true;
     }
   }
@@ -128,7 +134,7 @@ final class RelayingTransport implements Transport {
   }
 
   /** Sends a member's messages through a relay from now on; null for none. */
-  void relay(Member member, @Nullable NodeAddress relay) {
+  void relay(Member member, @Nullable Member relay) {
     Path path = byNode.get(member.id());
     if (path != null) {
       path.relay = relay;
@@ -136,9 +142,9 @@ final class RelayingTransport implements Transport {
   }
 
   /** The nodes whose messages pass a relay. */
-  List<NodeId> relayedBy(NodeAddress relay) {
+  List<NodeId> relayedBy(NodeId relay) {
     return byNode.values().stream()
-        .filter(path -> relay.equals(path.relay))
+        .filter(path -> !relay.equals(path.node) && relay.equals(path.firstHop()))
         .map(path -> path.node)
         .toList();
   }
