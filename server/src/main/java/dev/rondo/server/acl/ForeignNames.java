@@ -14,12 +14,11 @@ final class ForeignNames {
           arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen
           armget armset arnext arop arring arscan arseek arset client|capa client|import-source
           clusterscan cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations
-          cluster|migrateslots cluster|migration cluster|slot-stats cluster|syncslots commandlog
-          commandlog|get commandlog|help commandlog|len commandlog|reset delex delifeq digest
-          hgetdel hgetex hotkeys hotkeys|get hotkeys|help hotkeys|reset hotkeys|start hotkeys|stop
-          hsetex increx module|load module|loadex module|unload msetex pfdebug pfselftest psync
-          replconf script|show sync trimslots vadd vcard vdim vemb vgetattr vinfo vismember vlinks
-          vrandmember vrange vrem vsetattr vsim xackdel xcfgset xdelex xidmprecord xnack
+          cluster|migrateslots cluster|migration cluster|syncslots commandlog commandlog|get
+          commandlog|help commandlog|len commandlog|reset hotkeys hotkeys|get hotkeys|help
+          hotkeys|reset hotkeys|start hotkeys|stop module|load module|loadex module|unload pfdebug
+          pfselftest psync replconf script|show sync trimslots vadd vcard vdim vemb vgetattr vinfo
+          vismember vlinks vrandmember vrange vrem vsetattr vsim xcfgset xidmprecord xnack
           """);
 
   /** What precedes the dot in the commands of the modules that come with Redis. */

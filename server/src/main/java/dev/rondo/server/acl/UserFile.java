@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +19,9 @@ import java.util.stream.Collectors;
  */
 public final class UserFile {
   private static final String KEYWORD = "user";
+
+  /** What an editor does not show, as bytes of UTF-8; text from a web page often has it. */
+  private static final Pattern INVISIBLE = Pattern.compile("\\xC2\\xA0|[\\p{Cntrl}&&[^\\t]]");
 
   private final Path path;
   private final Users users;
@@ -58,6 +62,7 @@ public final class UserFile {
       }
       List<String> words = Rules.words(line);
       String place = path + ":" + (i + 1);
+      int errorsBefore = errors.length();
       if (!words.get(0).equals(KEYWORD) || words.size() < 2) {
         errors
             .append(place)
@@ -72,6 +77,9 @@ public final class UserFile {
           errors.append(
               "%s: Error in applying operation '%s': %s. ".formatted(place, e.rule(), e.reason()));
         }
+      }
+      if (errors.length() > errorsBefore && INVISIBLE.matcher(line).find()) {
+        errors.append(place).append(" has a non-breaking space or a control character. ");
       }
     }
     if (!errors.isEmpty()) {

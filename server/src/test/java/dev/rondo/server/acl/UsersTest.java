@@ -133,4 +133,12 @@ final class UsersTest {
 
     assertThat(users.authenticate(Text.bytes("bob"), Passwords.bytes("caf\u00E9"))).isNotNull();
   }
+
+  @Test
+  void namesAnInvisibleCauseOfAnError(@TempDir Path directory) throws IOException {
+    Path path = Files.writeString(directory.resolve("users.acl"), "user bob on\u00A0nopass\n");
+
+    assertThatThrownBy(() -> new UserFile(path, users).load(CommandNames.ANY))
+        .hasMessageContaining(":1 has a non-breaking space or a control character.");
+  }
 }

@@ -481,4 +481,20 @@ final class ClusterCommandsTest {
     assertThat(shown.get(0)).isEqualTo("*1200");
     assertThat(shown.stream().filter(line -> line.startsWith("{tag}")).distinct()).hasSize(1200);
   }
+
+  @Test
+  void theKeptReplyOfSlotsFollowsMembersRingAndProtocol() {
+    CommandHarness client = member();
+    String first = client.run("CLUSTER", "SLOTS");
+    assertThat(client.run("CLUSTER", "SLOTS")).isEqualTo(first).contains(ID_2).doesNotContain("%0");
+
+    client.run("HELLO", "3");
+    assertThat(client.run("CLUSTER", "SLOTS")).contains("%0");
+
+    cluster.set(2, MemberState.UP, Status.DOWN);
+    assertThat(client.run("CLUSTER", "SLOTS")).doesNotContain(ID_2);
+
+    cluster.withoutRing();
+    assertThat(client.run("CLUSTER", "SLOTS")).isEqualTo("*0\r\n");
+  }
 }
