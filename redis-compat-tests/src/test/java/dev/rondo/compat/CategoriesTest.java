@@ -106,6 +106,7 @@ class CategoriesTest {
             "myshardid",
             "nodes",
             "shards",
+            "slot-stats",
             "slots");
 
     assertThat(rows)
