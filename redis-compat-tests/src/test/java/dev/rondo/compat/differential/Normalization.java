@@ -32,7 +32,7 @@ final class Normalization {
   /** The encodings of hashes, sets, sorted sets and lists. */
   private static final List<Set<String>> COLLECTION_ENCODINGS =
       List.of(
-          Set.of("listpack", "hashtable"),
+          Set.of("listpack", "listpackex", "hashtable"),
           Set.of("intset", "listpack", "hashtable"),
           Set.of("listpack", "skiplist"),
           Set.of("listpack", "quicklist"));
@@ -128,8 +128,9 @@ final class Normalization {
               names("HSCAN", "SSCAN", "ZSCAN"),
               same(Normalization::sortedPage)),
           rule(
-              "Before Redis 7.2 a set is walked through page by page however small it is.",
-              names("SSCAN"),
+              "Redis walks through a small collection page by page if an element is long, and before 7.2"
+                  + " through any set.",
+              names("SSCAN", "HSCAN"),
               (a, b) -> isScanPage(a) && isScanPage(b) && !isWholeScan(a)),
           rule(
               "Members and fields come in the server's own order.",

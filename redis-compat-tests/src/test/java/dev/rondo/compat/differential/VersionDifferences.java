@@ -54,6 +54,10 @@ record VersionDifferences(double redisVersion) {
               command -> command.name().startsWith("GEO"),
               VersionDifferences::haveSameNumbers),
           rule(
+              "A distance that STOREDIST made a score may differ in its last digits.",
+              command -> command.name().startsWith("Z"),
+              VersionDifferences::haveSameNumbers),
+          rule(
               "Redis 8 refuses an empty or negative cursor, and takes one after a blank.",
               names("SCAN", "HSCAN", "SSCAN", "ZSCAN").and(VersionDifferences::hasOddCursor),
               (a, b) -> says(a, "invalid cursor") || says(b, "invalid cursor")),
@@ -70,7 +74,6 @@ record VersionDifferences(double redisVersion) {
               words("CONFIG", "SET"),
               "ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy')"),
           reworded(command -> command.words().size() == 1, "ERR unknown command "),
-          reworded(names("FUNCTION"), "ERR Unknown "),
           reworded(names("HGETEX", "HSETEX"), "ERR unknown argument"));
 
   List<Rule> rules() {
@@ -83,15 +86,18 @@ record VersionDifferences(double redisVersion) {
 
   /**
    * Whether a command may leave different data in the two servers, and so is not sent. Redis 8
-   * restores a payload whose checksum is zero, refuses the lowest count of LREM, and takes a
-   * client's name with a zero byte.
+   * restores a payload whose checksum is zero, treats the lowest integer differently in lists,
+   * takes a client's name with a zero byte, and lowers ENTRIESREAD. Redis 8.8 breaks the protocol
+   * when an error of FUNCTION quotes a line break.
    */
   boolean diverges(Command command) {
     return isNew()
         && switch (command.name()) {
           case "RESTORE" -> command.word(3).endsWith(ZERO_CHECKSUM);
-          case "LREM" -> command.word(2).equals(LOWEST_INTEGER);
+          case "LREM", "LSET", "LINDEX" -> command.word(2).equals(LOWEST_INTEGER);
           case "CLIENT", "HELLO" -> command.words().stream().anyMatch(word -> word.contains("\0"));
+          case "XGROUP" -> command.words().stream().anyMatch("ENTRIESREAD"::equalsIgnoreCase);
+          case "FUNCTION" -> command.words().stream().anyMatch(word -> word.contains("\r\n"));
           default -> false;
         };
   }
@@ -121,9 +127,11 @@ record VersionDifferences(double redisVersion) {
           && IntStream.range(0, a.children().size())
               .allMatch(i -> haveSameNumbers(a.children().get(i), b.children().get(i)));
     }
-    return a.string().matches(FRACTION)
-        && b.string().matches(FRACTION)
-        && Math.abs(Double.parseDouble(a.string()) - Double.parseDouble(b.string())) < 1e-17;
+    if (!a.string().matches(FRACTION) || !b.string().matches(FRACTION)) {
+      return false;
+    }
+    double number = Double.parseDouble(a.string());
+    return Math.abs(number - Double.parseDouble(b.string())) < 1e-17 + 4 * Math.ulp(number);
   }
 
   private static Rule reworded(Predicate<Command> applies, String beginning) {
