@@ -15,8 +15,7 @@
   <description>Ring, membership, coordinator, repair, and the transport between nodes.</description>
 
   <properties>
-    <!-- simulations run long enough for the optimizing compiler, if it inlines little -->
-    <rondo.test.jvm>-XX:+UseParallelGC -Xmn512m -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:TypeProfileLevel=0</rondo.test.jvm>
+    <rondo.test.jvm>${rondo.simulation.jvm}</rondo.test.jvm>
     <!-- seeds use all cores, and a second process would compile the same code again -->
     <forkCount>1</forkCount>
   </properties>
@@ -66,7 +65,7 @@
 
   <build>
     <plugins>
-      <!-- redis-compat-tests checks the histories of real clusters with the same classes -->
+      <!-- the ground of the simulator for server, and the checker of histories also for redis-compat-tests -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -78,6 +77,7 @@
             <configuration>
               <includes>
                 <include>dev/rondo/cluster/linearizability/**</include>
+                <include>dev/rondo/cluster/simulation/**</include>
               </includes>
             </configuration>
           </execution>

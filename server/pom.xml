@@ -17,6 +17,7 @@
   <properties>
     <!-- the same place for every profile -->
     <rondo.lib.directory>${project.basedir}/target/rondo/lib</rondo.lib.directory>
+    <rondo.simulations>**/simulation/*Test</rondo.simulations>
   </properties>
 
   <dependencies>
@@ -141,10 +142,46 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-cluster</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludes>
+                <exclude>**/simulation/*</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <!-- in one process with its own options, so that the simulator is compiled once -->
+          <execution>
+            <id>simulations</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <!-- not -Dtest, which would run the chosen tests in both executions -->
+              <test>${rondo.simulations}</test>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <forkCount>1</forkCount>
+              <argLine>@{argLine} ${rondo.simulation.jvm} -Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.classes.default=concurrent</argLine>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- target/rondo/lib holds this jar and all it needs: java -cp 'lib/*' dev.rondo.server.Main -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -193,4 +230,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dtest names all tests that run -->
+    <profile>
+      <id>chosen-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <rondo.simulations>none</rondo.simulations>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.transport.Message;
@@ -216,6 +217,16 @@ public interface ClusterState {
             && knowsLeases(coordinator)
         ? coordinator
         : null;
+  }
+
+  /**
+   * Whether a read of several keys of a slot runs on their coordinator, where it is one snapshot.
+   * It does unless it has to stay in this data centre, and writes do not.
+   */
+  default boolean readsSnapshots(int slot, Consistency consistency) {
+    List<NodeId> replicas = replicas(slot);
+    return consistency.write().isLocal()
+        || replicasOfLevel(consistency.read(), replicas).size() == replicas.size();
   }
 
   /** The coordinator of a slot's writes, except for those at LOCAL levels. */

@@ -3,39 +3,41 @@ package dev.rondo.cluster.coordinator;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.NewCollection;
+import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.replica.AppliedTransaction;
+import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keyspace of a cluster. Any node reads any key; see {@link Reads}. Writes of a key run on the
- * coordinator of its slot ({@link ClusterState#writeCoordinator(int, Level)}), to which the server
- * module forwards the command. {@link Writes} decides whether this node may coordinate a write;
- * then it applies the write to its own copy, and sends the result to the other replicas.
+ * The keyspace of a cluster. It chooses the way of each request:
+ *
+ * <ul>
+ *   <li>Any node reads any key ({@link Reads}), and keys without one coordinator ({@link
+ *       MajorityRead}).
+ *   <li>A key is changed only by the coordinator of its slot ({@link CoordinatedWrites}), to which
+ *       the server module forwards the command.
+ *   <li>Moves, and writes over several slots, claim their keys at the coordinators ({@link
+ *       ClaimedTransaction}).
+ * </ul>
  */
 public final class Coordinator implements Keyspace {
   private final ClusterState state;
@@ -45,19 +47,22 @@ public final class Coordinator implements Keyspace {
   private final int replicas;
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
-  private final UnconfirmedKeys unconfirmed;
   private final WaitPolicy waitPolicy;
   private final Reads reads;
   private final Writes writes;
   private final CopyDelivery copyDelivery;
   private final Replication replication;
-  private final KeyQueue detachedWrites = new KeyQueue();
+  private final CoordinatedWrites coordinated;
+  private final ClaimService claimService;
+  private final ClaimClient claimClient;
+  private final ClaimedTransaction.Dependencies forClaims;
 
   /** One that works without leases; see the other constructor. */
   public Coordinator(
       ClusterState state,
       Replica local,
       Requests requests,
+      Forwarder forwarder,
       Hints hints,
       CoordinatorSettings settings,
       int replicas) {
@@ -65,6 +70,7 @@ public final class Coordinator implements Keyspace {
         state,
         local,
         requests,
+        forwarder,
         hints,
         settings,
         replicas,
@@ -80,6 +86,7 @@ public final class Coordinator implements Keyspace {
       ClusterState state,
       Replica local,
       Requests requests,
+      Forwarder forwarder,
       Hints hints,
       CoordinatorSettings settings,
       int replicas,
@@ -92,8 +99,7 @@ public final class Coordinator implements Keyspace {
     this.replicas = replicas;
     this.availability = new ReplicaAvailability(state, requests, settings.sloppy());
     this.leases = leases;
-    this.unconfirmed = unconfirmed;
-    this.copyDelivery = new CopyDelivery(state, requests, client, unconfirmed);
+
     this.waitPolicy = new WaitPolicy(state, requests, settings.requestTimeoutMillis());
     this.reads =
         new Reads(
@@ -115,16 +121,18 @@ public final class Coordinator implements Keyspace {
             new CoordinatorTakeover(state, local, leases, client, reads::read),
             waitPolicy);
     this.replication =
-        new Replication(
-            state,
-            requests,
-            client,
-            hints,
-            settings.sloppy(),
-            availability,
-            leases,
-            unconfirmed,
-            writes);
+        new Replication(state, requests, local, hints, settings.sloppy(), availability, leases);
+    this.coordinated =
+        new CoordinatedWrites(
+            state, requests, client, leases, unconfirmed, waitPolicy, reads, writes, replication);
+    this.copyDelivery =
+        new CopyDelivery(state, requests, client, unconfirmed, availability, waitPolicy);
+    this.claimService =
+        new ClaimService(state, local, requests, waitPolicy, reads, writes, coordinated);
+    this.claimClient = new ClaimClient(state, local, requests, forwarder, claimService);
+    this.forClaims =
+        new ClaimedTransaction.Dependencies(
+            state, local, requests, waitPolicy, availability, reads, claimClient, copyDelivery);
   }
 
   @Override
@@ -132,31 +140,26 @@ public final class Coordinator implements Keyspace {
     return replicas;
   }
 
-  /** The deadline of a request that begins now. */
-  long deadline() {
-    return waitPolicy.deadline();
-  }
-
-  Replication replication() {
-    return replication;
-  }
-
-  /** The order of the {@link MultiSlotTransaction}s that change what they have read. */
-  KeyQueue detachedWrites() {
-    return detachedWrites;
-  }
-
   // Reads.
 
   @Override
   public void read(
       Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
-    reads.readLive(new Reads.Request(key, needsElements, consistency.read(), deadline()), done);
+    long deadline = waitPolicy.deadline();
+    RuntimeException claimed = local.claims().obstacleToRead(key);
+    if (claimed == null) {
+      reads.readLive(new Reads.Request(key, needsElements, consistency.read(), deadline), done);
+    } else {
+      local
+          .claims()
+          .repeating(done, deadline, () -> read(key, needsElements, consistency, done))
+          .failure(claimed);
+    }
   }
 
-  /** Reads the stored entry of a key; it may be used until the completion returns. */
-  void readStored(Reads.Request request, Completion<@Nullable Entry> done) {
-    reads.read(request, done);
+  /** The version of a stored entry; empty for none. */
+  static VectorClock versionOf(@Nullable Entry stored) {
+    return stored == null ? VectorClock.EMPTY : stored.clock();
   }
 
   // Writes.
@@ -164,49 +167,10 @@ public final class Coordinator implements Keyspace {
   @Override
   public <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
-    Writes.Request request =
-        new Writes.Request(List.of(key), null, consistency.write(), deadline());
-    writes.run(
-        request,
-        local.claims().repeating(done, () -> update(key, consistency, update, done)),
-        (lease, ended) -> apply(request, lease, update, ended));
-  }
-
-  private <T extends @Nullable Object> void apply(
-      Writes.Request request, @Nullable Lease lease, Update<T> update, Completion<T> done) {
-    Key key = request.keys().get(0);
-    UnconfirmedKeys.OpenWrite open = unconfirmed.begin(key, lease);
-    local.apply(
-        key,
+    coordinated.update(
+        new Writes.Request(List.of(key), null, consistency.write(), false, waitPolicy.deadline()),
         update,
-        whileLeased(request, lease),
-        new Completion<>() {
-          @Override
-          public void success(RowWrite<T> applied) {
-            Entry written = applied.written();
-            if (written == null) {
-              open.end();
-              answerConfirmed(request, request.keys(), lease, false, applied.result(), done);
-              return;
-            }
-            open.applied(written.clock());
-            replication.replicate(
-                client,
-                key,
-                replication.encoded(key, written, applied.delta()),
-                request,
-                lease,
-                open,
-                state.self(),
-                Completions.map(done, reached -> applied.result()));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            open.end();
-            done.failure(cause);
-          }
-        });
+        done);
   }
 
   @Override
@@ -215,75 +179,105 @@ public final class Coordinator implements Keyspace {
     List<Key> named = distinct(keys);
     if (named.isEmpty()) {
       local.transact(named, Consistency.ONE, work, done);
-      return;
+    } else if (work.kind().onlyReads()) {
+      readAll(named, consistency, work, done);
+    } else if (needsClaims(named, consistency.write(), work.kind())) {
+      transactClaimed(named, consistency, Claims.Kind.COMMAND, work, done);
+    } else if (named.size() == 1) {
+      coordinated.transact(requestOf(named, consistency), work, done);
+    } else {
+      transactAsCoordinator(named, consistency, work, done);
     }
-    int slot = named.get(0).slot();
-    boolean haveOneCoordinator = haveOneCoordinator(named);
-    boolean isCoordinated =
-        leases.areUsed(slot)
-            || state.self().equals(state.writeCoordinator(slot, consistency.write()));
-    boolean needsCoordinator = work.isIsolated() && named.size() > 1;
-    if (needsCoordinator && !(haveOneCoordinator && isCoordinated)) {
-      NodeId coordinator = state.writeCoordinator(slot, consistency.write());
-      done.failure(
-          haveOneCoordinator && coordinator != null
-              ? new MovedException(coordinator)
-              : new ClusterException(
-                  ClusterException.Kind.UNAVAILABLE, "the keys have no common coordinator"));
-      return;
+  }
+
+  private <T extends @Nullable Object> void readAll(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    Runnable eachAlone =
+        () ->
+            new MajorityRead<>(
+                    local, reads, waitPolicy, consistency.read().orMajority(replicas), work, done)
+                .start(keys);
+    if (!haveOneCoordinator(keys)) {
+      eachAlone.run();
+    } else if (work.kind() == Transaction.Kind.SNAPSHOT
+        && keys.size() > 1
+        && state.readsSnapshots(keys.get(0).slot(), consistency)) {
+      transactAsCoordinator(keys, consistency, work, done);
+    } else {
+      transactAsCoordinator(
+          keys,
+          consistency,
+          work,
+          Completions.orElseOn(MovedException.class, done, moved -> eachAlone.run()));
     }
-    if (!haveOneCoordinator && consistency.write() == Level.Named.SERIAL) {
+  }
+
+  private <T extends @Nullable Object> void transactAsCoordinator(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    NodeId other = otherCoordinator(keys.get(0).slot(), consistency.write());
+    if (!haveOneCoordinator(keys)) {
       done.failure(
           new ClusterException(
-              ClusterException.Kind.TOO_FEW_REPLICAS, "write=SERIAL needs keys of one slot"));
-      return;
+              ClusterException.Kind.UNAVAILABLE, "the keys have no common coordinator"));
+    } else if (other != null) {
+      done.failure(new MovedException(other));
+    } else {
+      coordinated.transact(requestOf(keys, consistency), work, done);
     }
-    if (!haveOneCoordinator || !isCoordinated) {
-      transactOnMajorities(named, consistency, work, null, deadline(), done);
-      return;
-    }
-    Writes.Request request = Writes.Request.of(named, consistency.write(), deadline());
-    Completion<T> repeating =
-        local.claims().repeating(done, () -> transact(named, consistency, work, done));
-    writes.run(
-        request,
-        needsCoordinator
-            ? repeating
-            : Completions.orElseOn(
-                MovedException.class,
-                repeating,
-                moved ->
-                    transactOnMajorities(
-                        named,
-                        consistency,
-                        work,
-                        work.isBoundHere() ? null : moved,
-                        request.deadlineNanos(),
-                        done)),
-        (lease, ended) -> applyAll(request, lease, work, ended));
+  }
+
+  private Writes.Request requestOf(List<Key> keys, Consistency consistency) {
+    return Writes.Request.of(keys, consistency.write(), waitPolicy.deadline());
+  }
+
+  /** The node that coordinates a slot; null if that is this node, or none. */
+  private @Nullable NodeId otherCoordinator(int slot, Level level) {
+    NodeId coordinator = state.writeCoordinator(slot, level);
+    return state.self().equals(coordinator) || leases.held(slot) != null ? null : coordinator;
   }
 
   /**
-   * @param moved the failure of a transaction that writes; null if it may write
+   * A move needs claims within one slot, too. As one write it could fail on a node that is cut off,
+   * and come back in its source but not in its target, which a new holder has emptied meanwhile.
    */
-  private <T extends @Nullable Object> void transactOnMajorities(
+  private boolean needsClaims(List<Key> keys, Level level, Transaction.Kind kind) {
+    int slot = keys.get(0).slot();
+    if (!haveOneCoordinator(keys)) {
+      return kind != Transaction.Kind.ISOLATED;
+    }
+    if (kind == Transaction.Kind.MOVES) {
+      return keys.size() > 1
+          && !level.isLocal()
+          && level.orMajority(replicas).equals(level)
+          && leases.areUsed(slot);
+    }
+    return kind == Transaction.Kind.BOUND_HERE && otherCoordinator(slot, level) != null;
+  }
+
+  private <T extends @Nullable Object> void transactClaimed(
       List<Key> keys,
       Consistency consistency,
+      Claims.Kind kind,
       Transaction<T> work,
-      @Nullable MovedException moved,
-      long deadlineNanos,
       Completion<T> done) {
-    new MultiSlotTransaction<>(
-            this,
-            client,
-            keys,
-            atLeastMajorities(consistency),
-            work,
-            moved,
-            deadlineNanos,
-            writes.counted(
-                local.claims().repeating(done, () -> transact(keys, consistency, work, done))))
-        .start();
+    OtherAttempt other = work.otherAttempt();
+    WriteOrder.Turn turn = work.turn();
+    if (!haveOneCoordinator(keys) && consistency.write() == Level.Named.SERIAL) {
+      done.failure(
+          new ClusterException(
+              ClusterException.Kind.TOO_FEW_REPLICAS, "write=SERIAL needs keys of one slot"));
+    } else if (other != null && other.mayHaveRun(local.nowMillis(), Authority.WITHOUT_LEASE)) {
+      // it was forwarded while its keys had one coordinator
+      done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "the command may have run"));
+    } else if (turn != null && !turn.isDue()) {
+      turn.whenDue(() -> transactClaimed(keys, consistency, kind, work, done));
+    } else {
+      if (turn != null && !haveOneCoordinator(keys)) {
+        turn.end(); // it has no order with later writes, which need not wait for other nodes
+      }
+      new ClaimedTransaction<>(forClaims, keys, atLeastMajorities(consistency), kind, work, done)
+          .start();
+    }
   }
 
   /**
@@ -307,151 +301,6 @@ public final class Coordinator implements Keyspace {
     return List.copyOf(distinct);
   }
 
-  private <T extends @Nullable Object> void applyAll(
-      Writes.Request request, @Nullable Lease lease, Transaction<T> work, Completion<T> done) {
-    Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
-    request.keys().forEach(key -> open.put(key, unconfirmed.begin(key, lease)));
-    local.applyAll(
-        request.keys(), work, whileLeased(request, lease), replicating(request, lease, open, done));
-  }
-
-  /**
-   * A completion that sends what a transaction did to the other replicas.
-   *
-   * @param open of the keys that it may have changed
-   */
-  private <T extends @Nullable Object> Completion<AppliedTransaction<T>> replicating(
-      Writes.Request request,
-      @Nullable Lease lease,
-      Map<Key, UnconfirmedKeys.OpenWrite> open,
-      Completion<T> done) {
-    return new Completion<>() {
-      @Override
-      public void success(AppliedTransaction<T> applied) {
-        open.forEach(
-            (key, each) -> {
-              Entry entry = applied.written().get(key);
-              if (entry == null) {
-                each.end();
-              } else {
-                each.applied(entry.clock());
-              }
-            });
-        replicateAll(request, lease, applied, open, done);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        open.values().forEach(UnconfirmedKeys.OpenWrite::end);
-        done.failure(cause);
-      }
-    };
-  }
-
-  /** Sends what a transaction did to the other replicas, to each in one message. */
-  private <T extends @Nullable Object> void replicateAll(
-      Writes.Request request,
-      @Nullable Lease lease,
-      AppliedTransaction<T> applied,
-      Map<Key, UnconfirmedKeys.OpenWrite> open,
-      Completion<T> done) {
-    Map<Key, EncodedEntry> written = replication.encoded(applied);
-    List<NodeId> flushing = applied.flushed().isEmpty() ? List.of() : otherReplicas(request);
-    TransactionWriter writer = new TransactionWriter(client, state, applied.flushed(), written);
-    AllOf<T> all = new AllOf<>(written.size() + flushing.size() + 1, applied.result(), done);
-    written.forEach(
-        (key, entry) ->
-            replication.replicate(
-                writer,
-                key,
-                entry,
-                request,
-                lease,
-                open.getOrDefault(key, UnconfirmedKeys.UNTRACKED),
-                state.self(),
-                all));
-    long number = WriteOperation.leaseNumber(lease, !request.level().isLocal());
-    writer.send(flushing, number, request.deadlineNanos(), all);
-    List<Key> onlyRead = new ArrayList<>(request.keys());
-    onlyRead.removeIf(written::containsKey);
-    answerConfirmed(
-        request, onlyRead, lease, !written.isEmpty() || !applied.flushed().isEmpty(), true, all);
-  }
-
-  private List<NodeId> otherReplicas(Writes.Request request) {
-    return state.replicas(request.slot()).stream()
-        .filter(node -> !node.equals(state.self()))
-        .toList();
-  }
-
-  /**
-   * Returns a result that depends on the present entries of some keys, once a majority has these.
-   * For example, SET NX must not be refused because of a value that a failure could undo.
-   *
-   * @param keys that were read and not written
-   * @param hasWritten whether the request changed other keys, so that it cannot be repeated
-   */
-  private <T extends @Nullable Object> void answerConfirmed(
-      Writes.Request request,
-      List<Key> keys,
-      @Nullable Lease lease,
-      boolean hasWritten,
-      T result,
-      Completion<T> done) {
-    if (lease == null || request.level().required(state.replicas(request.slot()).size()) == 1) {
-      done.success(result);
-      return;
-    }
-    List<Key> doubtful = unconfirmed.among(keys);
-    AllOf<T> all = new AllOf<>(doubtful.size(), result, done);
-    for (Key key : doubtful) {
-      // a read of the holder waits for the same reason
-      reads.read(
-          new Reads.Request(key, false, Level.Named.QUORUM, request.deadlineNanos()),
-          Completions.<@Nullable Entry>then(
-              all,
-              stored -> {
-                // another holder may have written the key without the entry that the result is
-                // based on
-                if (writes.isRenewed(request, lease, lease.lastTime())) {
-                  all.success(true);
-                } else if (hasWritten) {
-                  all.failure(
-                      new ClusterException(
-                          ClusterException.Kind.TIMEOUT,
-                          "the lease ended; the write may have been applied"));
-                } else {
-                  all.failure(new LeaseEndedException());
-                }
-              }));
-    }
-  }
-
-  /** A write may have a hybrid time only while this node holds the lease. */
-  private Authority whileLeased(Writes.Request request, @Nullable Lease lease) {
-    if (lease == null) {
-      return Authority.WITHOUT_LEASE;
-    }
-    int replicas = state.replicas(request.slot()).size();
-    boolean reachesMajority = 2 * request.level().required(replicas) > replicas;
-    return new Authority() {
-      @Override
-      public boolean allows(long hybridTime) {
-        return hybridTime <= lease.lastTime() || writes.isRenewed(request, lease, hybridTime);
-      }
-
-      @Override
-      public long supersedesUpTo() {
-        return reachesMajority ? lease.number() : 0;
-      }
-
-      @Override
-      public long since() {
-        return leases.heldSince();
-      }
-    };
-  }
-
   @Override
   public boolean worksInSteps(Consistency consistency) {
     return local.usesCopyOffers() && consistency.write() != Level.Named.SERIAL;
@@ -465,17 +314,18 @@ public final class Coordinator implements Keyspace {
   @Override
   public <T extends @Nullable Object> void transactInSteps(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    List<Key> named = distinct(keys);
-    NodeId coordinator = state.writeCoordinator(named.get(0).slot(), consistency.write());
-    if (named.size() > 1
-        && haveOneCoordinator(named)
-        && coordinator != null
-        && !coordinator.equals(state.self())) {
-      done.failure(new MovedException(coordinator)); // only there their writers wait
-      return;
-    }
-    new CopyTransaction<>(this, state, client, named, atLeastMajorities(consistency), work, done)
-        .start();
+    transactClaimed(distinct(keys), consistency, Claims.Kind.COPY, work, done);
+  }
+
+  /** Answers the claims of other nodes. */
+  public ClaimService claims() {
+    return claimService;
+  }
+
+  /** Renews and ends claims; to be called every few milliseconds, by one thread. */
+  public void tick(long nowNanos) {
+    claimClient.tick(nowNanos);
+    claimService.tick(nowNanos);
   }
 
   /** Answers the replicas that fetch the copy of a large collection. */
@@ -508,45 +358,8 @@ public final class Coordinator implements Keyspace {
               ClusterException.Kind.UNAVAILABLE, "no command can lock all keys of a cluster"));
       return;
     }
-    Writes.Request request = Writes.Request.ofAll(Level.Named.QUORUM, deadline());
-    writes.run(
-        request,
-        local.claims().repeating(done, () -> transactExclusively(work, done)),
-        (lease, ended) -> {
-          Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
-          local.applyExclusively(
-              work,
-              whileLeased(request, lease),
-              new Changing(unconfirmed, state, open, lease),
-              replicating(request, lease, open, ended));
-        });
-  }
-
-  /**
-   * Notes which keys an exclusive transaction changes.
-   *
-   * @param open receives them
-   */
-  private record Changing(
-      UnconfirmedKeys unconfirmed,
-      ClusterState state,
-      Map<Key, UnconfirmedKeys.OpenWrite> open,
-      @Nullable Lease lease)
-      implements Replica.ChangeGuard {
-    @Override
-    public void beforeChange(Key key) {
-      open.computeIfAbsent(key, changed -> unconfirmed.begin(changed, lease));
-    }
-
-    /** There are no hints for this. */
-    @Override
-    public void beforeFlush() {
-      List<NodeId> replicas = state.replicas(0);
-      if (state.live(replicas).size() < replicas.size()) {
-        throw new ClusterException(
-            ClusterException.Kind.UNAVAILABLE, "emptying a database needs every node");
-      }
-    }
+    coordinated.transactExclusively(
+        Writes.Request.ofAll(Level.Named.QUORUM, waitPolicy.deadline()), work, done);
   }
 
   @Override

@@ -3,12 +3,15 @@ package dev.rondo.cluster.coordinator;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.RangeReader;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,17 +39,32 @@ public final class CopyDelivery {
    */
   private static final long PAUSE_MILLIS = 1000;
 
+  /**
+   * A second for a megabyte: only a stuck replica takes so long, and a failed one is noticed
+   * earlier.
+   */
+  private static final long NANOS_PER_BYTE = 1000;
+
   private final ClusterState state;
   private final Requests requests;
   private final ReplicaClient client;
   private final Replica local;
   private final UnconfirmedKeys unconfirmed;
+  private final ReplicaAvailability availability;
+  private final WaitPolicy waitPolicy;
 
   /** By their numbers, which are hybrid times as those of snapshots. */
   private final Map<Long, OfferedCopy> offered = new ConcurrentHashMap<>();
 
   CopyDelivery(
-      ClusterState state, Requests requests, ReplicaClient client, UnconfirmedKeys unconfirmed) {
+      ClusterState state,
+      Requests requests,
+      ReplicaClient client,
+      UnconfirmedKeys unconfirmed,
+      ReplicaAvailability availability,
+      WaitPolicy waitPolicy) {
+    this.availability = availability;
+    this.waitPolicy = waitPolicy;
     this.state = state;
     this.requests = requests;
     this.client = client;
@@ -60,16 +78,27 @@ public final class CopyDelivery {
    * @param version of the new entry
    * @param original is not read any more when the delivery has completed
    */
-  record Request(
+  private record Request(
       Key key,
       Entry version,
       CopyOffer.RangeReading original,
       Requirement requirement,
       long deadlineNanos) {}
 
-  /** Succeeds if all live replicas have the copy, and they meet the requirement. */
-  void deliver(Request request, Completion<Boolean> done) {
-    new Delivery(request, done).start();
+  /**
+   * Succeeds if all live replicas have the copy, and they meet a level.
+   *
+   * @param version of the new entry
+   * @param original a tree; is not read any more when the delivery has completed
+   */
+  void deliver(Key key, Entry version, Entry original, Level level, Completion<Boolean> done) {
+    TreeElements tree = (TreeElements) original.elements();
+    CopyOffer.RangeReading ranges =
+        (asked, answer) ->
+            local.execute(() -> new RangeReader(tree, local.rangeLimits()).answer(asked), answer);
+    Requirement requirement = availability.requirement(level, state.placement(key.slot()));
+    long deadlineNanos = waitPolicy.deadline() + tree.weightBytes() * NANOS_PER_BYTE;
+    new Delivery(new Request(key, version, ranges, requirement, deadlineNanos), done).start();
   }
 
   /** Answers a replica; false if the request is not for an offered copy. */

@@ -1,77 +1,88 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Insertion;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.RecordedEvents;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.replica.RowWrite;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction's view of entries that were read from replicas. It stores nothing, and collects the
- * writes.
+ * A transaction's view of entries that were read before. It stores nothing, and collects the
+ * changes.
  */
-class DetachedView implements Transaction.View {
+final class DetachedView implements Transaction.View {
+  /** Ends a run of the work that needs more than was read. */
+  static final class Missing extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Key key;
+
+    private Missing(Key key) {
+      super("the work needs more of a key", null, false, false);
+      this.key = key;
+    }
+
+    Key key() {
+      return key;
+    }
+  }
 
   private final Replica local;
   private final long actor;
-  private final Map<Key, @Nullable Entry> entries;
-  private final Map<Key, Entry> written = new LinkedHashMap<>();
+  private final Inputs inputs;
   private final long nowMillis;
   private final @Nullable RecordedEvents recorder;
-  private @Nullable Entry adopted;
+  private final Map<Key, Entry> written = new HashMap<>();
+  private final Map<Key, List<Change.Effect>> effects = new LinkedHashMap<>();
+  private final Map<Key, Insertion> insertions = new HashMap<>();
+  private final Set<Key> held = new HashSet<>();
 
   /**
-   * @param actor names the writes in vector clocks
-   * @param stored the entry of each key of the transaction, as it is stored
+   * @param actor names the writes in the versions that the work sees
    */
-  DetachedView(Replica local, long actor, Map<Key, @Nullable Entry> stored) {
+  DetachedView(Replica local, long actor, Inputs inputs) {
     this.local = local;
     this.actor = actor;
-    this.entries = new HashMap<>(stored);
+    this.inputs = inputs;
     this.nowMillis = local.nowMillis();
     this.recorder = local.recorder();
   }
 
-  /** The new entries; one that has adopted a collection is unloaded. */
-  final Map<Key, Entry> written() {
-    return written;
+  /** What the work did to each key that was read. */
+  Map<Key, List<Change.Effect>> effects() {
+    return effects;
   }
 
-  /** The entry whose collection a key has adopted; null for none. */
-  final @Nullable Entry adopted() {
-    return adopted;
+  /** What it inserted; a key that was not read is assumed to have the right type. */
+  Map<Key, Insertion> insertions() {
+    return insertions;
   }
 
-  /** A completion that first publishes the events of the transaction. */
-  final <T extends @Nullable Object> Completion<T> notifying(Completion<T> done) {
-    return Completions.map(
-        done,
-        result -> {
-          if (recorder != null) {
-            recorder.publish(local.events());
-          }
-          return result;
-        });
+  /** The keys whose entries the work keeps; see {@link #hold}. */
+  Set<Key> held() {
+    return held;
   }
 
-  /** The present entry of a key, also a tombstone or an expired one. */
-  final @Nullable Entry stored(Key key) {
-    if (!entries.containsKey(key)) {
-      throw new IllegalArgumentException("not a key of this transaction: " + key);
+  /** Publishes the events of the work, except those of {@link #insertions}. */
+  void publish() {
+    if (recorder != null) {
+      recorder.publish(local.events());
     }
-    return entries.get(key);
   }
 
   @Override
@@ -80,8 +91,11 @@ class DetachedView implements Transaction.View {
   }
 
   @Override
-  public @Nullable Entry read(Key key) {
-    return peek(key);
+  public @Nullable Entry stored(Key key) {
+    if (!inputs.has(key)) {
+      throw new Missing(key);
+    }
+    return written.containsKey(key) ? written.get(key) : inputs.get(key);
   }
 
   @Override
@@ -91,20 +105,48 @@ class DetachedView implements Transaction.View {
   }
 
   @Override
+  public @Nullable Entry read(Key key) {
+    Entry entry = peek(key);
+    if (entry != null && !entry.isLoaded()) {
+      throw new Missing(key);
+    }
+    return entry;
+  }
+
+  @Override
   public StoreTransaction.Held hold(Key key) {
-    return StoreTransaction.Held.of(read(key));
+    if (read(key) == null) {
+      return StoreTransaction.Held.of(null);
+    }
+    held.add(key);
+    return inputs.held(key);
   }
 
   @Override
   public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-    RowWrite<R> write = local.version(actor, key, stored(key), update, nowMillis, recorder);
-    Entry after = write.written();
-    if (after != null) {
-      entries.put(key, after);
-      written.put(key, after);
-      adopted = after.isLoaded() ? adopted : write.adopted();
+    if (update instanceof Insertion insertion) {
+      Entry known = inputs.has(key) ? peek(key) : null;
+      if (known != null && known.type() != insertion.type()) {
+        return update.apply(known, nowMillis).result();
+      }
+      insertions.put(key, insertion);
+      return update.apply(null, nowMillis).result();
     }
-    return write.result();
+    Entry current = update.needsElements() ? read(key) : peek(key);
+    Change<R> change = update.apply(current, nowMillis);
+    if (change.effect() instanceof Change.Expire) {
+      current = read(key); // its new version has the same elements
+    }
+    Entry stored = stored(key);
+    // the key's coordinator publishes that it has expired
+    Entry before = current == null && stored != null ? stored.asTombstone() : stored;
+    Entry after =
+        local.version(actor, key, before, (same, now) -> change, nowMillis, recorder).written();
+    if (after != null) {
+      written.put(key, after);
+      effects.computeIfAbsent(key, first -> new ArrayList<>(1)).add(change.effect());
+    }
+    return change.result();
   }
 
   @Override

@@ -9,7 +9,7 @@ import dev.rondo.storage.Completion;
 @FunctionalInterface
 public interface ForwardHandler {
   /**
-   * Runs a command on this node; it is never forwarded again.
+   * Runs a command on this node, or fails with a {@link MovedException}.
    *
    * @param command as the other node's server module encoded it; to be checked
    * @param timeoutMillis how long the other node waits

@@ -52,9 +52,11 @@ final class Writes {
    * @param keys those that are named; none when it may use all
    * @param slots of the keys, ascending; null if they have the same one. Several slots need a ring
    *     that {@linkplain ClusterState#keepsTogether keeps them together}
+   * @param isStrict whether fallback nodes do not count
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Request(List<Key> keys, int @Nullable [] slots, Level level, long deadlineNanos) {
+  record Request(
+      List<Key> keys, int @Nullable [] slots, Level level, boolean isStrict, long deadlineNanos) {
     private static final int[] ALL_SLOTS = IntStream.range(0, Slots.COUNT).toArray();
 
     /** A write of some keys. */
@@ -63,12 +65,17 @@ final class Writes {
       Arrays.setAll(slots, i -> keys.get(i).slot());
       Arrays.sort(slots);
       boolean isOne = slots[0] == slots[slots.length - 1];
-      return new Request(keys, isOne ? null : slots, level, deadlineNanos);
+      return new Request(keys, isOne ? null : slots, level, false, deadlineNanos);
     }
 
     /** A write that may use all keys. */
     static Request ofAll(Level level, long deadlineNanos) {
-      return new Request(List.of(), ALL_SLOTS, level, deadlineNanos);
+      return new Request(List.of(), ALL_SLOTS, level, false, deadlineNanos);
+    }
+
+    /** The same with another deadline. */
+    Request until(long nanos) {
+      return new Request(keys, slots, level, isStrict, nanos);
     }
 
     /** One of the slots. */
@@ -274,9 +281,9 @@ final class Writes {
     return new ClusterException(ClusterException.Kind.UNAVAILABLE, message);
   }
 
-  /** A write that needs no single coordinator; it counts for {@link #areDoneBefore}. */
-  <T extends @Nullable Object> Completion<T> counted(Completion<T> done) {
-    return pending.begin(state.epoch()).endedBy(done);
+  /** Whether a write could not run now, but may later. */
+  boolean hasToWait(Request request) {
+    return decide(request) instanceof Decision.Wait;
   }
 
   /** Whether all writes that this node coordinates and that began before an epoch have ended. */

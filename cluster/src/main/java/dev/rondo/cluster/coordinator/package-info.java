@@ -3,8 +3,9 @@
  * sections 4.5 to 4.7): R and W for each request, sloppy quorums with hints, read repair.
  *
  * <pre>
- *   handler -> Coordinator -> WriteOperation -> this node's Replica, then Write to the others
- *                          -> ReadOperation  -> FULL from one replica, VERSION from the rest
+ *   handler -> Coordinator -> CoordinatedWrites  -> this node's Replica, then a WriteOperation
+ *                          -> Reads              -> the holder's copy, or a ReadOperation
+ *                          -> ClaimedTransaction -> ClaimService of each key -> CoordinatedWrites
  *   transport -> ReplicaService -> this node's Replica      (requests of other coordinators)
  * </pre>
  *

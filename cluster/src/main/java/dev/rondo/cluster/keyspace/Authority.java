@@ -1,5 +1,7 @@
 package dev.rondo.cluster.keyspace;
 
+import dev.rondo.storage.version.VectorClock;
+
 /** This node's right to create versions: the slot's lease, if it holds one. */
 public interface Authority {
   /** No lease: versions may have any time, and other nodes may make some as well. */
@@ -33,4 +35,12 @@ public interface Authority {
 
   /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */
   long since();
+
+  /**
+   * What a write has seen if it is made from a version: that, and the failed writes of the nodes
+   * that coordinated the key before. So these do not take effect after it.
+   */
+  default VectorClock superseding(VectorClock version) {
+    return version;
+  }
 }

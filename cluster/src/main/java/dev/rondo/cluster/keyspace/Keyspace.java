@@ -53,7 +53,11 @@ public interface Keyspace {
           }
 
           private void holdPages() {
-            transact(List.of(key), consistency, view -> view.hold(key), done);
+            transact(
+                List.of(key),
+                consistency,
+                Transaction.of(Transaction.Kind.READS, view -> view.hold(key)),
+                done);
           }
         };
     read(key, true, consistency, simple);
@@ -84,8 +88,8 @@ public interface Keyspace {
 
   /**
    * Runs a transaction in which one key may {@linkplain Change#adopt adopt} a large collection. In
-   * a cluster the replicas of that key copy it in steps, which takes long, and the work may see
-   * only the versions of large entries. One such transaction may run at a time.
+   * a cluster the replicas of that key copy it in steps, which takes long. One such transaction may
+   * run at a time.
    */
   default <T extends @Nullable Object> void transactInSteps(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {

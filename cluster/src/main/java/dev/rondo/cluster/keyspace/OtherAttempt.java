@@ -47,7 +47,11 @@ public record OtherAttempt(long since, boolean isLater) {
       throw new ClusterException(
           ClusterException.Kind.UNAVAILABLE, "the command came late, and its key was changed");
     }
-    if (before == null || after == null || !areEqual(before, after, nowMillis)) {
+    // a command that finds nothing to do would reply 0, although its first attempt may have done it
+    if (before == null
+        || after == null
+        || before.clock().equals(after.clock())
+        || !areEqual(before, after, nowMillis)) {
       throw new ClusterException(
           ClusterException.Kind.TIMEOUT,
           "the command may have run: its key was changed since it was sent");

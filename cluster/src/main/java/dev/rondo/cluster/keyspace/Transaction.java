@@ -27,72 +27,62 @@ public interface Transaction<T extends @Nullable Object> {
     return null;
   }
 
-  /**
-   * Whether no other client may see a part of it, as in EXEC and scripts. In a cluster its keys
-   * need a common coordinator then; otherwise it is refused.
-   */
-  default boolean isIsolated() {
-    return false;
+  /** What a cluster has to know of the work before it runs. */
+  enum Kind {
+    /** It changes nothing, and may see each key at another moment. */
+    READS,
+    /** It changes nothing, and sees keys with one coordinator at one moment. */
+    SNAPSHOT,
+    /** It may change keys. */
+    WRITES,
+    /**
+     * It takes something from its first key to another one. It runs on the first key's coordinator,
+     * and that key changes last.
+     */
+    MOVES,
+    /** It may change keys, and runs on this node whichever nodes coordinate them. */
+    BOUND_HERE,
+    /**
+     * No other client may see a part of it, as in EXEC and scripts. In a cluster its keys need a
+     * common coordinator; otherwise it is refused.
+     */
+    ISOLATED;
+
+    /** Whether the work changes nothing. */
+    public boolean onlyReads() {
+      return this == READS || this == SNAPSHOT;
+    }
   }
 
-  /**
-   * Whether it has to run on this node, even if another one coordinates its key, because it belongs
-   * to a longer operation here. In a cluster it then reads and writes majorities.
-   */
-  default boolean isBoundHere() {
-    return false;
+  default Kind kind() {
+    return Kind.WRITES;
   }
 
-  /** The same work, {@linkplain #isBoundHere bound to this node}. */
-  static <T extends @Nullable Object> Transaction<T> boundHere(Transaction<T> work) {
-    return new Transaction<>() {
-      @Override
-      public boolean isBoundHere() {
-        return true;
-      }
+  /** See {@link Update#turn}. */
+  default WriteOrder.@Nullable Turn turn() {
+    return null;
+  }
 
-      @Override
-      public T run(View view) {
-        return work.run(view);
-      }
-    };
+  /** The claim whose keys it need not wait for; null for none. */
+  default Claims.@Nullable Claim claim() {
+    return null;
+  }
+
+  /** Some work as work of a kind. */
+  static <T extends @Nullable Object> Transaction<T> of(Kind kind, Transaction<T> work) {
+    return new DescribedTransaction<>(
+        work, kind, work.origin(), work.otherAttempt(), work.turn(), work.claim());
   }
 
   /** The same work, requested by a client. */
-  static <T extends @Nullable Object> Transaction<T> by(
-      long client, @Nullable OtherAttempt otherAttempt, Transaction<T> work) {
-    return of(client, otherAttempt, work.isIsolated(), work);
+  default Transaction<T> by(
+      long client, @Nullable OtherAttempt otherAttempt, WriteOrder.@Nullable Turn turn) {
+    return new DescribedTransaction<>(this, kind(), client, otherAttempt, turn, claim());
   }
 
-  /** The same work, requested by a client, and {@linkplain #isIsolated isolated}. */
-  static <T extends @Nullable Object> Transaction<T> isolated(
-      long client, @Nullable OtherAttempt otherAttempt, Transaction<T> work) {
-    return of(client, otherAttempt, true, work);
-  }
-
-  private static <T extends @Nullable Object> Transaction<T> of(
-      long client, @Nullable OtherAttempt otherAttempt, boolean isolated, Transaction<T> work) {
-    return new Transaction<>() {
-      @Override
-      public boolean isIsolated() {
-        return isolated;
-      }
-
-      @Override
-      public T run(View view) {
-        return work.run(view);
-      }
-
-      @Override
-      public long origin() {
-        return client;
-      }
-
-      @Override
-      public @Nullable OtherAttempt otherAttempt() {
-        return otherAttempt;
-      }
-    };
+  /** The same work, done by the owner of a claim. */
+  default Transaction<T> under(Claims.@Nullable Claim claim) {
+    return new DescribedTransaction<>(this, kind(), origin(), otherAttempt(), turn(), claim);
   }
 
   /** The keys as the transaction sees them, with its own changes. */
@@ -106,6 +96,11 @@ public interface Transaction<T extends @Nullable Object> {
     /** As {@link #read}, but a large entry may be unloaded. */
     default @Nullable Entry peek(Key key) {
       return read(key);
+    }
+
+    /** As {@link #peek}, but also a tombstone or an expired entry, where the view has them. */
+    default @Nullable Entry stored(Key key) {
+      return peek(key);
     }
 
     /**

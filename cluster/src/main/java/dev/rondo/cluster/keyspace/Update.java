@@ -39,14 +39,27 @@ public interface Update<T extends @Nullable Object> {
     return null;
   }
 
+  /** Its place among its client's writes, which it waits for; null for none. */
+  default WriteOrder.@Nullable Turn turn() {
+    return null;
+  }
+
   /**
    * The same update, requested by a client.
    *
    * @param otherAttempt see {@link #otherAttempt()}
    */
   static <T extends @Nullable Object> Update<T> by(
-      long client, @Nullable OtherAttempt otherAttempt, Update<T> update) {
+      long client,
+      @Nullable OtherAttempt otherAttempt,
+      WriteOrder.@Nullable Turn turn,
+      Update<T> update) {
     return new Update<>() {
+      @Override
+      public WriteOrder.@Nullable Turn turn() {
+        return turn;
+      }
+
       @Override
       public Change<T> apply(@Nullable Entry current, long nowMillis) {
         return update.apply(current, nowMillis);

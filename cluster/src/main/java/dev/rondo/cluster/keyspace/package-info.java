@@ -1,6 +1,7 @@
 /**
  * What command handlers see of the data: the {@link dev.rondo.cluster.keyspace.Keyspace}, the pure
- * updates and transactions that change it, and the consistency levels of a request.
+ * updates and transactions that change it, the claims and turns that these wait for, and the
+ * consistency levels of a request.
  *
  * <p>In this module it may use no other sub-package.
  */

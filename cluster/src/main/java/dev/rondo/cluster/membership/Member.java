@@ -44,8 +44,8 @@ public record Member(
    * ClientWrite} and {@code LeaseRequest}, and the level SERIAL. 4: also {@code ReadChanges} and
    * strings in parts. 5: also the request <i>repeated</i>. 6: also offers and {@code ReadRanges}.
    * 7: also copies, and the requests <i>long read</i> and <i>next part</i>. 8: also the request
-   * <i>no loop</i>, and {@code Relay}. Nodes of level 8 have the commands of Redis 8. A message is
-   * sent only to members of its level.
+   * <i>no loop</i>, {@code Relay}, claims, and deltas that supersede failed writes. Nodes of level
+   * 8 have the commands of Redis 8. A message is sent only to members of its level.
    */
   public static final int MESSAGE_LEVEL = 8;
 

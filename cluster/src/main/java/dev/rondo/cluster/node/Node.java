@@ -5,6 +5,7 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.clock.ClockComparison;
 import dev.rondo.cluster.clock.ClusterClock;
+import dev.rondo.cluster.coordinator.ClaimService;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Coordinator;
 import dev.rondo.cluster.coordinator.CopyOffer;
@@ -42,6 +43,7 @@ import dev.rondo.cluster.transport.Transport;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -188,7 +190,8 @@ public final class Node implements Inbox {
             this::ringMembers);
     state.isReady(clocks::isReady);
     this.forwarder =
-        new PeerForwarder(state, requests, forwards, settings.coordinator().requestTimeoutMillis());
+        new PeerForwarder(
+            state, requests, withClaims(forwards), settings.coordinator().requestTimeoutMillis());
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
     this.unconfirmed = new UnconfirmedKeys(local, SlotLeases.NONE);
     this.leases =
@@ -200,7 +203,7 @@ public final class Node implements Inbox {
             world.clock(),
             world.nanoClock(),
             () -> membership.view().self().incarnation(),
-            unconfirmed::slotsBeingWritten);
+            this::slotsInUse);
     unconfirmed.leases(leases);
     state.leases(leases);
     this.copies = new CopyComparison(state, leases, requests, world.store(), world.nanoClock());
@@ -209,6 +212,7 @@ public final class Node implements Inbox {
             state,
             local,
             requests,
+            forwarder,
             hints,
             settings.coordinator(),
             settings.replicas(),
@@ -288,6 +292,23 @@ public final class Node implements Inbox {
             startedNanos);
   }
 
+  private ForwardHandler withClaims(ForwardHandler commands) {
+    return (request, timeoutMillis, lateMillis, done) -> {
+      if (ClaimService.isRequest(request)) {
+        coordinator.claims().answer(request, done);
+      } else {
+        commands.run(request, timeoutMillis, lateMillis, done);
+      }
+    };
+  }
+
+  /** The slots with open writes or claims, whose leases this node must not return. */
+  private BitSet slotsInUse() {
+    BitSet slots = unconfirmed.slotsBeingWritten();
+    coordinator.claims().addClaimedSlots(slots);
+    return slots;
+  }
+
   /** Starts to take part. The transport must be started. */
   public void start() {
     Topology saved = rings.topology();
@@ -307,6 +328,7 @@ public final class Node implements Inbox {
           copies.tick();
           unconfirmed.tick(world.nanoClock().getAsLong());
           service.tick(world.nanoClock().getAsLong());
+          coordinator.tick(world.nanoClock().getAsLong());
           requests.tick();
         });
     every(TICK_MILLIS, this::tick);

@@ -14,14 +14,13 @@ public record Actors(long own) {
     return after(own);
   }
 
-  /** For changes of entries that were read from other replicas; they run one after another. */
-  public long editing() {
-    return after(copying());
-  }
-
-  /** For other writes over several slots. They replace an entry, so they may miss each other. */
-  public long replacing() {
-    return after(editing());
+  /**
+   * For transactions over several keys that are never repeated. A later holder does not {@linkplain
+   * dev.rondo.cluster.keyspace.Authority#superseding supersede} their failed writes: it would
+   * remove them from one key and not from another. The two names before it are in stored rows.
+   */
+  long transacting() {
+    return after(after(after(copying())));
   }
 
   /** Never 0, which names the floor of a clock. */

@@ -4,6 +4,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.VectorClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ record DeltaMerge(EntryDelta delta, Store store, int database) implements Mutati
     if (isNothingNew(stored)) {
       return Outcome.keep(true);
     }
-    return stored != null && delta.fits(stored)
+    return stored != null && continues(stored)
         ? Outcome.put(true, delta.mergeInto(stored))
         : Outcome.keep(false);
   }
@@ -30,6 +31,22 @@ record DeltaMerge(EntryDelta delta, Store store, int database) implements Mutati
 
   /** Whether the row has seen everything that the writer had seen. */
   boolean fits(@Nullable Entry stored) {
-    return isNothingNew(stored) || (stored != null && delta.fits(stored));
+    return isNothingNew(stored) || (stored != null && continues(stored));
+  }
+
+  /**
+   * A write may supersede the failed writes of other nodes. If the row has one of those, only the
+   * whole entry shows what to remove.
+   */
+  private boolean continues(Entry stored) {
+    VectorClock after = delta.clock();
+    for (int i = 0; i < after.size(); i++) {
+      long seen = delta.seen().counterOf(after.actor(i));
+      boolean isSuperseded = seen < after.counter(i) && after.counter(i) < after.latest();
+      if (isSuperseded && stored.clock().counterOf(after.actor(i)) > seen) {
+        return false;
+      }
+    }
+    return delta.fits(stored);
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;

@@ -3,6 +3,7 @@ package dev.rondo.cluster.replica;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyEventListener;
@@ -12,6 +13,7 @@ import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
@@ -22,6 +24,7 @@ import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction;
@@ -29,6 +32,7 @@ import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,6 +55,9 @@ public final class Replica implements Keyspace {
 
   private static final long HEAVY_BYTES = 4 << 20;
 
+  /** A single node has only optimistic claims, for which writes wait without a deadline. */
+  private static final long NO_DEADLINE = 0;
+
   private final Store store;
   private final InstantSource clock;
   private final Versioning versioning;
@@ -68,7 +75,7 @@ public final class Replica implements Keyspace {
 
   private volatile RangeLimits rangeLimits = RangeLimits.DEFAULT;
 
-  private final Claims claims = new Claims();
+  private final Claims claims;
   private final Merges merges;
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
@@ -100,6 +107,7 @@ public final class Replica implements Keyspace {
     this.versioning =
         new Versioning(
             store.actor(), hybridClock, deletions, pruning, () -> usesNewRows, () -> usesRanges);
+    this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
   }
@@ -173,7 +181,7 @@ public final class Replica implements Keyspace {
     lost.others(copies);
   }
 
-  /** The keys that scripts have claimed: other writes to them wait. */
+  /** The keys that commands and scripts have claimed: other writes to them wait. */
   public Claims claims() {
     return claims;
   }
@@ -269,10 +277,15 @@ public final class Replica implements Keyspace {
   @Override
   public <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
-    if (satisfiable(consistency.write(), "write", done)) {
+    WriteOrder.Turn turn = update.turn();
+    if (turn != null && !turn.isDue()) {
+      prefetch(key, update.needsElements());
+      turn.whenDue(() -> update(key, consistency, update, done));
+    } else if (satisfiable(consistency.write(), "write", done)) {
       RowWrite<T> write =
           versioned(key, update, clock.millis(), events.isListening(), Authority.WITHOUT_LEASE);
-      Completion<T> last = claims.repeating(done, () -> update(key, consistency, update, done));
+      Completion<T> last =
+          claims.repeating(done, NO_DEADLINE, () -> update(key, consistency, update, done));
       new SingleWrite<>(this, SingleWrite.Kind.LOCAL, key, write, update.origin(), last).start();
     }
   }
@@ -280,7 +293,13 @@ public final class Replica implements Keyspace {
   private <T extends @Nullable Object> VersionedUpdate<T> versioned(
       Key key, Update<T> update, long nowMillis, boolean observed, Authority authority) {
     return versioned(
-        key, update, nowMillis, observed, authority, otherAttemptOf(update, nowMillis, authority));
+        versioning.actor(),
+        key,
+        update,
+        nowMillis,
+        observed,
+        authority,
+        otherAttemptOf(update, nowMillis, authority));
   }
 
   private static @Nullable OtherAttempt otherAttemptOf(
@@ -290,6 +309,7 @@ public final class Replica implements Keyspace {
   }
 
   <T extends @Nullable Object> VersionedUpdate<T> versioned(
+      long actor,
       Key key,
       Update<T> update,
       long nowMillis,
@@ -298,13 +318,17 @@ public final class Replica implements Keyspace {
       @Nullable OtherAttempt otherAttempt) {
     boolean isOnlyCopy = !update.needsVersion() && !lost.areElsewhere(key);
     return new VersionedUpdate<>(
-        versioning, update, nowMillis, observed, isOnlyCopy, authority, otherAttempt);
+        versioning.as(actor), update, nowMillis, observed, isOnlyCopy, authority, otherAttempt);
   }
 
   @Override
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    if (satisfiable(consistency.read(), "read", done)
+    WriteOrder.Turn turn = work.turn();
+    if (turn != null && !turn.isDue()) {
+      keys.forEach(key -> prefetch(key, true));
+      turn.whenDue(() -> transact(keys, consistency, work, done));
+    } else if (satisfiable(consistency.read(), "read", done)
         && satisfiable(consistency.write(), "write", done)) {
       transactLocally(keys, work, done);
     }
@@ -321,8 +345,17 @@ public final class Replica implements Keyspace {
     long nowMillis = clock.millis();
     Function<RowTransaction.Attempt, T> run =
         attempt ->
-            new TransactionView(this, attempt, nowMillis, Authority.WITHOUT_LEASE, null).run(work);
-    Completion<T> last = claims.repeating(done, () -> transactLocally(keys, work, done));
+            new TransactionView(
+                    this,
+                    versioning.actor(),
+                    attempt,
+                    nowMillis,
+                    Authority.WITHOUT_LEASE,
+                    null,
+                    work)
+                .run(work);
+    Completion<T> last =
+        claims.repeating(done, NO_DEADLINE, () -> transactLocally(keys, work, done));
     new RowTransaction<>(this, keys, run, work.origin(), last).start();
   }
 
@@ -373,6 +406,40 @@ public final class Replica implements Keyspace {
    */
   public void stored(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     lost.read(key, needsElements, done);
+  }
+
+  /**
+   * Brings a row into memory for a write that waits for its turn, and that will report a failure.
+   */
+  public void prefetch(Key key, boolean needsElements) {
+    store.read(key, needsElements, Completions.<@Nullable Entry>of(entry -> {}, cause -> {}));
+  }
+
+  /**
+   * The stored version of a key, read with the lock of its row. So it has every write that did not
+   * see a claim that was made before.
+   */
+  public void lockedVersion(Key key, Completion<Optional<Entry>> done) {
+    Mutation<Optional<Entry>> read =
+        new Mutation<>() {
+          @Override
+          public Outcome<Optional<Entry>> apply(@Nullable Entry stored) {
+            return Outcome.keep(Optional.ofNullable(stored).map(Entry::unloaded));
+          }
+
+          @Override
+          public boolean needsElements() {
+            return false;
+          }
+        };
+    new SingleWrite<>(
+            this,
+            SingleWrite.Kind.MERGED,
+            key,
+            RowWrite.ofMerge(read, clock.millis(), false),
+            0,
+            done)
+        .start();
   }
 
   /** As {@link #stored}, but fails when the row cannot be read. Used to answer other replicas. */
@@ -505,10 +572,18 @@ public final class Replica implements Keyspace {
       ChangeGuard guard,
       Completion<AppliedTransaction<T>> done) {
     long nowMillis = clock.millis();
+    boolean isWholeOrNothing =
+        work.kind() == Transaction.Kind.ISOLATED
+            && !(keys instanceof Collection<Key> named && named.size() == 1)
+            && work.otherAttempt() == null
+            && authority.supersedesUpTo() != 0;
+    long actor = isWholeOrNothing ? actors().transacting() : versioning.actor();
     Function<RowTransaction.Attempt, AppliedTransaction<T>> run =
         attempt -> {
           ChangedKeys changed = new ChangedKeys(guard);
-          T result = new TransactionView(this, attempt, nowMillis, authority, changed).run(work);
+          T result =
+              new TransactionView(this, actor, attempt, nowMillis, authority, changed, work)
+                  .run(work);
           return changed.applied(result, attempt.rows());
         };
     new RowTransaction<>(this, keys, run, work.origin(), done).start();

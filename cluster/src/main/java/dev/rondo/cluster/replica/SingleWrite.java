@@ -21,7 +21,7 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
     LOCAL,
     /** A client's write that is sent to other replicas, and so needs a delta. */
     REPLICATED,
-    /** Another replica's write; it does not wait for scripts. */
+    /** Another replica's write; it does not wait for claims. */
     MERGED
   }
 
@@ -68,15 +68,25 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
 
   @Override
   public Outcome<T> apply(@Nullable Entry stored) {
+    requireUnclaimed(false);
     Outcome<T> outcome = write.apply(stored);
-    if (kind != Kind.MERGED && write.changes()) {
-      replica.claims().requireUnclaimed(key);
+    if (write.changes()) {
+      requireUnclaimed(true);
     }
+
     if (kind == Kind.REPLICATED) {
       write.computeDelta();
     }
     notifies = write.changes() && replica.listener().isListening();
     return outcome;
+  }
+
+  private void requireUnclaimed(boolean changes) {
+    RuntimeException obstacle =
+        kind == Kind.MERGED ? null : replica.claims().obstacleToWrite(key, null, changes);
+    if (obstacle != null) {
+      throw obstacle;
+    }
   }
 
   @Override

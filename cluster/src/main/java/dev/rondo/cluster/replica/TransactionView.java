@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -9,7 +10,9 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,20 +28,32 @@ final class TransactionView implements Transaction.View {
   private final RowTransaction.Attempt attempt;
   private final @Nullable ChangedKeys changed;
   private final Authority authority;
-  private Claims.@Nullable Claim claim;
+  private final List<StoreTransaction.Held> holds = new ArrayList<>(0);
+  private final long actor;
+  private final boolean onlyReads;
+  private final Claims.@Nullable Claim claim;
+
+  /** The failure because of the first claimed key that the work has met. */
+  private @Nullable RuntimeException obstacle;
 
   /** The rows that a repeated transaction has changed, as they were; null if it is the first. */
   private @Nullable Map<Key, Optional<Entry>> rowsBefore;
 
   /**
+   * @param actor names the writes in vector clocks
    * @param changed collects the changes for other replicas; null if there are none
    */
   TransactionView(
       Replica replica,
+      long actor,
       RowTransaction.Attempt attempt,
       long nowMillis,
       Authority authority,
-      @Nullable ChangedKeys changed) {
+      @Nullable ChangedKeys changed,
+      Transaction<?> work) {
+    this.actor = actor;
+    this.onlyReads = work.kind().onlyReads();
+    this.claim = work.claim();
     this.replica = replica;
     this.attempt = attempt;
     this.rows = attempt.rows();
@@ -47,7 +62,7 @@ final class TransactionView implements Transaction.View {
     this.authority = authority;
   }
 
-  /** Does the work, and abandons it at its end if it has changed a key that is claimed. */
+  /** Does the work, and abandons it at its end if it has met a claimed key. */
   <R extends @Nullable Object> R run(Transaction<R> work) {
     OtherAttempt other = work.otherAttempt();
     return other != null && other.mayHaveRun(nowMillis, authority)
@@ -69,11 +84,25 @@ final class TransactionView implements Transaction.View {
   }
 
   private <R extends @Nullable Object> R runOnce(Transaction<R> work) {
-    R result = work.run(this);
-    if (claim != null) {
-      throw new Claims.ClaimedException(claim);
+    R result;
+    try {
+      result = work.run(this);
+    } catch (RuntimeException e) {
+      throw obstacle == null ? e : obstacle; // the work may succeed with what the claim leaves
+    }
+    if (obstacle != null) {
+      throw obstacle;
     }
     return result;
+  }
+
+  /** Commands in EXEC turn failures into replies, so the work continues. */
+  private void check(Key key, boolean changes) {
+    if (obstacle == null) {
+      Claims claims = replica.claims();
+      obstacle =
+          onlyReads ? claims.obstacleToRead(key) : claims.obstacleToWrite(key, claim, changes);
+    }
   }
 
   @Override
@@ -83,17 +112,29 @@ final class TransactionView implements Transaction.View {
 
   @Override
   public @Nullable Entry read(Key key) {
-    return Replica.live(rows.read(key), nowMillis);
+    return Replica.live(stored(key), nowMillis);
+  }
+
+  @Override
+  public @Nullable Entry stored(Key key) {
+    check(key, false);
+    return rows.read(key);
   }
 
   @Override
   public StoreTransaction.Held hold(Key key) {
+    check(key, false);
+    if (obstacle != null) {
+      holds.forEach(StoreTransaction.Held::close);
+      throw obstacle;
+    }
     StoreTransaction.Held held = rows.hold(key);
+    holds.add(held);
     Entry entry = held.entry();
     if (entry == null || entry.isLive(nowMillis)) {
       return held;
     }
-    held.close();
+    holds.remove(holds.size() - 1).close();
     return StoreTransaction.Held.of(null);
   }
 
@@ -106,11 +147,10 @@ final class TransactionView implements Transaction.View {
       changed.guard().beforeChange(key);
     }
     VersionedUpdate<R> write =
-        replica.versioned(key, update, nowMillis, attempt.isObserved(), authority, null);
+        replica.versioned(actor, key, update, nowMillis, attempt.isObserved(), authority, null);
+    check(key, false);
     R result = attempt.write(key, write);
-    if (claim == null && write.hasEffect()) {
-      claim = replica.claims().on(key);
-    }
+    check(key, write.hasEffect());
     if (changed != null) {
       changed.add(key, write);
     }

@@ -128,9 +128,11 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private @Nullable Entry written(
       @Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
     if (effect instanceof Change.PutString put) {
+      // the latest string wins by its time, and earlier ones stay visible as siblings
       return newContents(
           stored,
           current,
+          clockOf(stored),
           put.expireAtMillis(),
           DataType.STRING,
           dot -> SingleElement.of(dot, put.value()));
@@ -140,7 +142,12 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     if (effect instanceof Change.PutCollection put) {
       return newContents(
-          stored, current, put.expireAtMillis(), put.type(), dot -> contents(put, dot));
+          stored,
+          current,
+          superseding(stored),
+          put.expireAtMillis(),
+          put.type(),
+          dot -> contents(put, dot));
     }
     if (effect instanceof Change.Adopt adopt) {
       adopted = adopt.source();
@@ -149,6 +156,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
           : newContents(
               stored,
               current,
+              clockOf(stored),
               adopt.expireAtMillis(),
               adopted.type(),
               dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
@@ -193,13 +201,14 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private @Nullable Entry newContents(
       @Nullable Entry stored,
       @Nullable Entry current,
+      VectorClock seen,
       long expireAtMillis,
       DataType type,
       Function<Dot, Elements> make) {
     if (nowMillis > expireAtMillis) {
       return null;
     }
-    VectorClock seen = stored == null ? VectorClock.EMPTY : stored.clock();
+
     long time = timeAfter(stored);
     VectorClock next = versioning.advance(seen, time, nowMillis);
     Elements elements = make.apply(dotOf(next, time));
@@ -237,10 +246,15 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
         || current.type() != edit.type()
         || !(current.shownElements() instanceof MapElements elements)) {
       return newContents(
-          stored, current, Entry.NO_EXPIRY, edit.type(), dot -> MapElements.of(edit.edits(), dot));
+          stored,
+          current,
+          superseding(stored),
+          Entry.NO_EXPIRY,
+          edit.type(),
+          dot -> MapElements.of(edit.edits(), dot));
     }
     long time = timeAfter(current);
-    VectorClock next = versioning.advance(current.clock(), time, nowMillis);
+    VectorClock next = versioning.advance(superseding(current), time, nowMillis);
     Elements left = elements.edit(edit.edits(), dotOf(next, time));
     if (left instanceof MapElements larger && larger.weightBytes() > elements.weightBytes()) {
       requireFitsFrame(larger);
@@ -264,6 +278,14 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
   }
 
+  private static VectorClock clockOf(@Nullable Entry stored) {
+    return stored == null ? VectorClock.EMPTY : stored.clock();
+  }
+
+  private VectorClock superseding(@Nullable Entry stored) {
+    return authority.superseding(clockOf(stored));
+  }
+
   private Dot dotOf(VectorClock clock, long hybridTime) {
     return new Dot(versioning.actor(), clock.counterOf(versioning.actor()), hybridTime);
   }
@@ -275,7 +297,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     long time = timeAfter(current);
     return new Entry(
         current.type(),
-        versioning.advance(current.clock(), time, nowMillis),
+        versioning.advance(superseding(current), time, nowMillis),
         expire.expireAtMillis(),
         time,
         current.createdMillis(),

@@ -48,6 +48,8 @@ record Versioning(
 
   /** The same under another name. */
   Versioning as(long otherActor) {
-    return new Versioning(otherActor, clock, deletions, pruning, dividesStrings, sendsRanges);
+    return otherActor == actor
+        ? this
+        : new Versioning(otherActor, clock, deletions, pruning, dividesStrings, sendsRanges);
   }
 }

@@ -189,6 +189,9 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
         this,
         replica,
         requests,
+        (to, command, done) -> {
+          throw new AssertionError("nothing is claimed here");
+        },
         (target, key, row) -> true,
         new CoordinatorSettings(2000, false, hedgePercent, 0, limits),
         replicaCount);

@@ -156,6 +156,21 @@ public final class Command {
         });
   }
 
+  /** What a command replies, and the value that it leaves; null for none. */
+  public record Effect(String reply, @Nullable String value) {}
+
+  /** Any command on a value without expiry. It receives null for an absent key. */
+  public static Command of(
+      String text, java.util.function.Function<@Nullable String, Effect> effectOn) {
+    return new Command(
+        text,
+        false,
+        (key, now) -> {
+          Effect effect = effectOn.apply(key.value());
+          return new Result(effect.reply(), new KeyState(effect.value(), Window.NEVER));
+        });
+  }
+
   /** A command without a reply of its own that leaves this, but may forget when it expires. */
   static Command leaving(KeyState state) {
     if (state.value() == null) {

@@ -79,7 +79,7 @@ public final class Seeds {
     return """
         seed %d failed after %d events, at %.3f ms: %s
         run it again with:
-          mvn -pl cluster -am test -Dtest='%s%s' -Dsurefire.failIfNoSpecifiedTests=false -D%s=%d
+          mvn -pl server -am test -Dtest='%s%s' -Dsurefire.failIfNoSpecifiedTests=false -D%s=%d
         the last events:
         %s"""
         .formatted(

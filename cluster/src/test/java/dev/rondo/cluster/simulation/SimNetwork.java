@@ -9,7 +9,6 @@ import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +19,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated network. Messages between two nodes keep their order only within one connection
- * class. A cut loses the messages in flight and all later ones. Nodes do not notice a cut, but they
- * notice {@link #breakConnections}.
+ * The simulated network. Messages between two nodes keep their order only within one connection:
+ * there is one for each class, and for DATA one for each event loop. A cut loses the messages in
+ * flight and all later ones. Nodes do not notice a cut, but they notice {@link #breakConnections}.
  */
 public final class SimNetwork {
   /** A direction from one node to another. */
@@ -34,10 +33,13 @@ public final class SimNetwork {
     }
   }
 
+  /** One ordered stream of a direction. */
+  private record Stream(ConnectionClass connectionClass, int loop) {}
+
   /** What is kept of a direction. */
   private static final class Wire {
     final String name;
-    final Map<ConnectionClass, Long> lastArrivalNanos = new EnumMap<>(ConnectionClass.class);
+    final Map<Stream, Long> lastArrivalNanos = new HashMap<>();
     @Nullable LinkQuality quality;
 
     Wire(Link link) {
@@ -138,7 +140,8 @@ public final class SimNetwork {
     breakConnection(new Link(other.id(), one.id()));
   }
 
-  void breakConnectionsOf(SimNode node) {
+  /** Breaks all connections of a node. */
+  public void breakConnectionsOf(SimNode node) {
     for (Link link : List.copyOf(open)) {
       if (link.from().equals(node.id()) || link.to().equals(node.id())) {
         breakConnection(link);
@@ -174,7 +177,8 @@ public final class SimNetwork {
           // as far as the sender knows its connection lasts, if the machine vanished
           return open.contains(new Link(from.id(), to.id()));
         }
-        transmit(from, to, connectionClass, message);
+        int loop = connectionClass == ConnectionClass.DATA ? from.loop() : 0;
+        transmit(from, to, new Stream(connectionClass, loop), message);
         return true;
       }
 
@@ -204,37 +208,32 @@ public final class SimNetwork {
     };
   }
 
-  private void transmit(
-      SimNode from, SimNode to, ConnectionClass connectionClass, Message message) {
+  private void transmit(SimNode from, SimNode to, Stream stream, Message message) {
     Link link = new Link(from.id(), to.id());
     LinkQuality of = quality(link);
     if (cuts.contains(link) || random.nextDouble() < of.loss()) {
-      simulation.trace("lost " + wire(link).label(connectionClass, message), contents(message));
+      simulation.trace(
+          "lost " + wire(link).label(stream.connectionClass(), message), contents(message));
       return;
     }
-    deliver(link, connectionClass, message);
+    deliver(link, stream, message);
     if (random.nextDouble() < of.duplication()) {
-      deliver(link, connectionClass, message);
+      deliver(link, stream, message);
     }
   }
 
-  private void deliver(Link link, ConnectionClass connectionClass, Message message) {
+  private void deliver(Link link, Stream stream, Message message) {
     Message arriving = codec.apply(message);
-    Map<ConnectionClass, Long> last = wire(link).lastArrivalNanos;
-    long at =
-        Math.max(
-            last.getOrDefault(connectionClass, 0L) + 1, simulation.nowNanos() + delayNanos(link));
-    last.put(connectionClass, at);
-    String label = wire(link).label(connectionClass, message);
+    Map<Stream, Long> last = wire(link).lastArrivalNanos;
+    long at = Math.max(last.getOrDefault(stream, 0L) + 1, simulation.nowNanos() + delayNanos(link));
+    last.put(stream, at);
+    String label = wire(link).label(stream.connectionClass(), message);
     int life = node(link.to()).life();
     simulation.after(
-        at - simulation.nowNanos(),
-        label,
-        () -> arrive(link, connectionClass, arriving, label, life));
+        at - simulation.nowNanos(), label, () -> arrive(link, stream, arriving, label, life));
   }
 
-  private void arrive(
-      Link link, ConnectionClass connectionClass, Message message, String label, int life) {
+  private void arrive(Link link, Stream stream, Message message, String label, int life) {
     SimNode from = node(link.from());
     SimNode to = node(link.to());
     if (cuts.contains(link) || !to.isRunning() || to.life() != life) {
@@ -246,11 +245,12 @@ public final class SimNetwork {
     Inbox.ReplyTo replyTo =
         reply -> {
           if (from.isRunning() && from.life() == fromLife && to.isRunning()) {
-            taps.forEach(tap -> tap.sent(to, from.address(), connectionClass, reply));
-            transmit(to, from, connectionClass, reply);
+            taps.forEach(tap -> tap.sent(to, from.address(), stream.connectionClass(), reply));
+            transmit(to, from, stream, reply);
           }
         };
-    to.withInbox(inbox -> inbox.receive(from.id(), message, replyTo));
+    to.onLoop(
+        stream.loop(), () -> to.withInbox(inbox -> inbox.receive(from.id(), message, replyTo)));
   }
 
   private long delayNanos(Link link) {

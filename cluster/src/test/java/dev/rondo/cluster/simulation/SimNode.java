@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNode {
   private static final long FIRST_WALL_MILLIS = 1_700_000_000_000L;
+  private static final int LOOPS = 2;
 
   private final Simulation simulation;
   private final SimNetwork network;
@@ -30,6 +31,7 @@ public final class SimNode {
   private @Nullable Inbox inbox;
   private boolean paused;
   private int life;
+  private int loop;
   private double clockRate = 1.0;
   private long clockBaseNanos;
   private long clockBaseAtNanos;
@@ -175,6 +177,23 @@ public final class SimNode {
     } else {
       action.run();
     }
+  }
+
+  /** Runs something on one of the process's event loops: now, after its pause, or never. */
+  public void onLoop(int number, Runnable action) {
+    run(
+        life,
+        () -> {
+          int before = loop;
+          loop = number % LOOPS;
+          action.run();
+          loop = before;
+        });
+  }
+
+  /** The event loop that runs; timers use the first. */
+  int loop() {
+    return loop;
   }
 
   /** Lets the process receive something, if there is one. */

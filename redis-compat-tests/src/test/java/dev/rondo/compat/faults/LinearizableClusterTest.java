@@ -84,9 +84,7 @@ class LinearizableClusterTest {
   private static List<Workload> workloads(RondoCluster cluster, String prefix) {
     List<InetSocketAddress> nodes = cluster.nodes().stream().map(RondoProcess::address).toList();
     Workload oneKey = new RecordedClients(nodes, prefix);
-    return Workload.SEVERAL_KEYS
-        ? List.of(oneKey, new ReliableQueue(nodes, prefix), new SessionChanges(nodes, prefix))
-        : List.of(oneKey);
+    return List.of(oneKey, new ReliableQueue(nodes, prefix), new SessionChanges(nodes, prefix));
   }
 
   /** Pauses, kills and stops take turns. */

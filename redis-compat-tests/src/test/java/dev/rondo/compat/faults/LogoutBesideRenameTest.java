@@ -1,7 +1,6 @@
 package dev.rondo.compat.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.ReusedCluster;
@@ -41,7 +40,7 @@ class LogoutBesideRenameTest {
 
   /** How often each result occurred. */
   private static Map<String, Integer> race(BiFunction<String, String, String[]> logout) {
-    assumeTrue(Workload.SEVERAL_KEYS);
+
     RondoCluster cluster = ReusedCluster.take();
     Map<String, Integer> results = new TreeMap<>();
     try (RawClient renaming = cluster.node(0).connect();

@@ -14,9 +14,6 @@ import java.util.random.RandomGenerator;
 
 /** Clients that run while nodes fail, and whose replies and data are checked afterwards. */
 abstract class Workload {
-  /** Whether commands over several slots are tested under faults and in races. */
-  static final boolean SEVERAL_KEYS =
-      Boolean.parseBoolean(System.getProperty("rondo.faults.severalKeys", "false"));
 
   private final List<InetSocketAddress> nodes;
   private final Map<String, Integer> errors = new ConcurrentHashMap<>();

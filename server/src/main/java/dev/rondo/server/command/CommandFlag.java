@@ -55,7 +55,11 @@ public enum CommandFlag {
   /** A preceding CLIENT CACHING still applies to the command after this one: CLIENT, MULTI. */
   KEEPS_CACHING_FLAG(false),
   /** In a cluster it is refused, as Redis Cluster refuses it: SWAPDB. */
-  ONE_NODE_ONLY(false);
+  ONE_NODE_ONLY(false),
+  /**
+   * Takes something from its first key to another: in a cluster it runs on that key's coordinator.
+   */
+  MOVES(false);
 
   private final boolean shown;
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
@@ -447,6 +448,22 @@ public final class CommandSpec {
   /** Whether the command may change data. */
   public boolean changesData() {
     return is(CommandFlag.WRITE) || (is(CommandFlag.MAY_REPLICATE) && !is(CommandFlag.READONLY));
+  }
+
+  /**
+   * Whether a call sees keys with one coordinator at one moment. A read that may wait does not: it
+   * runs on a replica, which wakes its client.
+   */
+  public boolean readsSnapshot() {
+    return is(CommandFlag.READONLY) && waiting() == null;
+  }
+
+  /** What a call does with several keys. */
+  Transaction.Kind kindOfWork() {
+    if (changesData()) {
+      return is(CommandFlag.MOVES) ? Transaction.Kind.MOVES : Transaction.Kind.WRITES;
+    }
+    return readsSnapshot() ? Transaction.Kind.SNAPSHOT : Transaction.Kind.READS;
   }
 
   /** Whether a call counts as a write for Redis, which sends some reads to its replicas. */

@@ -174,7 +174,7 @@ public final class Dispatcher {
   }
 
   /** Whether commands may be forwarded to other nodes. */
-  boolean routes() {
+  public boolean routes() {
     return routing != null;
   }
 

@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.consistency.ConsistencyChoice;
@@ -18,6 +19,7 @@ import dev.rondo.storage.store.ScanPage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,10 @@ public final class Invocation {
   private final ReplyTarget target;
   private final long startedNanos;
   private final @Nullable OtherAttempt otherAttempt;
+
+  /** Its place among its client's writes; null for a read, and inside EXEC. */
+  private final WriteOrder.@Nullable Turn turn;
+
   private long replyBytes;
   private boolean repliesError;
 
@@ -58,6 +64,7 @@ public final class Invocation {
     this.target = target;
     this.startedNanos = dispatcher.nanoTime();
     this.otherAttempt = session.otherAttempt();
+    this.turn = mayWait() && spec.changesData() && spec.hasKeys() ? session.nextTurn() : null;
   }
 
   /** The dispatcher of this call; for commands that run or describe other commands. */
@@ -86,10 +93,12 @@ public final class Invocation {
     return keyspace == dispatcher.keyspace();
   }
 
-  /** Only writes have a coordinator, and EXEC has ended its transaction when it fails. */
+  /**
+   * Only writes and snapshots have a coordinator, and EXEC has ended its transaction when it fails.
+   */
   private boolean mayRunElsewhere() {
     return mayWait()
-        && spec.changesData()
+        && (spec.changesData() || spec.readsSnapshot())
         && !spec.is(CommandFlag.ENDS_TRANSACTION)
         && !spec.is(CommandFlag.NEVER_FORWARDED);
   }
@@ -165,6 +174,7 @@ public final class Invocation {
 
   /** Sends a reply. If it throws before writing anything, sends that error instead. */
   public void reply(Reply reply) {
+    endTurn();
     target.deliver(out -> write(reply, out));
   }
 
@@ -187,6 +197,7 @@ public final class Invocation {
 
   /** Replies even if CLIENT REPLY has turned replies off, as for a pushed message. */
   public void replyAlways(Reply reply) {
+    endTurn();
     target.deliverAlways(out -> write(reply, out));
   }
 
@@ -201,6 +212,7 @@ public final class Invocation {
    * @param asked the consistency that the request specifies
    */
   public Dispatcher.Verdict dispatchAs(byte[][] command, ConsistencyChoice asked) {
+    endTurn();
     return dispatcher.dispatch(session, command, asked, target);
   }
 
@@ -209,10 +221,11 @@ public final class Invocation {
    * meanwhile, that node runs the command instead.
    */
   public void fail(Throwable failure) {
+    endTurn();
     if (failure instanceof MovedException && dispatcher.routes() && mayRunElsewhere()) {
       session
           .connection()
-          .execute(
+          .executeLater(
               () ->
                   session.with(
                       otherAttempt,
@@ -293,6 +306,7 @@ public final class Invocation {
   }
 
   private void replyLong(Entry entry, Function<Entry, LongReply> inParts) {
+    endTurn();
     noteLookup(true);
     LongReply reply;
     try {
@@ -428,6 +442,7 @@ public final class Invocation {
         new Completion<>() {
           @Override
           public void success(Attempt<T> attempt) {
+            endTurn();
             T found = attempt.found();
             byte[][] again = attempt.again();
             if (found != null) {
@@ -450,12 +465,36 @@ public final class Invocation {
 
   private <T extends @Nullable Object> Update<T> by(Update<T> update) {
     long origin = session.origin();
-    return origin == 0 && otherAttempt == null ? update : Update.by(origin, otherAttempt, update);
+    return origin == 0 && otherAttempt == null && turn == null
+        ? update
+        : Update.by(origin, otherAttempt, turn, update);
   }
 
+  /** The command's flags say of what kind its work is, unless the work does. */
   private <T extends @Nullable Object> Transaction<T> by(Transaction<T> work) {
-    long origin = session.origin();
-    return origin == 0 && otherAttempt == null ? work : Transaction.by(origin, otherAttempt, work);
+    Transaction.Kind kind =
+        work.kind() == Transaction.Kind.WRITES ? spec.kindOfWork() : work.kind();
+    return Transaction.of(kind, work).by(session.origin(), otherAttempt, turn);
+  }
+
+  /**
+   * Starts work that does not use the methods above, once the client's earlier writes have taken
+   * effect.
+   *
+   * @param start receives the turn; ending it lets later writes run before this command's reply
+   */
+  public void inTurn(Consumer<WriteOrder.@Nullable Turn> start) {
+    if (turn == null) {
+      start.accept(null);
+    } else {
+      turn.whenDue(() -> start.accept(turn));
+    }
+  }
+
+  private void endTurn() {
+    if (turn != null) {
+      turn.end();
+    }
   }
 
   /** Runs a transaction on the whole keyspace and replies with the result. */

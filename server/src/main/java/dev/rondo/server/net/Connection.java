@@ -14,7 +14,6 @@ import dev.rondo.server.command.StreamTarget;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
-import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -28,8 +27,6 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -62,6 +59,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final RequestDecoder decoder;
   private final Session session;
   private final ReceivedBytes received;
+  private final PipelineOrder order;
   private final ReplyQueue replies;
   private final ReplySender sender;
   private final FlowControl flow;
@@ -99,6 +97,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.session = context.newSession(this);
     this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
     this.received = new ReceivedBytes(channel.alloc(), context.waitingMemory());
+    this.order = new PipelineOrder(session, context.dispatcher().routes());
     this.replies = new ReplyQueue(channel.alloc(), context.waitingMemory(), session);
     this.sender = new ReplySender(context, channel, session, this::socketIsFree);
     this.flow = new FlowControl(context, channel, session, received, replies, sender);
@@ -213,27 +212,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       return true;
     }
     CommandSpec spec = context.dispatcher().table().resolve(arguments);
-    return spec != null
-        && !isBarrier(spec)
-        && session.transaction() == null
-        && flow.mayOverlap(spec)
-        && spec.accepts(arguments.length)
-        && replies.isIndependent(keys(spec, arguments));
-  }
-
-  private static boolean isBarrier(CommandSpec spec) {
-    return spec.keys().isEmpty()
-        || spec.is(CommandFlag.WHOLE_KEYSPACE)
-        || spec.is(CommandFlag.BLOCKING)
-        || spec.is(CommandFlag.CONTROLS_TRANSACTION);
-  }
-
-  private List<Key> keys(CommandSpec spec, byte[][] arguments) {
-    List<Key> keys = new ArrayList<>();
-    for (int position : spec.keyPositions(arguments)) {
-      keys.add(new Key(session.database(), arguments[position]));
-    }
-    return keys;
+    return spec != null && flow.mayOverlap(spec) && order.mayOverlap(spec, arguments);
   }
 
   private void start(byte[][] arguments) {
@@ -258,9 +237,8 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   private void reserve(PendingReply reply, byte[][] arguments) {
     CommandSpec spec = context.dispatcher().table().resolve(arguments);
-    boolean barrier = spec == null || isBarrier(spec);
-    ReplyQueue.Place place =
-        new ReplyQueue.Place(barrier || spec == null ? List.of() : keys(spec, arguments), barrier);
+    ReplyQueue.Place place = new ReplyQueue.Place();
+    reply.open = order.begin(spec, arguments);
     reply.place = place;
     awaitsExec = spec != null && spec.is(CommandFlag.ENDS_TRANSACTION);
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
@@ -291,6 +269,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     private boolean delivered;
     private boolean always;
     private ReplyQueue.@Nullable Place place;
+    private PipelineOrder.@Nullable Open open;
 
     @Override
     public void deliver(Reply reply) {
@@ -352,6 +331,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         } else {
           session.active(context.clock().millis());
           awaitsExec = false;
+          order.end(Objects.requireNonNull(open));
           replies.give(place, reply);
         }
       } catch (RuntimeException e) {

@@ -5,13 +5,9 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +26,7 @@ final class ReplyQueue {
 
   /** The position of a request whose reply is missing, or must wait for earlier ones. */
   static final class Place {
-    private final List<Key> keys;
-    private final boolean barrier;
+
     private boolean silent;
     private boolean given;
     private @Nullable ReplyBuffer early;
@@ -41,23 +36,13 @@ final class ReplyQueue {
 
     /** Waits until its next part may follow. */
     private @Nullable Consumer<Boolean> nextPart;
-
-    /**
-     * @param keys what the request works on
-     * @param barrier whether no later request may run before this one is answered
-     */
-    Place(List<Key> keys, boolean barrier) {
-      this.keys = keys;
-      this.barrier = barrier;
-    }
   }
 
   private final ByteBufAllocator allocator;
   private final HeapUse heapUse;
   private final Session session;
   private final Deque<Place> places = new ArrayDeque<>();
-  private final Set<Key> keysInFlight = new HashSet<>();
-  private int barriers;
+
   private long earlyBytes;
   private long earlyDirectBytes;
   private ReplyWriter writer;
@@ -74,19 +59,6 @@ final class ReplyQueue {
     return places.size();
   }
 
-  /** Whether a request on these keys may run before those that are still pending. */
-  boolean isIndependent(List<Key> keys) {
-    if (barriers > 0) {
-      return false;
-    }
-    for (Key key : keys) {
-      if (keysInFlight.contains(key)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /** Writes the reply of a request that is answered at once. */
   void give(Reply reply, boolean silent) {
     if (silent) {
@@ -94,7 +66,7 @@ final class ReplyQueue {
     } else if (places.isEmpty()) {
       write(reply, writer);
     } else {
-      Place place = new Place(List.of(), false);
+      Place place = new Place();
       place.given = true;
       keepApart(place, reply);
       places.add(place);
@@ -105,15 +77,12 @@ final class ReplyQueue {
   void reserve(Place place, boolean silent) {
     place.silent = silent;
     places.add(place);
-    keysInFlight.addAll(place.keys);
-    barriers += place.barrier ? 1 : 0;
   }
 
   /** Writes the reply of a request with a position, and all later ones that waited for it. */
   void give(Place place, Reply reply) {
     place.given = true;
-    place.keys.forEach(keysInFlight::remove);
-    barriers -= place.barrier ? 1 : 0;
+
     if (place.silent) {
       discard(reply);
     } else if (places.peek() == place) {
@@ -178,7 +147,7 @@ final class ReplyQueue {
     if (places.isEmpty() || (session.blocked() && places.size() == 1)) {
       write(message, writer);
     } else {
-      Place place = new Place(List.of(), false);
+      Place place = new Place();
       place.given = true;
       keepApart(place, message);
       places.add(place);

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sending side: forwards the commands of this node's clients to the responsible nodes.
@@ -62,7 +63,7 @@ public final class ClusterRouting implements CommandRouting {
       Consistency consistency,
       ReplyTarget target) {
     boolean exec = spec.is(CommandFlag.ENDS_TRANSACTION);
-    if (!exec && Router.runsHere(spec, consistency.read())) {
+    if (!exec && Router.runsHere(spec, arguments, consistency.read())) {
       return false;
     }
     if (spec.changesData()) {
@@ -71,7 +72,9 @@ public final class ClusterRouting implements CommandRouting {
         session.lastWrite(LastWrite.of(keys, writeLevel(keys, consistency)));
       }
     }
-    if (spec.hasLargePayload(arguments) && dispatcher.keyspace().worksInSteps(consistency)) {
+    if (spec.hasLargePayload(arguments)
+        && dispatcher.keyspace().worksInSteps(consistency)
+        && router.toClaimant(spec, arguments, consistency.write()).equals(Route.HERE)) {
       return false; // forwarding would use up the buffer for all requests to the coordinator
     }
     RoutedCall call = new RoutedCall(dispatcher, spec, arguments, session, consistency, target);
@@ -94,6 +97,9 @@ public final class ClusterRouting implements CommandRouting {
             ofWrite(call, () -> call.spec().keysOf(call.session().database(), call.arguments())),
             forward.to(),
             new ForwardedCommand(call, router, request, earlierAttempts(call)));
+      } else if (router.isSnapshot(call.spec(), call.arguments(), call.consistency())) {
+        Attempts.start(
+            dependencies, forward.to(), new ForwardedCommand(call, router, request, null));
       } else {
         ForwardedRead.start(call, router, dependencies, forward.to(), request);
       }
@@ -168,14 +174,20 @@ public final class ClusterRouting implements CommandRouting {
     return false;
   }
 
-  /** A forwarded command that is in flight. */
+  /**
+   * A forwarded command that is in flight.
+   *
+   * @param earlier null for a read
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record ForwardedCommand(
-      RoutedCall call, Router router, byte[] request, EarlierAttempts earlier)
+      RoutedCall call, Router router, byte[] request, @Nullable EarlierAttempts earlier)
       implements Attempts.Task {
     @Override
     public boolean isLong() {
-      return call.spec().transactionRunner() != null || call.spec().is(CommandFlag.MAY_TAKE_LONG);
+      return call.spec().transactionRunner() != null
+          || call.spec().is(CommandFlag.MAY_TAKE_LONG)
+          || call.spec().is(CommandFlag.NEVER_FORWARDED);
     }
 
     @Override
@@ -198,7 +210,7 @@ public final class ClusterRouting implements CommandRouting {
       if (route instanceof Route.Refuse refuse) {
         call.refuse(refuse.error());
       } else {
-        call.runHere(earlier.attempt());
+        call.runHere(earlier == null ? null : earlier.attempt());
       }
     }
 

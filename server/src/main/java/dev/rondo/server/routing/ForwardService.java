@@ -41,8 +41,9 @@ import org.slf4j.LoggerFactory;
  * Runs the requests that other nodes forward to this one. Thread-safe. The transport commits before
  * it sends the reply.
  *
- * <p>A request is never forwarded again: neither dispatcher has a routing. Only commands that a
- * router would forward are accepted, so one node cannot reconfigure or stop another.
+ * <p>Neither dispatcher has a routing: a request for another coordinator fails, and the forwarder
+ * passes it on. Only commands that a router would forward are accepted, so one node cannot
+ * reconfigure or stop another.
  */
 public final class ForwardService implements ForwardHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardService.class);
@@ -63,6 +64,7 @@ public final class ForwardService implements ForwardHandler {
   private final CatalogExchange libraries;
   private final CatalogExchange users;
   private final ForeignAccounts accounts = new ForeignAccounts();
+  private final ForwardedOrders orders = new ForwardedOrders();
   private final LongReplies longReplies;
   private final InstantSource clock;
   private final int databases;
@@ -467,6 +469,7 @@ public final class ForwardService implements ForwardHandler {
             clock.millis(),
             Account.unrestricted());
     session.checkedElsewhere();
+    session.turns(() -> orders.next(caller.clientAddress()));
     if (!caller.user().isEmpty()) {
       session.logIn(accounts.of(caller.user()));
     }

@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.ClaimService;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -33,13 +34,24 @@ public final class Router {
   }
 
   /** Whether a call of a command needs no other node; cheap. */
-  static boolean runsHere(CommandSpec spec, Level read) {
+  static boolean runsHere(CommandSpec spec, byte[][] arguments, Level read) {
     return !spec.changesData()
         && !spec.is(CommandFlag.EVERYWHERE)
         && !readsCollection(spec)
         && (!spec.is(CommandFlag.READONLY)
-            || read == Level.Named.ONE
-            || read == Level.Named.LOCAL_ONE);
+            || ((read == Level.Named.ONE || read == Level.Named.LOCAL_ONE)
+                && !readsSeveral(spec, arguments)));
+  }
+
+  private static boolean readsSeveral(CommandSpec spec, byte[][] arguments) {
+    return arguments.length > 2 && spec.readsSnapshot() && spec.keyPositions(arguments).size() > 1;
+  }
+
+  /** Whether a read has to run on the coordinator of its keys, which sees them at one moment. */
+  boolean isSnapshot(CommandSpec spec, byte[][] arguments, Consistency consistency) {
+    int slot =
+        readsSeveral(spec, arguments) ? slotOf(spec.keyPositions(arguments), arguments) : NO_SLOT;
+    return slot >= 0 && state.readsSnapshots(slot, consistency);
   }
 
   /** Whether calls of a command may run on another node. */
@@ -61,8 +73,8 @@ public final class Router {
    * coordinator of its slot. Other reads run here, because any node can read from the replicas; but
    * those of a collection run on the nearest replica, which need not send all of it. A write runs
    * on the coordinator of its slot at its level; for LOCAL levels that is a node of this data
-   * centre. A write of several slots has no coordinator, unless one node coordinates all: it runs
-   * here, reads and writes majorities, and is not isolated.
+   * centre. A read of several keys with one coordinator runs there. A move runs on the coordinator
+   * of its source, and any other write of several slots here; they claim their keys.
    */
   public Route route(CommandSpec spec, byte[][] arguments, Consistency consistency) {
     if (spec.is(CommandFlag.ONE_NODE_ONLY)) {
@@ -71,10 +83,15 @@ public final class Router {
     if (spec.is(CommandFlag.EVERYWHERE)) {
       return Route.EVERYWHERE;
     }
-    if (!mayRunElsewhere(spec) || spec.is(CommandFlag.NEVER_FORWARDED)) {
+    if (!mayRunElsewhere(spec)) {
       return Route.HERE;
     }
     int slot = slotOf(spec.keyPositions(arguments), arguments);
+    if (spec.changesData()
+        && spec.transactionRunner() == null
+        && (slot == SEVERAL_SLOTS || spec.is(CommandFlag.NEVER_FORWARDED))) {
+      return toClaimant(spec, arguments, consistency.write());
+    }
     if (spec.transactionRunner() != null && state.keepsTogether()) {
       // a script may use other keys than it names
       return toCoordinator(Math.max(slot, 0), consistency.write());
@@ -82,9 +99,26 @@ public final class Router {
     if (slot < 0) {
       return Route.HERE;
     }
-    return spec.changesData()
+    return spec.changesData() || isSnapshot(spec, arguments, consistency)
         ? toCoordinator(slot, consistency.write())
         : toReader(spec, slot, consistency.read());
+  }
+
+  /**
+   * Where a write runs that may claim its keys. A node of the previous release knows no claims, so
+   * it gets the whole command while it coordinates one of the keys.
+   */
+  Route toClaimant(CommandSpec spec, byte[][] arguments, Level level) {
+    List<Integer> keys = spec.keyPositions(arguments);
+    for (int position : keys) {
+      NodeId coordinator = state.writeCoordinator(Slots.of(arguments[position]), level);
+      if (coordinator != null && state.messageLevelOf(coordinator) < ClaimService.LEVEL) {
+        return new Route.Forward(coordinator);
+      }
+    }
+    return spec.is(CommandFlag.MOVES)
+        ? toCoordinator(Slots.of(arguments[keys.get(0)]), level)
+        : Route.HERE;
   }
 
   private Route toReader(CommandSpec spec, int slot, Level level) {
@@ -176,7 +210,7 @@ public final class Router {
     return coordinator.equals(state.self()) ? Route.HERE : new Route.Forward(coordinator);
   }
 
-  /** The slot of some keys; one of them if a single node coordinates all slots. */
+  /** The slot of some keys; that of the first if a single node coordinates all slots. */
   private int slotOf(List<Integer> keyPositions, byte[][] arguments) {
     int slot = NO_SLOT;
     for (int position : keyPositions) {
@@ -184,7 +218,7 @@ public final class Router {
       if (slot != NO_SLOT && slot != next && !state.keepsTogether()) {
         return SEVERAL_SLOTS;
       }
-      slot = next;
+      slot = slot == NO_SLOT ? next : slot;
     }
     return slot;
   }

@@ -1,9 +1,9 @@
 package dev.rondo.server.script;
 
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.replica.Claims;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.Completion;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** One transaction with scripts, with all its attempts; see {@link ScriptTransactions}. */
 final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
   /**
-   * An attempt that claims its keys can only conflict with writes of other nodes and of older
-   * scripts.
+   * An attempt that claims its keys can only conflict with writes of other nodes and with other
+   * claims.
    */
   private static final int MAX_ATTEMPTS = 100;
 
@@ -153,19 +153,15 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
   }
 
   private void apply(ScratchView view, T result) {
+    Transaction<Boolean> changes =
+        locked -> {
+          execution.applying(true);
+          return view.apply(locked, claim != null);
+        };
     Transaction<Boolean> apply =
-        Transaction.isolated(
-            work.origin(),
-            null,
-            locked -> {
-              execution.applying(true);
-              passing(true);
-              try {
-                return view.apply(locked, claim != null);
-              } finally {
-                passing(false);
-              }
-            });
+        Transaction.of(Transaction.Kind.ISOLATED, changes)
+            .by(work.origin(), null, work.turn())
+            .under(claim);
     Completion<Boolean> applied =
         new Completion<>() {
           @Override
@@ -188,12 +184,6 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
       keyspace.transactExclusively(apply, applied);
     } else {
       keyspace.transact(view.keys(), consistency, apply, applied);
-    }
-  }
-
-  private void passing(boolean isPassing) {
-    if (claim != null) {
-      claim.applying(isPassing);
     }
   }
 
@@ -230,7 +220,13 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
           return new Snapshot(entries, view.nowMillis());
         };
     Snapshot snapshot =
-        await(completion -> keyspace.transact(declared, consistency, read, completion));
+        await(
+            completion ->
+                keyspace.transact(
+                    declared,
+                    consistency,
+                    Transaction.of(Transaction.Kind.SNAPSHOT, read),
+                    completion));
     return new ScratchView(
         versions,
         new ScriptMemory(memory),

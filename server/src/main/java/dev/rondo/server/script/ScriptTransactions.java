@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Runs transactions with scripts on the script threads. Thread-safe.
  *
  * <p>An attempt reads the keys, changes a copy, and applies the changes if the keys are still the
- * same. Otherwise the next attempt {@linkplain dev.rondo.cluster.replica.Claims claims} the keys:
+ * same. Otherwise the next attempt {@linkplain dev.rondo.cluster.keyspace.Claims claims} the keys:
  * other writes to them wait until it has ended.
  */
 public final class ScriptTransactions implements TransactionRunner {

@@ -2,6 +2,7 @@ package dev.rondo.server.session;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.consistency.ConsistencyChoice;
@@ -9,6 +10,7 @@ import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +71,7 @@ public final class Session {
   private @Nullable ReadTracker tracker;
   private volatile boolean redirectionBroken;
   private @Nullable OtherAttempt otherAttempt;
+  private @Nullable Supplier<WriteOrder.Turn> turns;
   private boolean cachingGiven;
   private long foreignOrigin;
 
@@ -388,6 +391,21 @@ public final class Session {
   public long origin() {
     TrackingOptions options = tracking;
     return options != null && options.noLoop() ? id : foreignOrigin;
+  }
+
+  /** The place of this client's next write among those that run on this node. */
+  public WriteOrder.Turn nextTurn() {
+    if (turns == null) {
+      turns = new WriteOrder(() -> {})::next;
+    }
+    return turns.get();
+  }
+
+  /**
+   * Sets the order of the writes of another node's client, which has a session for each command.
+   */
+  public void turns(Supplier<WriteOrder.Turn> next) {
+    turns = next;
   }
 
   /** Another attempt of the next command that may already have been executed; null for none. */

@@ -25,8 +25,8 @@ final class ReplyQueueTest {
     return out -> out.simple(text);
   }
 
-  private static ReplyQueue.Place place(boolean barrier) {
-    return new ReplyQueue.Place(List.of(), barrier);
+  private static ReplyQueue.Place place() {
+    return new ReplyQueue.Place();
   }
 
   private List<String> written() {
@@ -43,7 +43,7 @@ final class ReplyQueueTest {
 
   @Test
   void pushOvertakesPendingReplies() {
-    ReplyQueue.Place place = place(false);
+    ReplyQueue.Place place = place();
     queue.reserve(place, false);
     queue.push(text("push"));
     queue.give(place, text("reply"));
@@ -52,7 +52,7 @@ final class ReplyQueueTest {
 
   @Test
   void pushBehindRepliesWaitsForPendingOnes() {
-    ReplyQueue.Place first = place(false);
+    ReplyQueue.Place first = place();
     queue.reserve(first, false);
     queue.give(text("second"), false);
     queue.pushBehindReplies(text("push"));
@@ -67,7 +67,7 @@ final class ReplyQueueTest {
 
   @Test
   void aClientThatWaitsInACommandIsPushedAtOnce() {
-    ReplyQueue.Place waits = place(true);
+    ReplyQueue.Place waits = place();
     queue.reserve(waits, false);
     session.blocked(true);
     queue.pushBehindReplies(text("push"));

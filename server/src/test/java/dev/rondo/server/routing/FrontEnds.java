@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.coordinator.ClaimService;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Coordinator;
 import dev.rondo.cluster.coordinator.CoordinatorSettings;
@@ -187,6 +188,7 @@ final class FrontEnds implements AutoCloseable {
     private final RocksStore store;
     private final Replica replica;
     private final Requests requests;
+    private final Coordinator coordinator;
     private final ReplicaService replicaService;
     private final ForwardService forwardService;
     private final Dispatcher dispatcher;
@@ -203,11 +205,12 @@ final class FrontEnds implements AutoCloseable {
       this.replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
       this.requests = new Requests(this, nanos::get, InFlightLimits.DEFAULT);
       this.session = newSession();
-      Coordinator coordinator =
+      coordinator =
           new Coordinator(
               this,
               replica,
               requests,
+              this,
               (target, key, row) -> true,
               CoordinatorSettings.DEFAULT,
               replicas);
@@ -438,6 +441,10 @@ final class FrontEnds implements AutoCloseable {
 
     @Override
     public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
+      if (ClaimService.isRequest(command)) {
+        byId(to).coordinator.claims().answer(command, done);
+        return;
+      }
       forwarded.add(new Forwarded(id, to));
       Fault mishap = dead.contains(to) ? Fault.UNAVAILABLE : mishaps.poll();
       if (mishap == Fault.UNAVAILABLE) {

@@ -51,17 +51,6 @@ public record EntryDelta(
             changed);
   }
 
-  /** A delta that changes nothing, and fits only the copies that have seen a version. */
-  public static EntryDelta confirming(Entry version) {
-    return new EntryDelta(
-        version.type(),
-        version.clock(),
-        version.clock(),
-        version.expireAtMillis(),
-        version.expiryHybridTime(),
-        MapElements.NO_CHANGES);
-  }
-
   private static @Nullable SortedMap<byte[], SingleElement> changed(
       Elements before, Elements after) {
     if (before == after) {

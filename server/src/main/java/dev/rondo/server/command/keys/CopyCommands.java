@@ -3,6 +3,7 @@ package dev.rondo.server.command.keys;
 import static dev.rondo.server.command.CommandFlag.DENYOOM;
 import static dev.rondo.server.command.CommandFlag.FAST;
 import static dev.rondo.server.command.CommandFlag.MAY_TAKE_LONG;
+import static dev.rondo.server.command.CommandFlag.MOVES;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
 
@@ -40,24 +41,24 @@ final class CopyCommands {
   List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("rename", 3, GENERIC, this::rename)
-            .flags(WRITE, MAY_TAKE_LONG)
+            .flags(WRITE, MAY_TAKE_LONG, MOVES)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "update"))
             .since("1.0.0")
             .summary("Renames a key, replacing the destination."),
         CommandSpec.named("renamenx", 3, GENERIC, this::renameIfAbsent)
-            .flags(WRITE, FAST, MAY_TAKE_LONG)
+            .flags(WRITE, FAST, MAY_TAKE_LONG, MOVES)
             .keys(KeySpec.one("RW", "access", "delete"), KeySpec.at(2, "OW", "insert"))
             .since("1.0.0")
             .summary("Renames a key unless the destination exists."),
         CommandSpec.named("copy", -3, GENERIC, this::copy)
-            .flags(WRITE, DENYOOM, MAY_TAKE_LONG)
+            .flags(WRITE, DENYOOM, MAY_TAKE_LONG, MOVES)
             .keys(KeySpec.one("RO", "access"), KeySpec.at(2, "OW", "update"))
             .alsoInDatabase(this::databaseOfCopy)
             .complexity("O(N) with N nested elements, O(1) for a string")
             .since("6.2.0")
             .summary("Copies a key's value to another key."),
         CommandSpec.named("move", 3, GENERIC, this::move)
-            .flags(WRITE, FAST, MAY_TAKE_LONG)
+            .flags(WRITE, FAST, MAY_TAKE_LONG, MOVES)
             .keys(KeySpec.one("RW", "access", "update"))
             .alsoInDatabase(arguments -> DatabaseIndex.find(arguments[2], databases))
             .since("1.0.0")

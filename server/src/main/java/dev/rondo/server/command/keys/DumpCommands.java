@@ -41,7 +41,7 @@ final class DumpCommands {
   /** Restoring more under the key's lock would delay other clients. */
   private static final int LARGE_PAYLOAD_BYTES = 128 << 10;
 
-  /** Higher, because in a cluster a RESTORE in steps is not isolated from other writes. */
+  /** Higher, because in a cluster each step needs messages between the nodes. */
   private static final int LARGE_IN_CLUSTER_BYTES = 1 << 20;
 
   private final Background largeValues;
@@ -151,8 +151,7 @@ final class DumpCommands {
 
   private void restoreInSteps(Invocation call, RestoreOptions options) {
     Key key = call.key(1);
-    var unused =
-        Steps.transact(call, List.of(key), view -> timeToLive(call, options, view.peek(key)));
+    var unused = Steps.read(call, List.of(key), view -> timeToLive(call, options, view.peek(key)));
     try (LargeRestore restore = new LargeRestore(call.keyspace(), key)) {
       Entry contents = checked(() -> restore.read(payloads, call.argument(3)));
       Update<Boolean> update = change(call, options, at -> Change.adopt(true, contents, at));

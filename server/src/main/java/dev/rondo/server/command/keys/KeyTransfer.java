@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param replace whether an existing target is replaced
  */
 record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
-  /**
-   * Below this size a collection is copied atomically in memory, if both keys share a coordinator.
-   */
-  private static final long MAX_ATOMIC_BYTES = 8 << 20;
+  /** Up to this size a collection is copied in memory within a slot, and in one write. */
+  private static final long MAX_BYTES_IN_SLOT = 8 << 20;
+
+  /** The same between slots, where it takes one more message to the target's coordinator. */
+  private static final long MAX_BYTES_BETWEEN_SLOTS = 1 << 20;
 
   enum Kind {
     COPY,
@@ -47,17 +48,15 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
 
   /** As {@link #run}; does nothing and returns nothing if it needs {@link #runOnSnapshots}. */
   Optional<Boolean> runIfQuickInCluster(Transaction.View view) {
-    Entry entry = view.peek(source);
+    Entry entry = view.read(source);
     boolean isSlow =
-        entry != null
-            && entry.mayBeTree()
-            && (!entry.isLoaded() || entry.elements().weightBytes() > MAX_ATOMIC_BYTES);
+        entry != null && entry.mayBeTree() && entry.elements().weightBytes() > maxBytesInMemory();
     return isSlow ? Optional.empty() : Optional.of(run(view, null));
   }
 
   /** As {@link #run}, in a transaction whose replicas copy the source in steps. */
   boolean runOnSnapshots(Transaction.View view) {
-    Entry entry = view.peek(source);
+    Entry entry = view.read(source);
     return run(view, entry != null && entry.mayBeTree() ? entry : null);
   }
 
@@ -96,6 +95,10 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
         });
     ofReplacement.forEach(event -> view.happened(target, event));
     return true;
+  }
+
+  private long maxBytesInMemory() {
+    return source.slot() == target.slot() ? MAX_BYTES_IN_SLOT : MAX_BYTES_BETWEEN_SLOTS;
   }
 
   private boolean mayWrite(Transaction.View view) {

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.replica.Claims;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
@@ -22,7 +22,9 @@ final class LargeCopy {
   /** Copying more under the keys' locks would delay other clients. */
   private static final long MIN_BYTES = 512 << 10;
 
-  /** Only an older script or a change of the whole database makes an attempt fail. */
+  /**
+   * Only a script that had claimed a key, or a change of the whole database makes an attempt fail.
+   */
   private static final int MAX_ATTEMPTS = 10;
 
   private final Invocation call;
@@ -46,8 +48,8 @@ final class LargeCopy {
   /** Returns whether the target was written. */
   boolean run() {
     try (Claims.Claim claim = replica.claims().open()) {
-      claim.add(transfer.keys());
       for (int i = 0; i < MAX_ATTEMPTS; i++) {
+        claim.add(transfer.keys());
         Optional<Boolean> written = attempt(claim);
         if (written.isPresent()) {
           return written.get();
@@ -59,7 +61,7 @@ final class LargeCopy {
 
   private Optional<Boolean> attempt(Claims.Claim claim) {
     try (StoreTransaction.Held held =
-        Steps.transact(call, transfer.keys(), view -> view.hold(transfer.source()))) {
+        Steps.read(call, transfer.keys(), view -> view.hold(transfer.source()))) {
       Entry source = held.entry();
       if (source == null || !isFor(source)) {
         return finish(claim, transfer::runIfQuick);
@@ -88,16 +90,6 @@ final class LargeCopy {
   }
 
   private Optional<Boolean> finish(Claims.Claim claim, Transaction<Optional<Boolean>> work) {
-    return Steps.transact(
-        call,
-        transfer.keys(),
-        view -> {
-          claim.applying(true);
-          try {
-            return work.run(view);
-          } finally {
-            claim.applying(false);
-          }
-        });
+    return Steps.transact(call, transfer.keys(), work.under(claim));
   }
 }

@@ -101,18 +101,20 @@ public final class MigrateCommand {
           .transact(
               keys,
               call.consistency(),
-              view -> {
-                Map<Key, List<byte[]>> commands = new LinkedHashMap<>();
-                Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
-                for (Key key : keys) {
-                  Entry entry = view.read(key);
-                  if (entry != null) {
-                    commands.put(key, restore(key, entry, view.nowMillis(), replace));
-                    versions.put(key, WatchedKeys.Version.of(entry));
-                  }
-                }
-                return new Dumped(commands, WatchedKeys.of(versions));
-              },
+              Transaction.of(
+                  Transaction.Kind.READS,
+                  view -> {
+                    Map<Key, List<byte[]>> commands = new LinkedHashMap<>();
+                    Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
+                    for (Key key : keys) {
+                      Entry entry = view.read(key);
+                      if (entry != null) {
+                        commands.put(key, restore(key, entry, view.nowMillis(), replace));
+                        versions.put(key, WatchedKeys.Version.of(entry));
+                      }
+                    }
+                    return new Dumped(commands, WatchedKeys.of(versions));
+                  }),
               then(dumped -> send(dumped, number)));
     }
 
@@ -185,7 +187,8 @@ public final class MigrateCommand {
           .transact(
               taken,
               call.consistency(),
-              Transaction.boundHere(view -> deleteUnchanged(taken, sent, view)),
+              Transaction.of(
+                  Transaction.Kind.BOUND_HERE, view -> deleteUnchanged(taken, sent, view)),
               then(
                   changed -> {
                     if (changed.isEmpty() || error != null) {

@@ -39,6 +39,11 @@ final class Steps {
     return await(call, done -> call.transact(keys, work, done));
   }
 
+  /** As {@link #transact}, for work that changes nothing. */
+  static <T> T read(Invocation call, List<Key> keys, Transaction<T> work) {
+    return transact(call, keys, Transaction.of(Transaction.Kind.READS, work));
+  }
+
   /** As {@link #transact}, for work in which a key adopts a large collection. */
   static <T> T adopt(Invocation call, List<Key> keys, Transaction<T> work) {
     return await(call, done -> call.transactInSteps(keys, work, done));

@@ -6,6 +6,7 @@ import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.CommandFlag.READONLY;
 import static dev.rondo.server.command.CommandFlag.WRITE;
 
+import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandGroup;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
@@ -79,13 +80,13 @@ public final class ListCommands {
   private static List<CommandSpec> moves() {
     return List.of(
         row("lmove", 5, ListPops::lmove)
-            .flags(WRITE, DENYOOM)
+            .flags(WRITE, DENYOOM, CommandFlag.MOVES)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
             .since("6.2.0")
             .complexity(PER_WRITE)
             .summary("Moves an item from an end of one list to an end of another."),
         row("rpoplpush", 3, ListPops::rpoplpush)
-            .flags(WRITE, DENYOOM)
+            .flags(WRITE, DENYOOM, CommandFlag.MOVES)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
             .since("1.2.0")
             .deprecated("6.2.0", "`LMOVE` with the `RIGHT` and `LEFT` arguments")
@@ -119,14 +120,14 @@ public final class ListCommands {
             .complexity(PER_WRITE)
             .summary("Pops items from the first non-empty list; blocks while all are empty."),
         row("blmove", 6, ListPops::blmove)
-            .flags(WRITE, DENYOOM, NOSCRIPT)
+            .flags(WRITE, DENYOOM, NOSCRIPT, CommandFlag.MOVES)
             .waitsFor(DataType.LIST, LAST)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
             .since("6.2.0")
             .complexity(PER_WRITE)
             .summary("Moves an item from one list to another; blocks while there is none."),
         row("brpoplpush", 4, ListPops::brpoplpush)
-            .flags(WRITE, DENYOOM, NOSCRIPT)
+            .flags(WRITE, DENYOOM, NOSCRIPT, CommandFlag.MOVES)
             .waitsFor(DataType.LIST, LAST)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
             .since("2.2.0")

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.lists;
 
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Insertion;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
@@ -64,11 +65,10 @@ public final class ListPops {
       return Optional.of(value);
     }
     byte[] value = list.get(fromLeft ? 0 : list.size() - 1);
-    view.update(
-        target,
-        (current, nowMillis) ->
-            Change.edit(true, DataType.LIST, ListItems.of(current).pushing(List.of(value), toLeft))
-                .as(pushName(toLeft)));
+    Insertion.Place end = toLeft ? Insertion.Place.LIST_HEAD : Insertion.Place.LIST_TAIL;
+    if (!view.update(target, new Insertion(end, value, pushName(toLeft)))) {
+      throw CommandException.wrongType();
+    }
     view.update(source, (current, nowMillis) -> pop(current, fromLeft, 1));
     return Optional.of(value);
   }

@@ -113,8 +113,15 @@ final class ProgramRunner {
   <T> void onScriptThread(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     if (scriptThreads.current() == null) {
-      Transaction<T> ofClient = Transaction.by(call.session().origin(), null, work);
-      transactions.run(call.keyspace(), keys, call.consistency(), ofClient, call.answering(reply));
+      long origin = call.session().origin();
+      call.inTurn(
+          turn ->
+              transactions.run(
+                  call.keyspace(),
+                  keys,
+                  call.consistency(),
+                  work.by(origin, null, turn),
+                  call.answering(reply)));
     } else {
       call.transact(keys, work, reply);
     }

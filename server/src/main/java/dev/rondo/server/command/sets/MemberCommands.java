@@ -1,9 +1,10 @@
 package dev.rondo.server.command.sets;
 
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Insertion;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.LongReply;
@@ -76,22 +77,20 @@ final class MemberCommands {
     if (from == null) {
       return false;
     }
-    MapElements to = membersOrNull(view.read(target));
+    Entry to = view.peek(target);
+    if (to != null && to.type() != DataType.SET) {
+      throw CommandException.wrongType();
+    }
     if (!from.contains(member)) {
       return false;
     }
     if (source.equals(target)) {
       return true;
     }
-    edit(view, source, new ElementEdits().remove(member), Events.SREM);
-    if (!contains(to, member)) {
-      edit(view, target, new ElementEdits().add(member), Events.SADD);
-    }
-    return true;
-  }
-
-  private static void edit(Transaction.View view, Key key, ElementEdits edits, KeyEvent event) {
-    view.update(key, (current, nowMillis) -> Change.edit(true, DataType.SET, edits).as(event));
+    ElementEdits removal = new ElementEdits().remove(member);
+    view.update(
+        source, (current, nowMillis) -> Change.edit(true, DataType.SET, removal).as(Events.SREM));
+    return view.update(target, new Insertion(Insertion.Place.SET, member, Events.SADD));
   }
 
   /** SISMEMBER key member. */

@@ -7,6 +7,7 @@ import static dev.rondo.server.command.CommandFlag.WRITE;
 
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandGroup;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
@@ -55,7 +56,7 @@ public final class SetCommands {
             .complexity(PER_MEMBER)
             .summary("Adds members to a set, and returns how many are new."),
         row("smove", 4, MemberCommands::smove)
-            .flags(WRITE, FAST)
+            .flags(WRITE, FAST, CommandFlag.MOVES)
             .keys(TAKE, KeySpec.at(2, "RW", "insert"))
             .summary("Moves a member from one set to another."),
         row("srem", -3, MemberCommands::srem)

@@ -173,21 +173,20 @@ public final class SortCommands {
       if (query.isStored()) {
         keys.add(call.key(query.target()));
       }
-      call.keyspace()
-          .transact(
-              keys,
-              call.consistency(),
-              view -> sorted(view, keys),
-              new Step<Optional<List<Optional<byte[]>>>>() {
-                @Override
-                public void success(Optional<List<Optional<byte[]>>> sorted) {
-                  if (sorted.isPresent()) {
-                    call.reply(out -> write(sorted.get(), out));
-                  } else {
-                    attempt(Run.this::again);
-                  }
-                }
-              });
+      Transaction.Kind kind = query.isStored() ? Transaction.Kind.WRITES : Transaction.Kind.READS;
+      call.transact(
+          List.copyOf(keys),
+          Transaction.of(kind, view -> sorted(view, keys)),
+          new Step<Optional<List<Optional<byte[]>>>>() {
+            @Override
+            public void success(Optional<List<Optional<byte[]>>> sorted) {
+              if (sorted.isPresent()) {
+                call.reply(out -> write(sorted.get(), out));
+              } else {
+                attempt(Run.this::again);
+              }
+            }
+          });
     }
 
     private void again() {

@@ -59,7 +59,7 @@ final class MultiKeyCommands {
     call.transact(
         keys,
         view -> {
-          boolean noneExists = keys.stream().allMatch(key -> view.read(key) == null);
+          boolean noneExists = keys.stream().allMatch(key -> view.peek(key) == null);
           if (noneExists) {
             putAll(call, keys, view);
           }

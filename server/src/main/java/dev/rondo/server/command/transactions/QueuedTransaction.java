@@ -196,10 +196,16 @@ public final class QueuedTransaction {
     return chosen;
   }
 
-  /** Whether it may be retried when its outcome is unknown. */
+  /**
+   * Whether it may be retried when its outcome is unknown. A read beside a write could return what
+   * the first attempt has written.
+   */
   public boolean isRepeatable() {
     return watched.size() == 0
-        && commands.stream().allMatch(queued -> queued.spec().isRepeatable(queued.arguments()));
+        && commands.stream().allMatch(queued -> queued.spec().isRepeatable(queued.arguments()))
+        && (writtenKeys.isEmpty()
+            || commands.stream()
+                .noneMatch(queued -> queued.usesData() && !queued.spec().changesData()));
   }
 
   /**
@@ -216,7 +222,8 @@ public final class QueuedTransaction {
       Completion<Optional<Replies>> done) {
     Run run = new Run(dispatcher, session, keyspace.replicas(), consistency, done);
     Transaction<Optional<Replies>> work =
-        Transaction.isolated(session.origin(), session.otherAttempt(), run::work);
+        Transaction.of(Transaction.Kind.ISOLATED, run::work)
+            .by(session.origin(), session.otherAttempt(), null);
     TransactionRunner runner = scriptRunner();
     if (runner != null) {
       runner.transact(keyspace, List.copyOf(keys()), consistency, work, run);

@@ -1,0 +1,385 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.cluster.replica.AppliedTransaction;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replica.RowWrite;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes that this node coordinates. Each waits until {@link Writes} allows it, for its
+ * client's earlier writes, and for claims on its keys. Then it is applied to this node's copy, and
+ * the result is sent to the other replicas. Thread-safe.
+ */
+final class CoordinatedWrites {
+  /** A write that waits longer for its turn starts again: a change of the ring may wait for it. */
+  private static final long MAX_TURN_MILLIS = 100;
+
+  /** A write has to start again when it is its turn. */
+  private static final class EarlyException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    EarlyException() {
+      super("an earlier write of the client is open", null, false, false);
+    }
+  }
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Requests requests;
+  private final ReplicaClient client;
+  private final SlotLeases leases;
+  private final UnconfirmedKeys unconfirmed;
+  private final WaitPolicy waitPolicy;
+  private final Reads reads;
+  private final Writes writes;
+  private final Replication replication;
+
+  CoordinatedWrites(
+      ClusterState state,
+      Requests requests,
+      ReplicaClient client,
+      SlotLeases leases,
+      UnconfirmedKeys unconfirmed,
+      WaitPolicy waitPolicy,
+      Reads reads,
+      Writes writes,
+      Replication replication) {
+    this.state = state;
+    this.local = client.local();
+    this.requests = requests;
+    this.client = client;
+    this.leases = leases;
+    this.unconfirmed = unconfirmed;
+    this.waitPolicy = waitPolicy;
+    this.reads = reads;
+    this.writes = writes;
+    this.replication = replication;
+  }
+
+  /** Changes one key. */
+  <T extends @Nullable Object> void update(
+      Writes.Request request, Update<T> update, Completion<T> done) {
+    run(
+        request,
+        request.deadlineNanos(),
+        update.turn(),
+        update.needsElements(),
+        done,
+        (present, lease, ended) -> apply(present, lease, update, ended));
+  }
+
+  /** Runs a transaction on the keys of a request. */
+  <T extends @Nullable Object> void transact(
+      Writes.Request request, Transaction<T> work, Completion<T> done) {
+    run(
+        request,
+        request.deadlineNanos(),
+        work.turn(),
+        true,
+        done,
+        (present, lease, ended) ->
+            transactAllowed(present, lease, work, () -> end(work.turn()), ended));
+  }
+
+  /** Runs a transaction on all keys. */
+  <T extends @Nullable Object> void transactExclusively(
+      Writes.Request request, Transaction<T> work, Completion<T> done) {
+    run(
+        request,
+        request.deadlineNanos(),
+        work.turn(),
+        true,
+        done,
+        (present, lease, ended) -> {
+          Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
+          local.applyExclusively(
+              work,
+              authority(present, lease),
+              new Changing(unconfirmed, state, open, lease),
+              replicating(present, lease, open, () -> end(work.turn()), ended));
+        });
+  }
+
+  private interface Allowed<T extends @Nullable Object> {
+    void run(Writes.Request request, @Nullable Lease lease, Completion<T> done);
+  }
+
+  /**
+   * @param waitUntilNanos the first deadline; a write that has waited gets a new one to replicate
+   */
+  private <T extends @Nullable Object> void run(
+      Writes.Request request,
+      long waitUntilNanos,
+      WriteOrder.@Nullable Turn turn,
+      boolean needsElements,
+      Completion<T> done,
+      Allowed<T> write) {
+    Runnable again =
+        () ->
+            run(
+                request.until(waitPolicy.deadline()),
+                waitUntilNanos,
+                turn,
+                needsElements,
+                done,
+                write);
+    Completion<T> repeating = local.claims().repeating(done, waitUntilNanos, again);
+    if (turn == null || turn.isDue()) {
+      writes.run(request, repeating, (lease, ended) -> write.run(request, lease, ended));
+      return;
+    }
+    request.keys().forEach(key -> local.prefetch(key, needsElements));
+    writes.run(
+        request,
+        Completions.orElseOn(EarlyException.class, repeating, early -> turn.whenDue(again)),
+        (lease, ended) -> inTurn(turn, () -> write.run(request, lease, ended), ended));
+  }
+
+  private void inTurn(WriteOrder.Turn turn, Runnable write, Completion<?> ended) {
+    AtomicBoolean isDecided = new AtomicBoolean();
+    turn.whenDue(
+        () -> {
+          if (isDecided.compareAndSet(false, true)) {
+            write.run();
+          }
+        });
+    if (!isDecided.get()) {
+      requests.later(
+          MAX_TURN_MILLIS,
+          () -> {
+            if (isDecided.compareAndSet(false, true)) {
+              ended.failure(new EarlyException());
+            }
+          });
+    }
+  }
+
+  private static void end(WriteOrder.@Nullable Turn turn) {
+    if (turn != null) {
+      turn.end();
+    }
+  }
+
+  /**
+   * Runs a transaction that {@link Writes} has allowed.
+   *
+   * @param sent runs when its changes are applied here and on their way to the replicas
+   */
+  <T extends @Nullable Object> void transactAllowed(
+      Writes.Request request,
+      @Nullable Lease lease,
+      Transaction<T> work,
+      Runnable sent,
+      Completion<T> done) {
+    Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
+    request.keys().forEach(key -> open.put(key, unconfirmed.begin(key, lease)));
+    local.applyAll(
+        request.keys(),
+        work,
+        authority(request, lease),
+        replicating(request, lease, open, sent, done));
+  }
+
+  private Authority authority(Writes.Request request, @Nullable Lease lease) {
+    return lease == null
+        ? Authority.WITHOUT_LEASE
+        : new LeaseAuthority(state, leases, writes, request, lease);
+  }
+
+  private <T extends @Nullable Object> void apply(
+      Writes.Request request, @Nullable Lease lease, Update<T> update, Completion<T> done) {
+    Key key = request.keys().get(0);
+    UnconfirmedKeys.OpenWrite open = unconfirmed.begin(key, lease);
+    local.apply(
+        key,
+        update,
+        authority(request, lease),
+        new Completion<>() {
+          @Override
+          public void success(RowWrite<T> applied) {
+            Entry written = applied.written();
+            if (written == null) {
+              open.end();
+              answerConfirmed(request, request.keys(), lease, false, applied.result(), done);
+              return;
+            }
+            open.applied(written.clock());
+            replication.replicate(
+                client,
+                key,
+                replication.encoded(key, written, applied.delta()),
+                request,
+                lease,
+                open,
+                Completions.map(done, reached -> applied.result()));
+            end(update.turn());
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            open.end();
+            done.failure(cause);
+          }
+        });
+  }
+
+  /**
+   * A completion that sends what a transaction did to the other replicas.
+   *
+   * @param open of the keys that it may have changed
+   */
+  private <T extends @Nullable Object> Completion<AppliedTransaction<T>> replicating(
+      Writes.Request request,
+      @Nullable Lease lease,
+      Map<Key, UnconfirmedKeys.OpenWrite> open,
+      Runnable sent,
+      Completion<T> done) {
+    return new Completion<>() {
+      @Override
+      public void success(AppliedTransaction<T> applied) {
+        open.forEach(
+            (key, each) -> {
+              Entry entry = applied.written().get(key);
+              if (entry == null) {
+                each.end();
+              } else {
+                each.applied(entry.clock());
+              }
+            });
+        replicateAll(request, lease, applied, open, done);
+        if (!applied.written().isEmpty()) {
+          sent.run();
+        }
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        open.values().forEach(UnconfirmedKeys.OpenWrite::end);
+        done.failure(cause);
+      }
+    };
+  }
+
+  /** Sends what a transaction did to the other replicas, to each in one message. */
+  private <T extends @Nullable Object> void replicateAll(
+      Writes.Request request,
+      @Nullable Lease lease,
+      AppliedTransaction<T> applied,
+      Map<Key, UnconfirmedKeys.OpenWrite> open,
+      Completion<T> done) {
+    Map<Key, EncodedEntry> written = replication.encoded(applied);
+    List<NodeId> flushing = applied.flushed().isEmpty() ? List.of() : otherReplicas(request);
+    TransactionWriter writer = new TransactionWriter(client, state, applied.flushed(), written);
+    AllOf<T> all = new AllOf<>(written.size() + flushing.size() + 1, applied.result(), done);
+    written.forEach(
+        (key, entry) ->
+            replication.replicate(
+                writer,
+                key,
+                entry,
+                request,
+                lease,
+                open.getOrDefault(key, UnconfirmedKeys.UNTRACKED),
+                all));
+    long number = WriteOperation.leaseNumber(lease, !request.level().isLocal());
+    writer.send(flushing, number, request.deadlineNanos(), all);
+    List<Key> onlyRead = new ArrayList<>(request.keys());
+    onlyRead.removeIf(written::containsKey);
+    answerConfirmed(
+        request, onlyRead, lease, !written.isEmpty() || !applied.flushed().isEmpty(), true, all);
+  }
+
+  private List<NodeId> otherReplicas(Writes.Request request) {
+    return state.replicas(request.slot()).stream()
+        .filter(node -> !node.equals(state.self()))
+        .toList();
+  }
+
+  /**
+   * Returns a result that depends on the present entries of some keys, once a majority has these.
+   * For example, SET NX must not be refused because of a value that a failure could undo.
+   *
+   * @param keys that were read and not written
+   * @param hasWritten whether the request changed other keys, so that it cannot be repeated
+   */
+  private <T extends @Nullable Object> void answerConfirmed(
+      Writes.Request request,
+      List<Key> keys,
+      @Nullable Lease lease,
+      boolean hasWritten,
+      T result,
+      Completion<T> done) {
+    if (lease == null || request.level().required(state.replicas(request.slot()).size()) == 1) {
+      done.success(result);
+      return;
+    }
+    List<Key> doubtful = unconfirmed.among(keys);
+    AllOf<T> all = new AllOf<>(doubtful.size(), result, done);
+    for (Key key : doubtful) {
+      // a read of the holder waits for the same reason
+      reads.read(
+          new Reads.Request(key, false, Level.Named.QUORUM, request.deadlineNanos()),
+          Completions.<@Nullable Entry>then(
+              all,
+              stored -> {
+                // another holder may have written the key without the entry that the result is
+                // based on
+                if (writes.isRenewed(request, lease, lease.lastTime())) {
+                  all.success(true);
+                } else if (hasWritten) {
+                  all.failure(
+                      new ClusterException(
+                          ClusterException.Kind.TIMEOUT,
+                          "the lease ended; the write may have been applied"));
+                } else {
+                  all.failure(new LeaseEndedException());
+                }
+              }));
+    }
+  }
+
+  /**
+   * Notes which keys an exclusive transaction changes.
+   *
+   * @param open receives them
+   */
+  private record Changing(
+      UnconfirmedKeys unconfirmed,
+      ClusterState state,
+      Map<Key, UnconfirmedKeys.OpenWrite> open,
+      @Nullable Lease lease)
+      implements Replica.ChangeGuard {
+    @Override
+    public void beforeChange(Key key) {
+      open.computeIfAbsent(key, changed -> unconfirmed.begin(changed, lease));
+    }
+
+    /** There are no hints for this. */
+    @Override
+    public void beforeFlush() {
+      List<NodeId> replicas = state.replicas(0);
+      if (state.live(replicas).size() < replicas.size()) {
+        throw new ClusterException(
+            ClusterException.Kind.UNAVAILABLE, "emptying a database needs every node");
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+
+/** What a write may do while this node holds the lease of its slot. */
+record LeaseAuthority(
+    ClusterState state, SlotLeases leases, Writes writes, Writes.Request request, Lease lease)
+    implements Authority {
+  /** The message level of replicas that notice when a delta supersedes what they have. */
+  private static final int SUPERSEDING_LEVEL = 8;
+
+  @Override
+  public boolean allows(long hybridTime) {
+    return hybridTime <= lease.lastTime() || writes.isRenewed(request, lease, hybridTime);
+  }
+
+  @Override
+  public long supersedesUpTo() {
+    int replicas = state.replicas(request.slot()).size();
+    return 2 * request.level().required(replicas) > replicas ? lease.number() : 0;
+  }
+
+  @Override
+  public long since() {
+    return leases.heldSince();
+  }
+
+  /** Only the time before the lease is covered: later writes at weaker levels still merge. */
+  @Override
+  public VectorClock superseding(VectorClock version) {
+    long since = leases.heldSince();
+    List<NodeId> replicas = state.replicas(request.slot());
+    VectorClock seen = version;
+    for (NodeId node : replicas) {
+      if (seen.counterOf(node.actor()) < since && !node.equals(state.self())) {
+        seen = seen.advance(node.actor(), since);
+      }
+    }
+    return seen.equals(version) || maySupersede(since, replicas) ? seen : version;
+  }
+
+  private boolean maySupersede(long since, List<NodeId> replicas) {
+    for (NodeId node : replicas) {
+      if (state.messageLevelOf(node) < SUPERSEDING_LEVEL) {
+        return false;
+      }
+    }
+    return since <= lease.lastTime() && supersedesUpTo() != 0;
+  }
+}

@@ -1,0 +1,354 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of this node that a command or a script has claimed. Other writes to them wait, without
+ * blocking a thread. Merges from other nodes and the removal of expired keys do not wait.
+ *
+ * <p>A key is never taken from its claim; it passes to the claims that wait, in their order. There
+ * is no deadlock, because a claim that has keys waits only for younger claims, and gives way to
+ * older ones (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis 1978). Thread-safe.
+ */
+public final class Claims {
+  /** More requests than this do not wait for one key. */
+  private static final int MAX_WAITING = 100_000;
+
+  /** Who claims keys. */
+  public enum Kind {
+    /**
+     * Work that checks in the end that its keys are unchanged, such as a script. Only writes that
+     * change a key wait, and for as long as it takes.
+     */
+    OPTIMISTIC,
+    /** A command over several keys. All writes wait, until their deadline. */
+    COMMAND,
+    /** A command that copies a large collection. All writes wait, for as long as it takes. */
+    COPY
+  }
+
+  /**
+   * The order of claims, which is the same on all nodes.
+   *
+   * @param since the hybrid time of the first attempt, so that a claim that gives way gets older
+   * @param node the actor of the node that made it
+   */
+  public record Age(long since, long node) {
+    boolean isOlderThan(Age other) {
+      return since != other.since ? since < other.since : node < other.node;
+    }
+  }
+
+  /** A request was abandoned because a key is claimed; see {@link #repeating}. */
+  private static final class ClaimedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Key key;
+    private final transient @Nullable Claim own;
+
+    ClaimedException(Key key, @Nullable Claim own) {
+      super("the key is claimed", null, false, false);
+      this.key = key;
+      this.own = own;
+    }
+  }
+
+  /**
+   * @param claim that wants the key; null for a request that only waits until it is free
+   * @param done receives false if the claim has to give way
+   */
+  private record Waiter(
+      @Nullable Claim claim, boolean hasOtherKeys, long deadlineNanos, Completion<Boolean> done) {
+    boolean givesWayTo(Claim owner) {
+      return hasOtherKeys && owner.age.isOlderThan(Objects.requireNonNull(claim).age);
+    }
+
+    boolean hasDeadlineBehind(@Nullable Claim owner) {
+      return claim == null
+          ? owner != null && owner.kind == Kind.COMMAND
+          : claim.kind != Kind.OPTIMISTIC;
+    }
+  }
+
+  /** One key with its owner, and those that wait for it. */
+  private static final class Line {
+    final Key key;
+    final Queue<Waiter> requests = new ArrayDeque<>(0);
+    final Queue<Waiter> claimants = new ArrayDeque<>(0);
+    volatile @Nullable Claim owner;
+
+    /** Whether a thread is passing the key on. */
+    boolean isPassing;
+
+    Line(Key key) {
+      this.key = key;
+    }
+  }
+
+  private final Supplier<Age> now;
+
+  /** Changed only with this object's lock, as are the lines and the keys of claims. */
+  private final Map<Key, Line> lines = new ConcurrentHashMap<>();
+
+  private final Set<Line> awaited = new LinkedHashSet<>();
+
+  /**
+   * @param now the age of a claim that this node makes now
+   */
+  public Claims(Supplier<Age> now) {
+    this.now = now;
+  }
+
+  /** The keys of one command or script. */
+  public final class Claim implements AutoCloseable {
+    private final Kind kind;
+    private final Age age;
+    private final Set<Key> keys = new LinkedHashSet<>();
+    private boolean isClosed;
+    private volatile boolean isWriting;
+
+    private Claim(Kind kind, Age age) {
+      this.kind = kind;
+      this.age = age;
+    }
+
+    /** Claims those of some keys that are free. */
+    public void add(Collection<Key> more) {
+      synchronized (Claims.this) {
+        for (Key key : more) {
+          if (!isClosed && !lines.containsKey(key)) {
+            take(lines.computeIfAbsent(key, Line::new));
+          }
+        }
+      }
+    }
+
+    /**
+     * Claims a key as soon as it is this claim's turn.
+     *
+     * @param hasOtherKeys whether it has or wants other keys, on any node
+     * @param done receives false if the claim has to give way: it must then release all its keys
+     */
+    public void acquire(
+        Key key, boolean hasOtherKeys, long deadlineNanos, Completion<Boolean> done) {
+      join(key, new Waiter(this, hasOtherKeys, deadlineNanos, done)).run();
+    }
+
+    private void take(Line line) {
+      line.owner = this;
+      keys.add(line.key);
+    }
+
+    /** The command has all its keys and changes one, so readers of the others have to wait. */
+    public void beginWriting() {
+      isWriting = true;
+    }
+
+    /** Passes a key on; those that wait may run on this thread. */
+    public void release(Key key) {
+      Line line;
+      synchronized (Claims.this) {
+        if (!keys.remove(key)) {
+          return;
+        }
+        line = Objects.requireNonNull(lines.get(key));
+        line.owner = null;
+        if (line.isPassing) {
+          return;
+        }
+        line.isPassing = true;
+      }
+      passOn(line);
+    }
+
+    private void releaseAll() {
+      List<Key> all;
+      synchronized (Claims.this) {
+        all = List.copyOf(keys);
+      }
+      all.forEach(this::release);
+    }
+
+    /** Releases all keys, and receives none any more. */
+    @Override
+    public void close() {
+      synchronized (Claims.this) {
+        isClosed = true;
+      }
+      releaseAll();
+    }
+  }
+
+  /** A new optimistic claim, without keys. */
+  public Claim open() {
+    return open(Kind.OPTIMISTIC, now.get());
+  }
+
+  /** A new claim, without keys. */
+  public Claim open(Kind kind, Age age) {
+    return new Claim(kind, age);
+  }
+
+  // What requests check.
+
+  /**
+   * The failure of a write that has to wait for a key; null if it may run. Called with the lock of
+   * the key's row.
+   *
+   * @param own the writer's claim; null for none
+   * @param changes whether it changes the key, and does not only look at it
+   */
+  public @Nullable RuntimeException obstacleToWrite(Key key, @Nullable Claim own, boolean changes) {
+    Claim owner = ownerOf(key);
+    return owner == null || owner == own || (!changes && owner.kind == Kind.OPTIMISTIC)
+        ? null
+        : new ClaimedException(key, own);
+  }
+
+  /** The failure of a read that would see a part of a command on this node; null if it may run. */
+  public @Nullable RuntimeException obstacleToRead(Key key) {
+    Claim owner = ownerOf(key);
+    return owner != null && owner.isWriting ? new ClaimedException(key, null) : null;
+  }
+
+  private @Nullable Claim ownerOf(Key key) {
+    Line line = lines.isEmpty() ? null : lines.get(key);
+    return line == null ? null : line.owner;
+  }
+
+  /**
+   * A completion that repeats a request once the key that was its obstacle is free. Meanwhile the
+   * request must not count as in progress, because the claim's owner may wait for such requests.
+   */
+  public <T extends @Nullable Object> Completion<T> repeating(
+      Completion<T> done, long deadlineNanos, Runnable request) {
+    return Completions.orElseOn(
+        ClaimedException.class,
+        done,
+        claimed -> await(claimed, true, deadlineNanos, request, done));
+  }
+
+  private void await(
+      ClaimedException claimed,
+      boolean hasOtherKeys,
+      long deadlineNanos,
+      Runnable request,
+      Completion<?> done) {
+    Claim own = claimed.own;
+    Completion<Boolean> next =
+        Completions.then(
+            done,
+            mayRun -> {
+              if (mayRun || own == null) {
+                request.run();
+              } else {
+                own.releaseAll();
+                await(claimed, false, deadlineNanos, request, done);
+              }
+            });
+    join(claimed.key, new Waiter(own, own != null && hasOtherKeys, deadlineNanos, next)).run();
+  }
+
+  // The lines. What these methods return is run without the lock.
+
+  private synchronized Runnable join(Key key, Waiter waiter) {
+    Claim claim = waiter.claim();
+    if (claim != null && claim.isClosed) {
+      return () -> waiter.done().success(false);
+    }
+    Line line = lines.get(key);
+    Claim owner = line == null ? null : line.owner;
+    if (line == null || owner == claim) {
+      if (claim != null) {
+        claim.take(lines.computeIfAbsent(key, Line::new));
+      }
+      return () -> waiter.done().success(true);
+    }
+    if (owner != null && waiter.givesWayTo(owner)) {
+      return () -> waiter.done().success(false);
+    }
+    if (line.requests.size() + line.claimants.size() >= MAX_WAITING) {
+      return () -> waiter.done().failure(busy());
+    }
+    (claim == null ? line.requests : line.claimants).add(waiter);
+    awaited.add(line);
+    return () -> {};
+  }
+
+  /** A loop, because the next owner may release the key at once, and so may thousands after it. */
+  private void passOn(Line line) {
+    for (List<Runnable> next = step(line); !next.isEmpty(); next = step(line)) {
+      next.forEach(Runnable::run);
+    }
+  }
+
+  /** Requests come first: they do not keep the key, and claims would always be ahead of them. */
+  private synchronized List<Runnable> step(Line line) {
+    List<Runnable> next = new ArrayList<>(0);
+    if (line.owner == null) {
+      answer(line.requests, any -> true, done -> done.success(true), next);
+    }
+    while (line.owner == null && next.isEmpty() && !line.claimants.isEmpty()) {
+      Waiter first = line.claimants.remove();
+      Claim claim = Objects.requireNonNull(first.claim());
+      boolean isGranted = !claim.isClosed;
+      next.add(() -> first.done().success(isGranted));
+      if (isGranted) {
+        claim.take(line);
+        answer(line.claimants, other -> other.givesWayTo(claim), done -> done.success(false), next);
+      }
+    }
+    line.isPassing = !next.isEmpty();
+    if (!line.isPassing && line.owner == null) {
+      lines.remove(line.key);
+      awaited.remove(line);
+    }
+    return next;
+  }
+
+  private static void answer(
+      Queue<Waiter> waiters,
+      Predicate<Waiter> chosen,
+      Consumer<Completion<Boolean>> answer,
+      List<Runnable> into) {
+    waiters.stream().filter(chosen).forEach(waiter -> into.add(() -> answer.accept(waiter.done())));
+    waiters.removeIf(chosen);
+  }
+
+  /** Fails those that have waited too long; called every few milliseconds in a cluster. */
+  public void tick(long nowNanos) {
+    List<Runnable> late = new ArrayList<>(0);
+    synchronized (this) {
+      for (Line line : awaited) {
+        Predicate<Waiter> isLate =
+            waiter ->
+                waiter.hasDeadlineBehind(line.owner) && nowNanos - waiter.deadlineNanos() >= 0;
+        answer(line.requests, isLate, done -> done.failure(busy()), late);
+        answer(line.claimants, isLate, done -> done.failure(busy()), late);
+      }
+    }
+    late.forEach(Runnable::run);
+  }
+
+  private static ClusterException busy() {
+    return new ClusterException(
+        ClusterException.Kind.OVERLOADED, "other commands have claimed the key");
+  }
+}

@@ -1,0 +1,18 @@
+package dev.rondo.cluster.keyspace;
+
+import org.jspecify.annotations.Nullable;
+
+/** Work with everything that a {@link Transaction} says about itself. */
+record DescribedTransaction<T extends @Nullable Object>(
+    Transaction<T> work,
+    Transaction.Kind kind,
+    long origin,
+    @Nullable OtherAttempt otherAttempt,
+    WriteOrder.@Nullable Turn turn,
+    Claims.@Nullable Claim claim)
+    implements Transaction<T> {
+  @Override
+  public T run(Transaction.View view) {
+    return work.run(view);
+  }
+}

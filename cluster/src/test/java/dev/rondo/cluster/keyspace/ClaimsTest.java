@@ -1,0 +1,129 @@
+package dev.rondo.cluster.keyspace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Who waits for a claimed key, and who gives way. */
+class ClaimsTest {
+  private static final Key KEY = new Key(0, new byte[] {'k'});
+  private static final Key OTHER = new Key(0, new byte[] {'o'});
+  private static final long DEADLINE = 100;
+
+  private long time;
+  private final Claims claims = new Claims(() -> new Claims.Age(++time, 1));
+  private final List<String> log = new ArrayList<>();
+
+  private Claims.Claim command() {
+    return claims.open(Claims.Kind.COMMAND, new Claims.Age(++time, 1));
+  }
+
+  private Completion<Boolean> logging(String name) {
+    return Completions.of(
+        isGranted -> log.add(name + (isGranted ? " has it" : " gives way")),
+        cause -> log.add(name + " fails"));
+  }
+
+  /** A write as the replica runs it. */
+  private void write(String name, Key key, Claims.@Nullable Claim own) {
+    RuntimeException obstacle = claims.obstacleToWrite(key, own, true);
+    if (obstacle == null) {
+      log.add(name);
+    } else {
+      claims.repeating(logging(name), DEADLINE, () -> write(name, key, own)).failure(obstacle);
+    }
+  }
+
+  @Test
+  void writesRunInTheirOrderBeforeTheNextClaim() {
+    Claims.Claim first = command();
+    first.add(List.of(KEY));
+    command().acquire(KEY, false, DEADLINE, logging("second"));
+    write("a", KEY, null);
+    write("b", KEY, null);
+    write("own", KEY, first);
+    write("other", OTHER, null);
+    first.close();
+    assertThat(log).containsExactly("own", "other", "a", "b", "second has it");
+  }
+
+  @Test
+  void olderClaimWaitsAndYoungerOneGivesWay() {
+    Claims.Claim older = command();
+    Claims.Claim owner = command();
+    owner.add(List.of(KEY));
+    older.acquire(KEY, true, DEADLINE, logging("older"));
+    command().acquire(KEY, true, DEADLINE, logging("younger"));
+    assertThat(log).containsExactly("younger gives way");
+    owner.release(KEY);
+    assertThat(log).endsWith("older has it");
+  }
+
+  @Test
+  void waitingClaimGivesWayWhenAnOlderOneGetsTheKey() {
+    Claims.Claim oldest = command();
+    Claims.Claim between = command();
+    Claims.Claim owner = command();
+    owner.add(List.of(KEY));
+    oldest.acquire(KEY, true, DEADLINE, logging("oldest"));
+    between.acquire(KEY, true, DEADLINE, logging("between"));
+    owner.close();
+    assertThat(log).containsExactly("oldest has it", "between gives way");
+  }
+
+  @Test
+  void scriptReleasesItsKeysForAnOlderCommand() {
+    Claims.Claim command = command();
+    Claims.Claim script = claims.open();
+    command.add(List.of(KEY));
+    script.add(List.of(KEY, OTHER));
+    command.acquire(OTHER, true, DEADLINE, logging("command"));
+    write("script", KEY, script);
+    assertThat(log).containsExactly("command has it");
+    command.close();
+    assertThat(log).endsWith("script");
+  }
+
+  @Test
+  void onlyWritesBehindACommandHaveADeadline() {
+    Claims.Claim command = command();
+    Claims.Claim script = claims.open();
+    command.add(List.of(KEY));
+    script.add(List.of(OTHER));
+    write("behind the command", KEY, null);
+    write("behind the script", OTHER, null);
+    claims.tick(DEADLINE);
+    command.close();
+    script.close();
+    assertThat(log).containsExactly("behind the command fails", "behind the script");
+  }
+
+  @Test
+  void readsWaitOnlyWhileACommandWrites() {
+    Claims.Claim command = command();
+    command.add(List.of(KEY));
+    assertThat(claims.obstacleToRead(KEY)).isNull();
+    assertThat(claims.obstacleToWrite(KEY, null, false)).isNotNull();
+    command.beginWriting();
+    assertThat(claims.obstacleToRead(KEY)).isNotNull();
+  }
+
+  @Test
+  void longLineDoesNotOverflowTheStack() {
+    Claims.Claim first = command();
+    first.add(List.of(KEY));
+    for (int i = 0; i < 50_000; i++) {
+      Claims.Claim next = command();
+      next.acquire(KEY, false, DEADLINE, Completions.after(next::close, logging("one")));
+    }
+    first.close();
+    assertThat(log).hasSize(50_000);
+    assertThat(claims.obstacleToWrite(KEY, null, true)).isNull();
+  }
+}

@@ -1,0 +1,82 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What a request does that needs a node which does not answer. */
+final class AbsenceSimulationTest {
+  private final FormedRings rings = new FormedRings();
+  private long commands;
+
+  /** All replicas must have it, so none may be unreachable. */
+  private Operation write(SimCluster cluster) {
+    long id = ++commands;
+    ClusterState state = cluster.member(0).node().state();
+    // a forwarded command is sent again until its deadline
+    Key key =
+        IntStream.range(0, 1000)
+            .mapToObj(i -> new Key(0, SimCommand.bytes(id + "k" + i)))
+            .filter(each -> state.self().equals(state.writeCoordinator(each.slot())))
+            .findFirst()
+            .orElseThrow();
+    SimCommand command = new SimCommand(id, Kind.SET, key, "v", Level.Named.ALL);
+    Operation operation = cluster.history.begin(command, cluster.member(0), ended -> {});
+    cluster.member(0).run(command, operation);
+    return operation;
+  }
+
+  private static void awaitLoss(SimCluster cluster, SimMember lost) {
+    cluster.simulation.runUntil(
+        "both others take it for down",
+        Duration.ofSeconds(10),
+        () ->
+            cluster.members.stream()
+                .filter(member -> member != lost)
+                .noneMatch(member -> member.node().members().isLive(lost.id())));
+  }
+
+  /** A machine that was busy is back a moment later: clients notice nothing. */
+  @Test
+  void requestWaitsForReplicaThatJustFailed() {
+    Seeds.run(
+        Seeds.count(10),
+        simulation -> {
+          SimCluster cluster = rings.formed(new SimCluster(simulation, 3, false, 0));
+          SimMember busy = cluster.member(2);
+          busy.pause();
+          awaitLoss(cluster, busy);
+          simulation.runFor(Duration.ofMillis(200));
+          Operation write = write(cluster);
+          simulation.runFor(Duration.ofMillis(300));
+          assertThat(write.outcome()).isEqualTo(Answer.Outcome.UNDER_WAY);
+          busy.resume();
+          simulation.runFor(Duration.ofSeconds(3));
+          assertThat(write.isDone()).as("%s", write).isTrue();
+        });
+  }
+
+  /** When it stays unreachable, clients get an error at once. */
+  @Test
+  void requestFailsFastWhenReplicaIsDown() {
+    Seeds.run(
+        Seeds.count(10),
+        simulation -> {
+          SimCluster cluster = rings.formed(new SimCluster(simulation, 3, false, 0));
+          SimMember gone = cluster.member(2);
+          gone.vanish();
+          awaitLoss(cluster, gone);
+          simulation.runFor(Duration.ofSeconds(6));
+          Operation write = write(cluster);
+          simulation.runFor(Duration.ofMillis(100));
+          assertThat(write.outcome()).isEqualTo(Answer.Outcome.REFUSED);
+        });
+  }
+}

@@ -1,0 +1,300 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Single moments at which a fault, or another client, meets a command over several keys. */
+final class ClaimSimulationTest {
+  private static final FormedRings RINGS = new FormedRings();
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Three nodes that hold their leases. */
+  private static final class Scene {
+    final SimCluster cluster;
+    final SimMember a;
+    final SimMember b;
+    final SimMember c;
+
+    Scene(Simulation simulation, int slowPercent) {
+      cluster = RINGS.formed(new SimCluster(simulation, 3, false, slowPercent));
+      a = cluster.member(0);
+      b = cluster.member(1);
+      c = cluster.member(2);
+      pass(1000);
+    }
+
+    /** A key that a node coordinates; a tag, so that it can begin other keys of its slot. */
+    String keyOf(SimMember member, String name) {
+      return IntStream.range(0, 1000)
+          .mapToObj(i -> "{" + name + i + "}")
+          .filter(
+              key ->
+                  member
+                      .id()
+                      .equals(a.node().state().writeCoordinator(Slots.of(SimCommand.bytes(key)))))
+          .findFirst()
+          .orElseThrow();
+    }
+
+    CompletableFuture<Answer> begin(SimMember at, String... lines) {
+      CompletableFuture<Answer> answer = new CompletableFuture<>();
+      at.connect(Witness.NONE, Level.Named.QUORUM).send(List.of(lines), answer::complete);
+      return answer;
+    }
+
+    Answer await(CompletableFuture<Answer> answer) {
+      cluster.simulation.runUntil("the answer", LIMIT, answer::isDone);
+      return answer.join();
+    }
+
+    String done(SimMember at, String line) {
+      Answer answer = await(begin(at, line));
+      assertThat(answer.isDone()).as("%s: %s", line, answer).isTrue();
+      return answer.text();
+    }
+
+    /** Lets something happen right after a node has sent its next message of a kind. */
+    void afterNext(SimMember from, Class<? extends Message> kind, Runnable what) {
+      AtomicBoolean isOver = new AtomicBoolean();
+      cluster.network.addTap(
+          (sender, to, connectionClass, message) -> {
+            if (sender.equals(from.machine)
+                && kind.isInstance(message)
+                && !isOver.getAndSet(true)) {
+              var unused = cluster.simulation.after(0, "the moment", what);
+            }
+          });
+    }
+
+    void cutOff(SimMember member) {
+      cluster.network.isolate(List.of(member.machine));
+    }
+
+    void pass(long millis) {
+      cluster.simulation.runFor(Duration.ofMillis(millis));
+    }
+  }
+
+  private static void scenes(Consumer<Scene> test) {
+    Seeds.run(Seeds.count(2), simulation -> test.accept(new Scene(simulation, 0)));
+  }
+
+  @Test
+  void logoutBesideRenameEndsTheSession() {
+    scenes(
+        s -> {
+          String old = s.keyOf(s.a, "old");
+          String fresh = s.keyOf(s.b, "new");
+          for (int i = 0; i < 40; i++) {
+            s.done(s.a, "HSET " + old + " user 1");
+            CompletableFuture<Answer> rename =
+                s.begin(s.cluster.member(i % 3), "RENAME " + old + " " + fresh);
+            s.cluster.simulation.runFor(Duration.ofNanos(100_000L * i));
+            assertThat(s.done(s.c, "DEL " + fresh + " " + old)).isEqualTo("1");
+            assertThat(s.await(rename).text()).isIn("OK", "ERR no such key");
+            assertThat(s.done(s.c, "EXISTS " + fresh + " " + old)).isEqualTo("0");
+          }
+        });
+  }
+
+  @Test
+  void claimOfAPausedNodeEndsAndItsLateWriteIsRefused() {
+    scenes(
+        s -> {
+          String key = s.keyOf(s.b, "k");
+          s.done(s.a, "SET " + key + " old");
+          s.afterNext(s.b, Message.ForwardReply.class, s.a::pause);
+          CompletableFuture<Answer> late = s.begin(s.a, "DEL " + key + " " + s.keyOf(s.a, "other"));
+          s.pass(10);
+          assertThat(s.done(s.b, "SET " + key + " new")).isEqualTo("OK");
+          s.a.resume();
+          assertThat(s.await(late).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+          s.cluster.heal();
+          assertThat(s.done(s.b, "GET " + key)).isEqualTo("new");
+        });
+  }
+
+  @Test
+  void moveWhoseSourceFailsIsHalfDoneAndNotRepeated() {
+    scenes(
+        s -> {
+          String queue = s.keyOf(s.a, "queue");
+          String working = s.keyOf(s.b, "working");
+          s.done(s.a, "RPUSH " + queue + " first second");
+          s.afterNext(s.b, Message.ForwardReply.class, s.a::crash);
+          Answer moved = s.await(s.begin(s.c, "RPOPLPUSH " + queue + " " + working));
+          assertThat(moved.outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+          s.cluster.heal();
+          assertThat(s.done(s.c, "LRANGE " + queue + " 0 -1")).isEqualTo("first, second");
+          assertThat(s.done(s.c, "LRANGE " + working + " 0 -1")).isEqualTo("second");
+        });
+  }
+
+  @Test
+  void failedMoveWithinASlotDoesNotComeBackInItsSourceAlone() {
+    scenes(
+        s -> {
+          String tag = s.keyOf(s.a, "jobs");
+          s.done(s.a, "RPUSH " + tag + "queue job");
+          s.done(s.a, "RPUSH " + tag + "working earlier");
+          s.cutOff(s.a);
+          assertThat(
+                  s.await(s.begin(s.a, "RPOPLPUSH " + tag + "queue " + tag + "working")).isDone())
+              .isFalse();
+          assertThat(s.done(s.b, "LPOP " + tag + "working")).isEqualTo("earlier");
+          s.cluster.heal();
+          assertThat(s.done(s.c, "LRANGE " + tag + "queue 0 -1")).isEqualTo("job");
+        });
+  }
+
+  @Test
+  void failedTransactionComesBackInAllItsKeys() {
+    scenes(
+        s -> {
+          String tag = s.keyOf(s.a, "jobs");
+          s.done(s.a, "SADD " + tag + "queue job");
+          s.cutOff(s.a);
+          Answer failed =
+              s.await(
+                  s.begin(
+                      s.a,
+                      "MULTI",
+                      "SREM " + tag + "queue job",
+                      "SADD " + tag + "working job",
+                      "EXEC"));
+          assertThat(failed.outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+          s.done(s.b, "SADD " + tag + "working other");
+          s.cluster.heal();
+          assertThat(s.done(s.c, "SUNION " + tag + "queue " + tag + "working")).contains("job");
+        });
+  }
+
+  @Test
+  void removedMemberDoesNotReturnWithTheFirstAttemptOfItsWrite() {
+    scenes(
+        s -> {
+          String set = s.keyOf(s.a, "set");
+          s.done(s.a, "SADD " + set + " a b c d e f");
+          s.cutOff(s.a);
+          assertThat(s.await(s.begin(s.a, "SADD " + set + " x")).outcome())
+              .isEqualTo(Answer.Outcome.UNKNOWN);
+          s.done(s.b, "SADD " + set + " x");
+          s.done(s.b, "SREM " + set + " x");
+          s.cluster.heal();
+          assertThat(s.done(s.a, "SISMEMBER " + set + " x")).isEqualTo("0");
+        });
+  }
+
+  @Test
+  void deletionOfSeveralKeysCoversTheFirstAttemptOfAWrite() {
+    scenes(
+        s -> {
+          String key = s.keyOf(s.a, "session");
+          s.cutOff(s.a);
+          assertThat(s.await(s.begin(s.a, "SET " + key + " v")).outcome())
+              .isEqualTo(Answer.Outcome.UNKNOWN);
+          s.done(s.b, "SET " + key + " v");
+          assertThat(s.done(s.c, "DEL " + key + " other")).isEqualTo("1");
+          s.cluster.heal();
+          assertThat(s.done(s.a, "GET " + key)).isEqualTo(Answer.NIL);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SREM %s a", "MULTI;GET %sv;SET %<sv new;EXEC"})
+  void commandWhoseReplyWasLostDoesNotAnswerForItsRepetition(String lines) {
+    scenes(
+        s -> {
+          String key = s.keyOf(s.a, "k");
+          s.done(s.a, "SADD " + key + " a b");
+          s.pass(10);
+          s.afterNext(s.b, Message.WriteReply.class, () -> s.cutOff(s.a));
+          Duration far = Duration.ofMillis(20);
+          s.cluster.network.setQuality(s.a.machine, s.c.machine, new LinkQuality(far, far, 0, 0));
+          assertThat(s.await(s.begin(s.c, lines.formatted(key).split(";"))).outcome())
+              .isEqualTo(Answer.Outcome.UNKNOWN);
+        });
+  }
+
+  @Test
+  void moveTakesNothingThatHasNoMajority() {
+    scenes(
+        s -> {
+          String queue = s.keyOf(s.a, "queue");
+          s.cutOff(s.a);
+          CompletableFuture<Answer> push = s.begin(s.a, "RPUSH " + queue + " job");
+          Answer moved =
+              s.await(s.begin(s.a, "RPOPLPUSH " + queue + " " + s.keyOf(s.a, "working")));
+          assertThat(moved.outcome()).isEqualTo(Answer.Outcome.REFUSED);
+          assertThat(s.await(push).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+        });
+  }
+
+  @Test
+  void moveToAnotherTypeChangesNothing() {
+    scenes(
+        s -> {
+          String queue = s.keyOf(s.a, "queue");
+          String string = s.keyOf(s.b, "string");
+          s.done(s.a, "RPUSH " + queue + " job");
+          s.done(s.a, "SET " + string + " v");
+          assertThat(s.done(s.c, "RPOPLPUSH " + queue + " " + string)).startsWith("WRONGTYPE");
+          assertThat(s.done(s.c, "RPOPLPUSH " + queue + " " + queue)).isEqualTo("job");
+        });
+  }
+
+  @Test
+  void workerFindsTheJobThatAPipelineHasStoredBeforeItsId() {
+    scenes(
+        s -> {
+          String job = s.keyOf(s.b, "job");
+          String queue = s.keyOf(s.a, "queue");
+          Duration far = Duration.ofMillis(20);
+          s.cluster.network.setQuality(s.a.machine, s.b.machine, new LinkQuality(far, far, 0, 0));
+          CompletableFuture<Answer> taken = s.begin(s.c, "BLPOP " + queue + " 0");
+          CompletableFuture<Answer> read = taken.thenCompose(id -> s.begin(s.c, "GET " + job));
+          s.await(s.begin(s.a, "SET " + job + " data", "RPUSH " + queue + " id"));
+
+          assertThat(s.await(read).text()).isEqualTo("data");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writesOfAPipelineTakeEffectInTheirOrderWhenTheDiskIsSlow(boolean isForwarded) {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          Scene s = new Scene(simulation, 50);
+          String tag = s.keyOf(s.a, "k");
+          List<String> keys = IntStream.range(0, 20).mapToObj(i -> tag + i).toList();
+          Predicate<String> isWritten =
+              key -> s.a.applied(new Key(0, SimCommand.bytes(key))) != null;
+          simulation.always(
+              "no write has overtaken another",
+              () -> keys.stream().dropWhile(isWritten).noneMatch(isWritten));
+          s.await(
+              s.begin(
+                  isForwarded ? s.b : s.a,
+                  keys.stream().map(key -> "SET " + key + " v").toArray(String[]::new)));
+          assertThat(keys).allMatch(isWritten);
+        });
+  }
+}

@@ -1,0 +1,118 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes a collection's expected contents from its writes alone. An element holds the seen writes
+ * that no other seen write or removal of it has superseded. Every entry must match that, whether it
+ * came from writes, merges, deltas or hints.
+ */
+final class CollectionHistory {
+  /**
+   * A write of a collection.
+   *
+   * @param base what its writer had seen
+   * @param edits what it did; null when it removed everything
+   */
+  private record Event(Dot dot, VectorClock base, Change.@Nullable Edit edits) {
+    boolean touches(byte[] element) {
+      return edits == null
+          || edits.edits().keys().stream().anyMatch(key -> Arrays.equals(key, element));
+    }
+  }
+
+  private final Map<Key, List<Event>> events = new HashMap<>();
+
+  /** A write was applied; only those of collections are kept. */
+  void add(Key key, Dot dot, @Nullable Entry before, Change.@Nullable Effect effect) {
+    VectorClock base = before == null ? VectorClock.EMPTY : before.clock();
+    if (effect instanceof Change.Edit edit) {
+      of(key).add(new Event(dot, base, edit));
+    } else if (events.containsKey(key)) {
+      of(key).add(new Event(dot, base, null));
+    }
+  }
+
+  private List<Event> of(Key key) {
+    return events.computeIfAbsent(key, any -> new ArrayList<>());
+  }
+
+  void check(Key key, @Nullable Entry copy) {
+    if (copy == null || !events.containsKey(key)) {
+      return;
+    }
+    List<Event> seen =
+        of(key).stream()
+            .filter(event -> copy.clock().includes(event.dot()) && !wasLost(key, event))
+            .toList();
+    Map<byte[], Set<Long>> expected = new TreeMap<>(Arrays::compareUnsigned);
+    for (Event event : seen) {
+      if (event.edits() != null) {
+        for (byte[] element : event.edits().edits().keys()) {
+          boolean holds =
+              event.edits().edits().puts(element)
+                  && seen.stream()
+                      .noneMatch(
+                          other -> other.base().includes(event.dot()) && other.touches(element));
+          if (holds) {
+            expected.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
+          }
+        }
+      }
+    }
+    if (!describe(expected).equals(describe(held(copy)))) {
+      throw new AssertionError(
+          "%s holds %s; the writes that it has seen, %s, leave %s"
+              .formatted(key, describe(held(copy)), copy.clock(), describe(expected)));
+    }
+  }
+
+  /**
+   * Whether a process ended before a write had left it, so that its next run did not know the
+   * write.
+   */
+  private boolean wasLost(Key key, Event event) {
+    return of(key).stream()
+        .filter(
+            later ->
+                later.dot().actor() == event.dot().actor()
+                    && later.dot().counter() > event.dot().counter())
+        .anyMatch(later -> !later.base().includes(event.dot()));
+  }
+
+  private static Map<byte[], Set<Long>> held(Entry copy) {
+    Map<byte[], Set<Long>> held = new TreeMap<>(Arrays::compareUnsigned);
+    if (copy.elements() instanceof MapElements elements) {
+      for (int i = 0; i < elements.size(); i++) {
+        SingleElement element = elements.element(i);
+        Set<Long> counters = new HashSet<>();
+        for (int j = 0; j < element.siblings(); j++) {
+          counters.add(element.dot(j).counter());
+        }
+        held.put(elements.key(i), counters);
+      }
+    }
+    return held;
+  }
+
+  private static Map<String, Set<Long>> describe(Map<byte[], Set<Long>> elements) {
+    Map<String, Set<Long>> described = new TreeMap<>();
+    elements.forEach((key, counters) -> described.put(Arrays.toString(key), counters));
+    return described;
+  }
+}

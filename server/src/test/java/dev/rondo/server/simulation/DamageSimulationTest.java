@@ -1,0 +1,99 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.repair.RepairSettings;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.simulation.SimClient.Workload;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Rows that a node cannot read: the others have them, and clients notice nothing. */
+final class DamageSimulationTest {
+  private static final Duration WORK = Duration.ofSeconds(10);
+
+  /** So rarely that only what reads and writes meet is found. */
+  private static final RepairSettings NEVER =
+      new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, 4000, 2000);
+
+  private final FormedRings rings = new FormedRings();
+
+  @Test
+  void countsAreExactWithDamagedRows() {
+    Seeds.run(
+        Seeds.count(5),
+        simulation ->
+            MovementSimulationTest.checkExact(
+                damaged(simulation, MovementSimulationTest.counting())));
+  }
+
+  @Test
+  void damagedRowsLoseAndRestoreNothing() {
+    List<Kind> kinds = List.of(Kind.SET, Kind.DEL, Kind.GET, Kind.SET_NX);
+    Workload workload = new Workload(kinds, SimClient.keys("k", 60), Duration.ofMillis(20));
+    Seeds.run(
+        Seeds.count(5),
+        simulation ->
+            damaged(simulation, Collections.nCopies(5, workload))
+                .history
+                .checkNoReadShowsWhatIsDead());
+  }
+
+  /** A cluster in which clients were at work while rows were damaged, none of them in vain. */
+  private SimCluster damaged(Simulation simulation, List<Workload> workloads) {
+    RandomGenerator random = simulation.newRandom();
+    int size = 3 + random.nextInt(2);
+    SimCluster cluster =
+        rings.formed(
+            new SimCluster(simulation, size, 1, random.nextBoolean(), random.nextInt(30), NEVER));
+    SimClient.start(cluster, workloads, WORK);
+    int damaged = 0;
+    for (long end = simulation.nowNanos() + WORK.toNanos(); simulation.nowNanos() < end; ) {
+      simulation.runFor(Duration.ofMillis(1 + random.nextInt(20)));
+      damaged += damageOne(cluster, random) ? 1 : 0;
+    }
+    assertThat(damaged).isGreaterThan(100);
+    simulation.runFor(History.ANSWER_WITHIN);
+    cluster.history.checkAllAnswered();
+    assertThat(cluster.history.operations()).allMatch(Operation::isDone);
+    cluster.history.checkNoReaderGoesBack();
+    cluster.history.checkNoWriterWorksOnLess();
+    cluster.history.checkNothingIsLost(cluster);
+    for (SimMember member : cluster.members) {
+      assertThat(member.rows().values()).noneMatch(Entry::isUnreadable);
+    }
+    cluster.history.checkReplicasAreEqual(cluster);
+    return cluster;
+  }
+
+  /** Damages one copy of a key of which all replicas have the same; one copy at a time. */
+  private static boolean damageOne(SimCluster cluster, RandomGenerator random) {
+    List<Key> keys = List.copyOf(cluster.history.keys());
+    if (keys.isEmpty()) {
+      return false;
+    }
+    Key key = keys.get(random.nextInt(keys.size()));
+    List<@Nullable Entry> copies = new ArrayList<>();
+    List<SimMember> holders = new ArrayList<>();
+    for (SimMember member : cluster.members) {
+      if (member.node().state().replicas(key.slot()).contains(member.id())) {
+        holders.add(member);
+        copies.add(member.applied(key));
+      }
+    }
+    Entry first = copies.get(0);
+    boolean agree =
+        first != null
+            && copies.stream().allMatch(copy -> copy != null && copy.clock().equals(first.clock()));
+    return agree && holders.get(random.nextInt(holders.size())).damage(key);
+  }
+}

@@ -1,0 +1,456 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Orders of events in which a lease could go wrong. A, B and C are the replicas of one key, in this
+ * order; A holds the lease first, and the value is 1.
+ */
+final class LeaseSimulationTest {
+  private static final Key KEY = new Key(0, SimCommand.bytes("k"));
+  private static final Duration LONG_ENOUGH = Duration.ofSeconds(3);
+  private static final FormedRings RINGS = new FormedRings();
+
+  /** A cluster, and the commands that its clients send for the key. */
+  private static final class Scene {
+    final Simulation simulation;
+    final SimCluster cluster;
+    final SimMember a;
+    final SimMember b;
+    final SimMember c;
+    Level level = Level.Named.QUORUM;
+    private int commands;
+
+    Scene(Simulation simulation, int nodes) {
+      this.simulation = simulation;
+      this.cluster = RINGS.formed(new SimCluster(simulation, nodes, nodes, true, 0));
+      List<SimMember> replicas =
+          cluster.member(0).node().state().replicas(KEY.slot()).stream()
+              .map(id -> cluster.member((int) id.actor() - 1))
+              .toList();
+      this.a = replicas.get(0);
+      this.b = replicas.get(1);
+      this.c = replicas.get(2);
+      awaitLease(a);
+      done(a, Kind.SET, "1");
+      pass(100 + simulation.newRandom().nextInt(100));
+    }
+
+    void pass(long millis) {
+      simulation.runFor(Duration.ofMillis(millis));
+    }
+
+    void awaitLease(SimMember member) {
+      simulation.runUntil(
+          "it answers alone",
+          Duration.ofSeconds(20),
+          () -> holds(member) && member.node().leases().isSettled(KEY.slot()));
+    }
+
+    void isolate(SimMember member) {
+      cluster.network.isolate(List.of(member.machine));
+    }
+
+    Operation begin(SimMember at, Kind kind, String value) {
+      SimCommand command = new SimCommand(++commands, kind, KEY, value, level);
+      Operation operation = cluster.history.begin(command, at, ended -> {});
+      at.run(command, operation);
+      return operation;
+    }
+
+    Operation ended(SimMember at, Kind kind, String value) {
+      Operation operation = begin(at, kind, value);
+      simulation.runUntil(
+          "it ends", LONG_ENOUGH, () -> operation.outcome() != Answer.Outcome.UNDER_WAY);
+      return operation;
+    }
+
+    /** Repeats a command until it succeeds, and returns its reply. */
+    String done(SimMember at, Kind kind, String value) {
+      Operation operation = ended(at, kind, value);
+      for (int i = 0; i < 300 && !operation.isDone(); i++) {
+        pass(10);
+        operation = ended(at, kind, value);
+      }
+      assertThat(operation.isDone()).as("%s", operation).isTrue();
+      return operation.reply();
+    }
+
+    String get(SimMember at) {
+      return done(at, Kind.GET, "");
+    }
+
+    void demandOneHolder() {
+      simulation.always(
+          "one holder at most",
+          () -> cluster.running().stream().filter(LeaseSimulationTest::holds).count() <= 1);
+    }
+  }
+
+  private static boolean holds(SimMember member) {
+    return member.node().leases().held(KEY.slot()) != null;
+  }
+
+  private static void play(int nodes, Consumer<Scene> events) {
+    Seeds.run(
+        Seeds.count(10),
+        simulation -> {
+          Scene scene = new Scene(simulation, nodes);
+          events.accept(scene);
+          scene.cluster.history.checkIsLinearizable();
+        });
+  }
+
+  @Test
+  void newHolderDoesNotTrustItsOldCopy() {
+    play(
+        3,
+        s -> {
+          s.a.crash();
+          s.done(s.b, Kind.SET, "2");
+          s.b.crash(); // with its hint for A
+          s.a.start();
+          s.simulation.runUntil("A has the lease", Duration.ofSeconds(20), () -> holds(s.a));
+          assertThat(s.get(s.a)).isEqualTo("2");
+        });
+  }
+
+  @Test
+  void lateWriteOfFormerHolderGrantsNoSecondLock() {
+    play(
+        3,
+        s -> {
+          s.done(s.a, Kind.DEL, "");
+          LinkQuality slow =
+              new LinkQuality(Duration.ofMillis(1200), Duration.ofMillis(1200), 0, 0);
+          s.cluster.network.setQuality(s.a.machine, s.b.machine, slow);
+          s.cluster.network.setQuality(s.a.machine, s.c.machine, slow);
+          Operation late = s.begin(s.a, Kind.SET_NX, "2");
+          s.a.pause();
+          s.simulation.runUntil("B has the lease", LONG_ENOUGH, () -> holds(s.b));
+          assertThat(s.done(s.b, Kind.SET_NX, "3")).isEqualTo("OK");
+          s.pass(700);
+          s.a.resume();
+          s.pass(3000);
+          assertThat(late.isDone()).isFalse();
+          assertThat(s.get(s.c)).isEqualTo("3");
+        });
+  }
+
+  @Test
+  void fallbackNodeDoesNotCountWhileAMajorityIsReachable() {
+    play(
+        4,
+        s -> {
+          s.c.crash();
+          s.pass(1000);
+          s.b.pause();
+          Operation write = s.begin(s.a, Kind.SET, "2");
+          s.pass(200);
+          assertThat(write.isDone()).isFalse();
+          s.b.resume();
+          s.pass(100);
+          assertThat(write.isDone()).isTrue();
+        });
+  }
+
+  @Test
+  void serialIsRefusedWhereFallbackNodesServeQuorum() {
+    play(
+        5,
+        s -> {
+          s.b.crash();
+          s.c.crash();
+          s.pass(6000);
+          s.level = Level.Named.SERIAL;
+          assertThat(s.ended(s.a, Kind.SET, "2").outcome()).isEqualTo(Answer.Outcome.REFUSED);
+          s.level = Level.Named.QUORUM;
+          assertThat(s.ended(s.a, Kind.SET, "3").isDone()).isTrue();
+        });
+  }
+
+  @Test
+  void writeOverSeveralSlotsWaitsForTheHolder() {
+    play(
+        3,
+        s -> {
+          s.a.pause();
+          AtomicBoolean acknowledged = new AtomicBoolean();
+          s.b
+              .connect(Witness.NONE, s.level)
+              .send(List.of("MSET k 2 other 2"), answer -> acknowledged.set(answer.isDone()));
+          s.pass(200);
+          assertThat(SimCluster.same(s.c.applied(KEY), s.a.applied(KEY))).isTrue();
+          assertThat(acknowledged).isFalse();
+          s.a.resume();
+          s.pass(100);
+          assertThat(acknowledged).isTrue();
+        });
+  }
+
+  @Test
+  void versionWithoutMajorityIsNotShown() {
+    play(
+        3,
+        s -> {
+          s.isolate(s.a);
+          s.begin(s.a, Kind.SET, "2");
+          assertThat(s.ended(s.a, Kind.GET, "").isDone()).isFalse();
+          s.a.vanish();
+          assertThat(s.get(s.b)).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void lockIsNotRefusedBecauseOfAWriteThatFailed() {
+    play(
+        3,
+        s -> {
+          s.done(s.a, Kind.DEL, "");
+          s.pass(12_000);
+          s.isolate(s.a);
+          s.begin(s.a, Kind.SET, "2");
+          Operation waiting = s.begin(s.a, Kind.SET_NX, "3");
+          s.simulation.runUntil("B has the lease", LONG_ENOUGH, () -> holds(s.b));
+          s.done(s.b, Kind.INCR, "");
+          s.done(s.b, Kind.DEL, "");
+          s.cluster.network.heal();
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(waiting.reply()).isNotEqualTo(Answer.NIL);
+        });
+  }
+
+  @Test
+  void holderThatMissesTheSwitchOfItsSlotStopsFirst() {
+    play(
+        4,
+        s -> {
+          s.demandOneHolder();
+          s.b.node().admin().leave(s.a.id());
+          for (int i = 0;
+              i < 60_000
+                  && s.cluster.members.stream()
+                      .noneMatch(member -> member.node().state().isSwitching());
+              i++) {
+            s.pass(1);
+          }
+          s.isolate(s.a);
+          s.done(s.b, Kind.SET, "2");
+          assertThat(s.ended(s.a, Kind.GET, "").isDone()).isFalse();
+        });
+  }
+
+  @Test
+  void restartedReplicaKeepsItsPromise() {
+    play(
+        3,
+        s -> {
+          s.demandOneHolder();
+          s.cluster.network.cut(s.a.machine, s.b.machine);
+          s.pass(2000);
+          assertThat(holds(s.a)).isTrue();
+          s.isolate(s.a);
+          s.c.crash();
+          s.c.start();
+          s.awaitLease(s.b);
+        });
+  }
+
+  @Test
+  void brokenConnectionEndsNoLease() {
+    play(
+        3,
+        s -> {
+          s.demandOneHolder();
+          s.cluster.network.breakConnectionsOf(s.a.machine);
+          s.isolate(s.a);
+          s.awaitLease(s.b);
+        });
+  }
+
+  /** Its monotonic clock says that the lease has just begun. */
+  @Test
+  void suspendedMachineDoesNotTrustItsLease() {
+    play(
+        3,
+        s -> {
+          s.a.suspend();
+          s.done(s.b, Kind.SET, "2");
+          s.a.resume();
+          assertThat(s.ended(s.a, Kind.GET, "").reply()).isEqualTo("2");
+        });
+  }
+
+  /** Such a node still sends heartbeats. */
+  @Test
+  void nodeWhoseDiskHangsLosesItsLeases() {
+    play(
+        3,
+        s -> {
+          s.a.hangDisk();
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(s.c.node().leases().holder(KEY.slot())).isEqualTo(s.b.id());
+        });
+  }
+
+  @Test
+  void allNodesNameTheHolderAsCoordinator() {
+    play(
+        3,
+        s -> {
+          s.a.crash();
+          s.awaitLease(s.b);
+          s.a.start();
+          s.simulation.always(
+              "C names B while it holds the lease",
+              () ->
+                  !holds(s.b) || s.b.id().equals(s.c.node().state().writeCoordinator(KEY.slot())));
+          s.awaitLease(s.a);
+          s.pass(200);
+          assertThat(s.cluster.members)
+              .allMatch(
+                  member -> s.a.id().equals(member.node().state().writeCoordinator(KEY.slot())));
+        });
+  }
+
+  @Test
+  void expiredKeyDoesNotReturnWhenAFastClockFails() {
+    play(
+        3,
+        s -> {
+          s.a.machine.jumpWallClock(Duration.ofMillis(300));
+          s.pass(5000);
+          s.done(s.a, Kind.SET_PX, "2");
+          s.simulation.runUntil("it expires", LONG_ENOUGH, () -> s.get(s.a).equals(Answer.NIL));
+          s.a.crash();
+          assertThat(s.get(s.b)).isEqualTo(Answer.NIL);
+        });
+  }
+
+  @Test
+  void expiredKeyDoesNotReturnOnAMachineThatWasSuspended() {
+    play(
+        3,
+        s -> {
+          s.done(s.a, Kind.SET_PX, "2");
+          s.pass(200);
+          s.a.suspend();
+          s.pass(320);
+          assertThat(s.get(s.b)).isEqualTo(Answer.NIL);
+          Operation read = s.begin(s.a, Kind.GET, "");
+          s.a.resume();
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(read.reply()).isEqualTo(Answer.NIL);
+        });
+  }
+
+  /** A still has its own vote for a moment after it has learned that it must catch up. */
+  @Test
+  void returningNodeWritesNothingWithoutALease() {
+    play(
+        3,
+        s -> {
+          s.cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                if (message instanceof Message.Write write) {
+                  assertThat(write.lease()).isNotEqualTo(Message.Write.WITHOUT_LEASE);
+                }
+              });
+          s.cluster.network.breakConnections(s.a.machine, s.b.machine);
+          for (int i = 0; i < 300; i++) {
+            s.begin(s.a, Kind.INCR, "");
+            s.pass(3);
+          }
+          s.simulation.runFor(LONG_ENOUGH);
+        });
+  }
+
+  @Test
+  void keyThatIsRenewedAtTheLastMomentIsNeverAbsent() {
+    play(
+        3,
+        s -> {
+          s.done(s.a, Kind.SET_PX, "2");
+          s.pass(450);
+          LinkQuality slow = new LinkQuality(Duration.ofMillis(200), Duration.ofMillis(200), 0, 0);
+          s.cluster.network.setQuality(s.a.machine, s.b.machine, slow);
+          s.cluster.network.setQuality(s.a.machine, s.c.machine, slow);
+          s.begin(s.a, Kind.PEXPIRE, "");
+          s.pass(60);
+          s.cluster.network.setQuality(s.a.machine, s.b.machine, LinkQuality.PERFECT);
+          assertThat(s.get(s.b)).isEqualTo("2");
+        });
+  }
+
+  /** The client's node may have repeated the command meanwhile. */
+  @Test
+  void commandThatWaitedInAPauseIsNotPassedOn() {
+    play(
+        3,
+        s -> {
+          s.a.pause();
+          s.begin(s.c, Kind.SET, "2");
+          s.awaitLease(s.b);
+          s.done(s.b, Kind.SET, "3");
+          s.a.resume();
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(s.get(s.b)).isEqualTo("3");
+        });
+  }
+
+  @Test
+  void pausedHolderDelaysReadsAndWritesOnlyBriefly() {
+    play(
+        3,
+        s -> {
+          s.pass(12_000); // the failure detector learns how regular heartbeats are
+          s.a.pause();
+          long pausedNanos = s.simulation.nowNanos();
+          s.get(s.c);
+          assertThat(s.simulation.nowNanos() - pausedNanos).isLessThanOrEqualTo(200_000_000);
+          s.done(s.c, Kind.SET, "2");
+          assertThat(s.simulation.nowNanos() - pausedNanos).isLessThanOrEqualTo(700_000_000);
+        });
+  }
+
+  @Test
+  void writeOutlastsASuspicionOfTheOnlyOtherReplica() {
+    play(
+        3,
+        s -> {
+          s.c.crash();
+          s.pass(12_000);
+          s.b.pause();
+          Operation write = s.begin(s.a, Kind.INCR, "");
+          s.pass(1000);
+          s.b.resume();
+          s.pass(1000);
+          assertThat(write.reply()).isEqualTo("2");
+        });
+  }
+
+  /** A planted fault: with both clocks ten times too slow, A trusts its lease for five seconds. */
+  @Test
+  void checkerFindsALeaseThatIsTrustedForTooLong() {
+    Scene s = new Scene(new Simulation(1), 3);
+    s.a.machine.setClockRate(0.1);
+    s.isolate(s.a);
+    s.done(s.b, Kind.SET, "2");
+    assertThat(s.get(s.a)).isEqualTo("1");
+    assertThatThrownBy(s.cluster.history::checkIsLinearizable).isInstanceOf(AssertionError.class);
+  }
+}

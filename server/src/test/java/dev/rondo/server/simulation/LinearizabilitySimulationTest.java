@@ -1,0 +1,142 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.simulation.SimClient.Workload;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/**
+ * At QUORUM, a cluster should look like a single Redis server as long as each slot has a majority
+ * of its replicas.
+ */
+final class LinearizabilitySimulationTest {
+  private static final Duration STORM = Duration.ofSeconds(10);
+
+  private final FormedRings rings = new FormedRings();
+
+  /** All commands on few keys, from clients that change between the nodes. */
+  private static List<Workload> busy() {
+    return busy(Level.Named.QUORUM);
+  }
+
+  private static List<Workload> busy(Level level) {
+    Workload any =
+        new Workload(
+            List.of(
+                Kind.GET,
+                Kind.GET,
+                Kind.GET,
+                Kind.SET,
+                Kind.SET_NX,
+                Kind.SET_PX,
+                Kind.SET_NX_PX,
+                Kind.GET_AND_SET,
+                Kind.INCR,
+                Kind.INCR,
+                Kind.DEL,
+                Kind.PEXPIRE),
+            SimClient.keys("k", 4),
+            Duration.ofMillis(40),
+            level,
+            "");
+    return Collections.nCopies(8, any);
+  }
+
+  private SimCluster formed(Simulation simulation) {
+    RandomGenerator random = simulation.newRandom();
+    return rings.formed(
+        new SimCluster(
+            simulation, 3 + random.nextInt(3), random.nextBoolean(), random.nextInt(20)));
+  }
+
+  private static void check(SimCluster cluster) {
+    cluster.healAndFinishPlans();
+    cluster.history.checkAllAnswered();
+    cluster.history.checkIsLinearizable();
+  }
+
+  @Test
+  void historiesAreLinearizableWithoutFaults() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimClient.start(cluster, busy(), STORM);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+
+  @Test
+  void historiesAreLinearizableWhileSlotsMove() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimClient.start(cluster, busy(), STORM);
+          changeRing(cluster);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+
+  private static void changeRing(SimCluster cluster) {
+    RandomGenerator random = cluster.simulation.newRandom();
+    for (int i = 0; i < 4; i++) {
+      MovementSimulationTest.change(cluster, random);
+      cluster.simulation.runFor(Duration.ofMillis(500 + random.nextInt(3000)));
+    }
+  }
+
+  @Test
+  void historiesAreLinearizableUnderFaults() {
+    Seeds.run(
+        Seeds.count(10),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimClient.start(cluster, busy(), STORM);
+          Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+
+  @Test
+  void historiesAreLinearizableWhileSlotsMoveUnderFaults() {
+    Seeds.run(
+        Seeds.count(5),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimClient.start(cluster, busy(), STORM);
+          Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
+          changeRing(cluster);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+
+  /** Faults overlap, so slots lose their majority. */
+  @Test
+  void serialHistoriesAreLinearizableWithoutMajority() {
+    // expiry needs a majority of correct clocks
+    List<Faults.Fault> harms =
+        Faults.THAT_KEEP_DISKS.stream()
+            .filter(harm -> harm != Faults.Fault.CLOCK_JUMP && harm != Faults.Fault.CLOCK_RATE)
+            .toList();
+    Seeds.run(
+        Seeds.count(10),
+        simulation -> {
+          SimCluster cluster = formed(simulation);
+          SimClient.start(cluster, busy(Level.Named.SERIAL), STORM);
+          Faults.start(cluster, harms, STORM);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+}

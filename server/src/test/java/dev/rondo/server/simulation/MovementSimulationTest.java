@@ -1,0 +1,266 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.node.PlanRefusedException;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.server.simulation.SimClient.Workload;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/** Slots that move while clients go on: nodes that join, leave, are replaced and weighed anew. */
+final class MovementSimulationTest {
+  private static final Duration MOVED_WITHIN = Duration.ofSeconds(60);
+
+  private static final Workload INCREMENTS =
+      new Workload(List.of(Kind.INCR), SimClient.keys("n", 30), Duration.ofMillis(25));
+  private static final Workload READS =
+      new Workload(List.of(Kind.GET), SimClient.keys("n", 30), Duration.ofMillis(25));
+
+  private final FormedRings rings = new FormedRings();
+
+  private SimCluster formed(SimCluster cluster) {
+    return rings.formed(cluster);
+  }
+
+  static List<Workload> counting() {
+    Workload counts =
+        new Workload(List.of(Kind.INCR), SimClient.keys("n", 60), Duration.ofMillis(8));
+    Workload locks =
+        new Workload(List.of(Kind.SET_NX), SimClient.keys("lock", 400), Duration.ofMillis(8));
+    Workload reads = new Workload(List.of(Kind.GET), SimClient.keys("n", 60), Duration.ofMillis(8));
+    return List.of(counts, counts, counts, locks, reads, reads);
+  }
+
+  /**
+   * While nothing fails, no client notices that slots move: all is exact, and no answer is missing.
+   */
+  @Test
+  void countsAreExactWhileNodesJoinAndLeave() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          RandomGenerator random = simulation.newRandom();
+          SimCluster cluster =
+              formed(
+                  new SimCluster(
+                      simulation, 3 + random.nextInt(2), random.nextBoolean(), random.nextInt(20)));
+          SimClient.start(cluster, counting(), Duration.ofSeconds(16));
+          simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
+          for (int i = random.nextInt(2); i < 2; i++) {
+            cluster.add().start();
+          }
+          cluster.awaitService(MOVED_WITHIN);
+          simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
+          leave(cluster, cluster.member(random.nextInt(cluster.members.size())), random);
+          simulation.runFor(Duration.ofSeconds(16));
+          cluster.history.checkAllAnswered();
+          checkExact(cluster);
+          cluster.history.checkNoReaderGoesBack();
+          cluster.history.checkNothingIsLost(cluster);
+          cluster.awaitHintsDelivered(Duration.ofSeconds(20));
+          cluster.history.checkReplicasAreEqual(cluster);
+        });
+  }
+
+  private static void leave(SimCluster cluster, SimMember leaving, RandomGenerator random) {
+    SimMember teller = cluster.present().get(random.nextInt(cluster.present().size()));
+    teller.node().admin().leave(leaving.id());
+    cluster.left.add(leaving);
+    cluster.awaitService(MOVED_WITHIN);
+    cluster.simulation.runUntil(
+        "who left knows it",
+        Duration.ofSeconds(10),
+        () -> leaving.node().members().self().hasLeft());
+    leaving.crash();
+  }
+
+  static void checkExact(SimCluster cluster) {
+    for (Key key : cluster.history.keys()) {
+      Set<String> answers = new HashSet<>();
+      int done = 0;
+      int won = 0;
+      for (Operation operation : cluster.history.operations()) {
+        if (operation.command.key().equals(key)
+            && operation.command.kind() != Kind.GET
+            && operation.outcome() != Answer.Outcome.REFUSED) {
+          assertThat(operation.isDone()).as("%s", operation).isTrue();
+          done++;
+          answers.add(operation.reply());
+          won += operation.reply().equals("OK") ? 1 : 0;
+        }
+      }
+      if (key.toString().startsWith("0/lock")) {
+        assertThat(won).as("winners of %s", key).isEqualTo(1);
+      } else if (done > 0) {
+        Entry copy = cluster.copies(key).get(0);
+        assertThat(answers).as("answers of %s", key).hasSize(done);
+        assertThat(copy).isNotNull();
+        assertThat(SimCommand.text(copy.stringValue())).isEqualTo(Integer.toString(done));
+      }
+    }
+  }
+
+  private static List<Workload> mixed() {
+    Workload writing =
+        new Workload(
+            List.of(Kind.GET, Kind.SET, Kind.SET, Kind.DEL, Kind.SET_NX),
+            SimClient.keys("mixed", 40),
+            Duration.ofMillis(30));
+    Workload reading =
+        new Workload(List.of(Kind.GET), SimClient.keys("mixed", 40), Duration.ofMillis(40));
+    Workload counting =
+        new Workload(List.of(Kind.GET, Kind.INCR), SimClient.keys("n", 10), Duration.ofMillis(30));
+    return List.of(writing, writing, writing, counting, reading);
+  }
+
+  /** Whatever ends, stands still or is cut off while slots move, nothing acknowledged is lost. */
+  @Test
+  void writesSurviveCrashesWhileSlotsMove() {
+    Seeds.run(
+        Seeds.count(6),
+        simulation -> {
+          RandomGenerator random = simulation.newRandom();
+          SimCluster cluster =
+              formed(
+                  new SimCluster(
+                      simulation, 3 + random.nextInt(2), random.nextBoolean(), random.nextInt(30)));
+          Duration storm = Duration.ofSeconds(20);
+          SimClient.start(cluster, mixed(), storm);
+          simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
+          Faults.start(cluster, Faults.THAT_KEEP_DISKS, storm.minusSeconds(2));
+          for (int i = 0; i < 6; i++) {
+            change(cluster, random);
+            simulation.runFor(Duration.ofMillis(500 + random.nextInt(3500)));
+          }
+          simulation.runFor(storm);
+          cluster.healAndFinishPlans();
+          cluster.history.checkAllAnswered();
+          cluster.history.checkNothingIsLost(cluster);
+          cluster.history.checkReplicasAreEqual(cluster);
+        });
+  }
+
+  /** Begins, or cancels, some change of the ring, if that can be done at this moment. */
+  static void change(SimCluster cluster, RandomGenerator random) {
+    List<SimMember> running =
+        cluster.running().stream().filter(member -> !cluster.left.contains(member)).toList();
+    if (running.isEmpty()) {
+      return;
+    }
+    SimMember teller = running.get(random.nextInt(running.size()));
+    SimMember other = cluster.present().get(random.nextInt(cluster.present().size()));
+    try {
+      switch (random.nextInt(5)) {
+        case 0, 1 -> {
+          if (cluster.present().size() < 6) {
+            cluster.add().start();
+          }
+        }
+        case 2 -> teller.node().admin().leave(other.id());
+        case 3 -> teller.node().admin().reweigh(other.id(), 50 + random.nextInt(100));
+        default -> teller.node().admin().cancelPlan();
+      }
+    } catch (PlanRefusedException refused) {
+      cluster.simulation.trace("refused: " + refused.getMessage(), 0);
+    }
+  }
+
+  /**
+   * A node that is unreachable during SWITCH delays writes only briefly, and does no harm when it
+   * returns with the old ring.
+   */
+  @Test
+  void slotsSwitchWithoutUnreachableNode() {
+    Seeds.run(
+        Seeds.count(6),
+        simulation -> {
+          RandomGenerator random = simulation.newRandom();
+          SimCluster cluster =
+              formed(new SimCluster(simulation, 4 + random.nextInt(2), false, random.nextInt(20)));
+          SimClient.start(cluster, List.of(INCREMENTS, READS), Duration.ofSeconds(20));
+          cluster.add().start();
+          for (int i = 0; i < MOVED_WITHIN.toMillis() && !isSwitching(cluster.running()); i++) {
+            simulation.runFor(Duration.ofMillis(1));
+          }
+          assertThat(isSwitching(cluster.running())).isTrue();
+          List<SimMember> others = new ArrayList<>(cluster.members);
+          SimMember away = others.remove(random.nextInt(others.size()));
+          int how = random.nextInt(3);
+          switch (how) {
+            case 0 -> away.vanish();
+            case 1 -> away.pause();
+            default -> cluster.network.isolate(List.of(away.machine));
+          }
+          simulation.runUntil(
+              "slots have changed hands, or do so later",
+              Duration.ofSeconds(5),
+              () -> !isSwitching(others));
+          simulation.runFor(Duration.ofMillis(random.nextInt(20_000)));
+          switch (how) {
+            case 0 -> away.start();
+            case 1 -> away.resume();
+            default -> cluster.network.heal();
+          }
+          simulation.runFor(Duration.ofSeconds(20));
+          cluster.heal();
+          cluster.history.checkAllAnswered();
+          cluster.history.checkNoWriterWorksOnLess();
+          cluster.history.checkNoReaderGoesBack();
+          cluster.history.checkNothingIsLost(cluster);
+          cluster.history.checkReplicasAreEqual(cluster);
+        });
+  }
+
+  private static boolean isSwitching(List<SimMember> members) {
+    return members.stream()
+        .map(member -> member.node().topology())
+        .anyMatch(topology -> topology != null && topology.isSwitching());
+  }
+
+  /** A node's disk burns; a new one takes its place while clients go on. */
+  @Test
+  void replacementNodeGetsAllRows() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          RandomGenerator random = simulation.newRandom();
+          SimCluster cluster =
+              formed(
+                  new SimCluster(simulation, 3 + random.nextInt(3), 2, false, random.nextInt(30)));
+          SimClient.start(cluster, mixed(), Duration.ofSeconds(12));
+          simulation.runFor(Duration.ofSeconds(2));
+          SimMember lost = cluster.member(random.nextInt(cluster.members.size()));
+          cluster.lose(lost);
+          SimMember fresh = cluster.add();
+          fresh.start();
+          simulation.runFor(Duration.ofSeconds(5));
+          SimMember teller = cluster.present().get(random.nextInt(cluster.present().size()));
+          cluster.replace(teller, lost, fresh);
+          if (random.nextBoolean()) {
+            simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
+            SimMember killed = cluster.present().get(random.nextInt(cluster.present().size()));
+            killed.crash();
+            simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
+            killed.start();
+          }
+          cluster.awaitService(MOVED_WITHIN);
+          Ring ring = cluster.present().get(0).node().ring();
+          assertThat(ring != null && ring.contains(fresh.id())).isTrue();
+          simulation.runFor(Duration.ofSeconds(15));
+          cluster.heal();
+          cluster.history.checkAllAnswered();
+          cluster.history.checkNothingIsLost(cluster);
+          cluster.history.checkReplicasAreEqual(cluster);
+        });
+  }
+}

@@ -1,0 +1,114 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.linearizability.Call;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.simulation.Answer.Outcome;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A command of a client from its beginning to its one end. */
+final class Operation {
+
+  final SimCommand command;
+  final SimMember at;
+  final long beganNanos;
+
+  /** The events it left in its key's clock. */
+  final List<Dot> dots = new ArrayList<>();
+
+  private final Simulation simulation;
+  private final Consumer<Operation> ended;
+  private Outcome outcome = Outcome.UNDER_WAY;
+  private long endedNanos;
+  private String reply = "";
+  private @Nullable VectorClock seen;
+  private boolean wasReadHere;
+  private int readers;
+  private @Nullable VectorClock base;
+
+  Operation(Simulation simulation, SimCommand command, SimMember at, Consumer<Operation> ended) {
+    this.simulation = simulation;
+    this.command = command;
+    this.at = at;
+    this.beganNanos = simulation.nowNanos();
+    this.ended = ended;
+  }
+
+  Outcome outcome() {
+    return outcome;
+  }
+
+  boolean isDone() {
+    return outcome == Outcome.DONE;
+  }
+
+  long endedNanos() {
+    return endedNanos;
+  }
+
+  /** It changed a row. */
+  void wrote(Dot dot, @Nullable Entry before) {
+    dots.add(dot);
+    base = before == null ? VectorClock.EMPTY : before.clock();
+  }
+
+  /** The version that a write was made from; null when it changed nothing. */
+  @Nullable VectorClock base() {
+    return base;
+  }
+
+  /** What it was answered. */
+  String reply() {
+    return reply;
+  }
+
+  /** The version that a read saw; null when it saw none, be it for a deletion. */
+  @Nullable VectorClock seen() {
+    return seen;
+  }
+
+  /** All events that it saw as a read, or left as a write. */
+  VectorClock seenOrWritten() {
+    VectorClock all = seen == null ? VectorClock.EMPTY : seen;
+    for (Dot dot : dots) {
+      all = all.merge(VectorClock.EMPTY.advance(dot.actor(), dot.counter()));
+    }
+    return all;
+  }
+
+  /** A node has read its key. If its own node has, that is the answer. */
+  void read(NodeId node, @Nullable VectorClock version) {
+    if (outcome == Outcome.UNDER_WAY && !wasReadHere) {
+      wasReadHere = node.equals(at.id());
+      // of two other nodes either may be the first to answer
+      seen = wasReadHere || readers++ == 0 ? version : null;
+    }
+  }
+
+  void end(Answer answer) {
+    outcome = answer.outcome();
+    reply = answer.isDone() ? command.asOfOneKey(answer.text()) : answer.text();
+    endedNanos = simulation.nowNanos();
+    simulation.trace(toString(), command.id());
+    ended.accept(this);
+  }
+
+  /** What the client knows of it. */
+  Call asCall() {
+    String client = "%d at %s".formatted(command.id() / SimClient.MAX_COMMANDS, at);
+    return isDone()
+        ? Call.answered(client, command.inRedis(), beganNanos, endedNanos, reply)
+        : Call.unanswered(client, command.inRedis(), beganNanos);
+  }
+
+  @Override
+  public String toString() {
+    return command + " at " + at + ": " + outcome + " " + reply;
+  }
+}

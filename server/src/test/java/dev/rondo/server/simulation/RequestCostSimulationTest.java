@@ -1,0 +1,65 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * How many requests between nodes a client's request causes, on which {@code rondo plan} relies.
+ */
+final class RequestCostSimulationTest {
+  private static final int REQUESTS = 400;
+  private static final int PERCENT = 15;
+
+  private final FormedRings rings = new FormedRings();
+  private long commands;
+
+  /** The average of requests through all nodes in turn, each for a key of its own. */
+  private double messages(SimCluster cluster, Kind kind, AtomicInteger sent) {
+    sent.set(0);
+    for (int i = 0; i < REQUESTS; i++) {
+      Key key = new Key(0, SimCommand.bytes("k" + i));
+      SimCommand command = new SimCommand(++commands, kind, key, "v", Level.Named.QUORUM);
+      SimMember member = cluster.member(i % cluster.members.size());
+      Operation operation = cluster.history.begin(command, member, ended -> {});
+      member.run(command, operation);
+      cluster.simulation.runFor(Duration.ofMillis(20));
+      assertThat(operation.isDone()).as("%s", operation).isTrue();
+    }
+    return (double) sent.get() / REQUESTS;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5, 10, 22})
+  void requestsAreSentToTheCoordinatorAndItsReplicas(int nodes) {
+    Seeds.run(
+        1,
+        simulation -> {
+          SimCluster cluster = rings.formed(new SimCluster(simulation, nodes, false, 0));
+          AtomicInteger sent = new AtomicInteger();
+          cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                if (message instanceof Message.Forward
+                    || message instanceof Message.Read
+                    || message instanceof Message.Write) {
+                  sent.incrementAndGet();
+                }
+              });
+          double forwarded = 1 - 1.0 / nodes;
+
+          assertThat(messages(cluster, Kind.SET, sent))
+              .isCloseTo(forwarded + SimCluster.REPLICAS - 1, withinPercentage(PERCENT));
+          assertThat(messages(cluster, Kind.GET, sent))
+              .isCloseTo(forwarded, withinPercentage(PERCENT));
+        });
+  }
+}

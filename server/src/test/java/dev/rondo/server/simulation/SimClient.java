@@ -1,0 +1,123 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * A client that sends one command at a time, to varying nodes. It retries a refused command a few
+ * times, but not one whose outcome is unknown.
+ */
+final class SimClient {
+  /** The ids of a client's commands begin with its number. */
+  static final long MAX_COMMANDS = 1_000_000;
+
+  private static final int TRIES = 4;
+  private static final int KEEPS_NODE = 8;
+
+  /** Between the values of two commands, so that INCR does not make one out of the other. */
+  private static final int INCREMENTS = 1000;
+
+  /**
+   * A client's workload.
+   *
+   * @param kinds to choose from, each as likely as any other
+   * @param keys to choose from
+   * @param thinking the longest pause between an answer and the next command
+   * @param level of reads and writes
+   * @param dataCentre whose nodes it asks
+   */
+  record Workload(
+      List<Kind> kinds, List<String> keys, Duration thinking, Level level, String dataCentre) {
+    /** At majorities, where there is one data centre. */
+    Workload(List<Kind> kinds, List<String> keys, Duration thinking) {
+      this(kinds, keys, thinking, Level.Named.QUORUM, "");
+    }
+  }
+
+  private final SimCluster cluster;
+  private final int number;
+  private final Workload workload;
+  private final RandomGenerator random;
+  private final long endNanos;
+  private long commands;
+  private SimMember at;
+
+  private SimClient(SimCluster cluster, int number, Workload workload, Duration duration) {
+    this.cluster = cluster;
+    this.number = number;
+    this.workload = workload;
+    this.random = cluster.simulation.newRandom();
+    this.endNanos = cluster.simulation.nowNanos() + duration.toNanos();
+    this.at = anyNode();
+  }
+
+  /** So many names of keys. */
+  static List<String> keys(String name, int count) {
+    return IntStream.range(0, count).mapToObj(i -> name + i).toList();
+  }
+
+  /** Runs one client per workload for some time. */
+  static void start(SimCluster cluster, List<Workload> workloads, Duration duration) {
+    for (Workload workload : workloads) {
+      new SimClient(cluster, ++cluster.clients, workload, duration).think();
+    }
+  }
+
+  private SimMember anyNode() {
+    List<SimMember> present =
+        cluster.present().stream()
+            .filter(member -> member.dataCentre().equals(workload.dataCentre()))
+            .toList();
+    return present.get(random.nextInt(present.size()));
+  }
+
+  private void think() {
+    var unused =
+        cluster.simulation.after(
+            random.nextLong(workload.thinking().toNanos() + 1), "client " + number, this::next);
+  }
+
+  private void next() {
+    if (cluster.simulation.nowNanos() >= endNanos) {
+      return;
+    }
+    Kind kind = workload.kinds().get(random.nextInt(workload.kinds().size()));
+    String key = workload.keys().get(random.nextInt(workload.keys().size()));
+    ask(kind, new Key(0, SimCommand.bytes(key)), TRIES);
+  }
+
+  private void ask(Kind kind, Key key, int tries) {
+    if (!at.machine.isRunning() || random.nextInt(KEEPS_NODE) == 0) {
+      at = anyNode();
+    }
+    if (!at.machine.isRunning()) {
+      think();
+      return;
+    }
+    long id = number * MAX_COMMANDS + ++commands;
+    String value = Long.toString(id * INCREMENTS);
+    SimCommand command = new SimCommand(id, kind, key, value, workload.level());
+    Operation operation =
+        cluster.history.begin(command, at, ended -> ended(ended, kind, key, tries));
+    at.run(command, operation);
+  }
+
+  private void ended(Operation operation, Kind kind, Key key, int tries) {
+    if (operation.outcome() == Answer.Outcome.REFUSED && tries > 1) {
+      at = anyNode();
+      var unused =
+          cluster.simulation.after(
+              TimeUnit.MILLISECONDS.toNanos(100),
+              "client " + number + " tries again",
+              () -> ask(kind, key, tries - 1));
+    } else {
+      think();
+    }
+  }
+}

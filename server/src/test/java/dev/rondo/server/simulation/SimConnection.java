@@ -1,0 +1,167 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.resp.InlineArguments;
+import dev.rondo.resp.ReplyBuffer;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.ReplyTarget;
+import dev.rondo.server.consistency.ConsistencyChoice;
+import dev.rondo.server.net.PipelineOrder;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.Session;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A client's connection to one run of a node. It has an event loop of that node, but no socket. */
+final class SimConnection implements ClientConnection {
+  /** Forwarded commands name their client's address, so the other node finds its witness. */
+  private static final Pattern ADDRESS = Pattern.compile("client:(\\d+)/");
+
+  private final SimMember member;
+  private final Witnesses witnesses;
+  private final int number;
+  private final Dispatcher dispatcher;
+  private final Session session;
+  private final PipelineOrder order;
+  private final ConsistencyChoice levels;
+  private final Queue<Request> unsent = new ArrayDeque<>();
+  private final List<Request> open = new ArrayList<>();
+
+  private final class Request implements ReplyTarget {
+    final byte[][] arguments;
+    final @Nullable CommandSpec spec;
+    final Consumer<Answer> answered;
+    PipelineOrder.@Nullable Open place;
+
+    Request(String line, Consumer<Answer> answered) {
+      this.arguments = InlineArguments.split(SimCommand.bytes(line));
+      this.spec = dispatcher.table().resolve(arguments);
+      this.answered = answered;
+    }
+
+    @Override
+    public void deliver(Reply reply) {
+      ReplyBuffer buffer = ReplyBuffer.pooled();
+      reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
+      Answer answer = Answer.of(buffer.takeBytes());
+      buffer.release();
+      member.afterCommit(() -> end(answer));
+    }
+
+    private void end(Answer answer) {
+      if (!open.remove(this)) {
+        throw new AssertionError("answered twice, now with " + answer);
+      }
+      order.end(Objects.requireNonNull(place));
+      answered.accept(answer);
+      startNext();
+    }
+  }
+
+  SimConnection(
+      SimMember member, SimFrontEnd frontEnd, Witnesses witnesses, Witness witness, Level level) {
+    this.member = member;
+    this.witnesses = witnesses;
+    this.number = witnesses.add(witness);
+    this.dispatcher = frontEnd.dispatcher();
+    this.session = frontEnd.newSession(number, this);
+    this.order = new PipelineOrder(session, true);
+    this.levels = new ConsistencyChoice(level, level);
+  }
+
+  /** The connection for which a request was forwarded; 0 for none. */
+  static int numberIn(byte[] request) {
+    Matcher address = ADDRESS.matcher(new String(request, StandardCharsets.ISO_8859_1));
+    return address.find() ? Integer.parseInt(address.group(1)) : 0;
+  }
+
+  /** Sends commands as a pipeline; the last one's answer is passed on. */
+  void send(List<String> lines, Consumer<Answer> answered) {
+    lines.subList(0, lines.size() - 1).forEach(line -> unsent.add(new Request(line, any -> {})));
+    unsent.add(new Request(lines.get(lines.size() - 1), answered));
+    startNext();
+  }
+
+  private void startNext() {
+    if (unsent.isEmpty() && open.isEmpty()) {
+      member.isIdle(this);
+      return;
+    }
+    member.isBusy(this);
+    execute(
+        () -> {
+          while (!unsent.isEmpty()
+              && (open.isEmpty()
+                  || order.mayOverlap(unsent.element().spec, unsent.element().arguments))) {
+            Request next = unsent.remove();
+            open.add(next);
+            next.place = order.begin(next.spec, next.arguments);
+            dispatcher.dispatch(session, next.arguments, levels, next);
+          }
+        });
+  }
+
+  /** The process has ended. */
+  void breakOff() {
+    open.addAll(unsent);
+    unsent.clear();
+    open.forEach(request -> request.answered.accept(Answer.BROKEN_OFF));
+    open.clear();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    member.machine.onLoop(number, () -> witnesses.during(number, task));
+  }
+
+  @Override
+  public void executeLater(Runnable task) {
+    var unused = member.machine.scheduler().schedule(0, () -> execute(task));
+  }
+
+  @Override
+  public String remoteAddress() {
+    return "client:" + number + "/";
+  }
+
+  @Override
+  public String localAddress() {
+    return member.machine.address().toString();
+  }
+
+  @Override
+  public void push(Consumer<ReplyWriter> message) {
+    throw new AssertionError("no simulated client subscribes");
+  }
+
+  @Override
+  public void closeAfterReplies() {
+    closeNow();
+  }
+
+  @Override
+  public void closeNow() {
+    throw new AssertionError("a node closes the connection of an orderly client");
+  }
+
+  @Override
+  public long queryBufferBytes() {
+    return 0;
+  }
+
+  @Override
+  public long outputBufferBytes() {
+    return 0;
+  }
+}

@@ -1,0 +1,191 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.coordinator.ForwardHandler;
+import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.simulation.SimNode;
+import dev.rondo.resp.RequestLimits;
+import dev.rondo.server.acl.AccessLog;
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.SharedUsers;
+import dev.rondo.server.acl.Users;
+import dev.rondo.server.blocking.AwaitedKeys;
+import dev.rondo.server.blocking.BlockedClients;
+import dev.rondo.server.command.AccessControl;
+import dev.rondo.server.command.CommandObserver;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.DataLimit;
+import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.hashes.HashCommands;
+import dev.rondo.server.command.keys.KeyCommands;
+import dev.rondo.server.command.keys.LogSync;
+import dev.rondo.server.command.lists.ListCommands;
+import dev.rondo.server.command.sets.SetCommands;
+import dev.rondo.server.command.sortedsets.SortedSetCommands;
+import dev.rondo.server.command.streams.StreamCommands;
+import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.transactions.TransactionCommands;
+import dev.rondo.server.consistency.ConsistencyPolicy;
+import dev.rondo.server.functions.Libraries;
+import dev.rondo.server.functions.MemoryCatalogStore;
+import dev.rondo.server.routing.CatalogExchange;
+import dev.rondo.server.routing.ClusterKeyspace;
+import dev.rondo.server.routing.ClusterRouting;
+import dev.rondo.server.routing.ForwardService;
+import dev.rondo.server.routing.RemoteKeys;
+import dev.rondo.server.routing.RemoteTracking;
+import dev.rondo.server.routing.RoutingSettings;
+import dev.rondo.server.routing.SharedEventSetting;
+import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.session.Monitors;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Subscriptions;
+import dev.rondo.storage.Completion;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * The command layer of one run of a node, wired as in service: dispatcher, handlers, routing,
+ * forwarding and blocked clients. Scripts and copies in steps need threads, and are left out.
+ */
+final class SimFrontEnd implements ForwardHandler {
+  private static final int DATABASES = 1;
+  private static final long RECHECK_MILLIS = 1000;
+  private static final long MAX_STRING_BYTES = 512L << 20;
+
+  private final Node node;
+  private final Replica replica;
+  private final Scheduler scheduler;
+  private final LongSupplier nanoClock;
+  private final InstantSource clock;
+  private final Witnesses witnesses;
+  private final Dispatcher dispatcher;
+  private final ForwardService forwards;
+
+  SimFrontEnd(
+      Node node, Replica replica, SimNode machine, InstantSource clock, Witnesses witnesses) {
+    this.node = node;
+    this.replica = replica;
+    this.scheduler = machine.scheduler();
+    this.nanoClock = machine.nanoClock();
+    this.clock = clock;
+    this.witnesses = witnesses;
+    ClusterState state = node.state();
+    Forwarder forwarder = node.forwarder();
+    RoutingSettings settings = RoutingSettings.DEFAULT;
+    Keyspace keyspace =
+        new ClusterKeyspace(
+            state,
+            forwarder,
+            scheduler,
+            nanoClock,
+            new WitnessedKeyspace(node.keyspace(), state.self(), witnesses),
+            replica,
+            settings);
+    BlockedClients blocked = new BlockedClients(scheduler, nanoClock, RECHECK_MILLIS);
+    blocked.whenAwaited(
+        new RemoteKeys(state, forwarder, scheduler, settings, blocked::isAwaited, blocked::wake)
+            ::awaited);
+    AwaitedKeys awaited = new AwaitedKeys(scheduler, replica);
+    replica.listener(PutListener.both(blocked, awaited));
+    ClientPause pause = new ClientPause(clock);
+    ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.QUORUM);
+    this.dispatcher =
+        new Dispatcher(
+            new CommandTable(commands(machine.newRandom())),
+            keyspace,
+            CommandObserver.NONE,
+            new Monitors(clock),
+            pause,
+            clock,
+            nanoClock,
+            () -> policy,
+            new ClusterRouting(state, forwarder, scheduler, nanoClock, replica, settings),
+            blocked,
+            DataLimit.NONE,
+            new AccessControl(new AccessLog(clock, () -> 0), session -> ""));
+    this.forwards = forwardService(pause, awaited);
+  }
+
+  private List<CommandSpec> commands(RandomGenerator random) {
+    LogSync log =
+        new LogSync() {
+          @Override
+          public boolean isSynced() {
+            return replica.store().isSynced();
+          }
+
+          @Override
+          public void whenSynced(Runnable task) {
+            replica.store().whenSynced(task);
+          }
+        };
+    return Stream.of(
+            new StringCommands(() -> MAX_STRING_BYTES).rows(),
+            new HashCommands(clock, random).rows(),
+            new ListCommands().rows(),
+            new SetCommands(random).rows(),
+            new SortedSetCommands(random).rows(),
+            new StreamCommands(clock).rows(),
+            new TransactionCommands().rows(),
+            new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private ForwardService forwardService(ClientPause pause, AwaitedKeys awaited) {
+    ClusterState state = node.state();
+    Forwarder forwarder = node.forwarder();
+    long self = state.self().actor();
+    Libraries libraries = new Libraries(new MemoryCatalogStore(), replica::nextHybridTime, self);
+    SharedUsers users =
+        new SharedUsers(
+            new Users(() -> "", () -> false),
+            new MemoryCatalogStore(),
+            replica::nextHybridTime,
+            self,
+            Runnable::run);
+    return new ForwardService(
+        dispatcher.forOtherNodes(dispatcher.keyspace()),
+        dispatcher.forOtherNodes(replica),
+        replica,
+        pause,
+        new Subscriptions(),
+        awaited,
+        new SharedEventSetting(state, forwarder, replica::nextHybridTime, setting -> {}),
+        new RemoteTracking(
+            state, forwarder, nanoClock, SimCluster.REPLICAS, PutListener.NONE, () -> {}),
+        CatalogExchange.ofLibraries(state, forwarder, scheduler, Runnable::run, libraries),
+        CatalogExchange.ofUsers(state, forwarder, scheduler, Runnable::run, users),
+        clock,
+        DATABASES,
+        () -> RequestLimits.DEFAULT,
+        RoutingSettings.DEFAULT);
+  }
+
+  Dispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  Session newSession(long id, ClientConnection connection) {
+    return new Session(id, connection, clock.millis(), Account.unrestricted());
+  }
+
+  @Override
+  public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
+    witnesses.during(
+        SimConnection.numberIn(command),
+        () -> forwards.run(command, timeoutMillis, lateMillis, done));
+  }
+}

@@ -1,0 +1,418 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.clock.ClusterClock;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.membership.Member;
+import dev.rondo.cluster.membership.MemberState;
+import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.node.NodeSettings;
+import dev.rondo.cluster.replica.Deletions;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.simulation.SimNode;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Contact;
+import dev.rondo.cluster.transport.Inbox;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.Transport;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.RangeLimits;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.HybridClock;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A whole {@link Node} with its {@link SimFrontEnd}, on a simulated machine with a disk.
+ *
+ * <p>Replies and requests leave the process only after a commit; some are delayed a moment, as at
+ * the end of a burst.
+ */
+final class SimMember implements Inbox {
+  /** One in so many answers waits for a burst to end. */
+  private static final int BURST = 3;
+
+  /** How often one write may be waiting for its reply, in virtual nanoseconds. */
+  private static final long REPLY_NANOS = 5_000_000_000L;
+
+  private static final int SWEEP_MILLIS = 200;
+  private static final int SILENCE_MILLIS = 2200;
+
+  /** So small that a dozen elements need several steps, and drafts. */
+  private static final RangeLimits RANGES = new RangeLimits(0, 2, 4, 1000, 2500);
+
+  private record Sent(Key key, long atNanos) {}
+
+  final SimNode machine;
+  final SimDisk disk;
+
+  private final Simulation simulation;
+  private final History history;
+  private final Witnesses witnesses;
+  private final Set<SimConnection> busy = new LinkedHashSet<>();
+  private final NodeSettings settings;
+  private final List<NodeAddress> seeds;
+  private final int slowPercent;
+  private final String dataCentre;
+  private final RandomGenerator random;
+
+  /** Writes that other nodes have not answered. */
+  private final Map<Long, Sent> unanswered = new TreeMap<>();
+
+  /** The open requests that have no deadline to speak of. */
+  private final Set<Long> awaited = new HashSet<>();
+
+  private NodeAddress announced;
+  private @Nullable Node node;
+  private @Nullable SimFrontEnd frontEnd;
+  private @Nullable SimStore store;
+  private @Nullable ClusterClock clock;
+
+  /** Until when, in virtual time, this process stood still. */
+  private long stoodStillUntilNanos;
+
+  SimMember(
+      Simulation simulation,
+      SimNode machine,
+      History history,
+      Witnesses witnesses,
+      NodeSettings settings,
+      List<NodeAddress> seeds,
+      int slowPercent,
+      String dataCentre) {
+    this.simulation = simulation;
+    this.machine = machine;
+    this.history = history;
+    this.witnesses = witnesses;
+    this.settings = settings;
+    this.seeds = seeds;
+    this.slowPercent = slowPercent;
+    this.dataCentre = dataCentre;
+    this.random = simulation.newRandom();
+    this.disk = new SimDisk(simulation::nowNanos);
+    this.announced = machine.address();
+  }
+
+  NodeId id() {
+    return machine.id();
+  }
+
+  String dataCentre() {
+    return dataCentre;
+  }
+
+  /** The node that runs. */
+  Node node() {
+    if (node == null) {
+      throw new IllegalStateException("node " + id() + " does not run");
+    }
+    return node;
+  }
+
+  private SimStore store() {
+    if (store == null) {
+      throw new IllegalStateException("node " + id() + " does not run");
+    }
+    return store;
+  }
+
+  /** What this node has of a key and cannot lose any more. */
+  @Nullable Entry committed(Key key) {
+    return disk.contents().rows.get(key);
+  }
+
+  /** What this node has of a key. */
+  @Nullable Entry applied(Key key) {
+    return store().row(key);
+  }
+
+  /** Changes what this node has of a key, or removes it, without the node noticing. */
+  void alter(Key key, @Nullable Entry entry) {
+    store().alter(key, entry);
+  }
+
+  /** Makes what this node has of a key unreadable; false when it has nothing, or that is so. */
+  boolean damage(Key key) {
+    Entry stored = store().row(key);
+    boolean isThere = stored != null && !stored.isUnreadable();
+    if (isThere) {
+      store().alter(key, StoredRow.UNREADABLE.entry());
+    }
+    return isThere;
+  }
+
+  /** Does this node's part of FLUSHALL. */
+  void flush(long upTo) {
+    store().flush(upTo);
+  }
+
+  /** All that this node has. */
+  NavigableMap<Key, Entry> rows() {
+    return store().rows();
+  }
+
+  private void sweep(SimNode self, SimStore opened, ClusterClock time) {
+    if (time.isAgreed()) {
+      opened.sweep(time.millis());
+    }
+    var unused = self.scheduler().schedule(SWEEP_MILLIS, () -> sweep(self, opened, time));
+  }
+
+  /** Whether a client would be sent here: the node runs, and is a member of its ring. */
+  boolean isServing() {
+    Ring ring = node == null ? null : node.ring();
+    return ring != null && ring.contains(id());
+  }
+
+  /** Whether this node runs, and goes by a time that the nodes agreed on. */
+  boolean isTimeAgreed() {
+    return clock != null && clock.isAgreed();
+  }
+
+  // Its life.
+
+  /** From its next start on, the node announces another address. */
+  void announce(NodeAddress address) {
+    announced = address;
+  }
+
+  void start() {
+    machine.start(
+        self -> {
+          SimStore opened =
+              new SimStore(
+                  id().actor(),
+                  disk,
+                  self.scheduler(),
+                  simulation.newRandom(),
+                  slowPercent,
+                  history.watcher(id()));
+          ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
+          Replica replica =
+              new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
+          replica.rangeLimits(RANGES);
+          clock = time;
+          store = opened;
+          node =
+              new Node(
+                  settings,
+                  member(),
+                  seeds,
+                  replica,
+                  (command, timeoutMillis, lateMillis, done) ->
+                      frontEnd().run(command, timeoutMillis, lateMillis, done),
+                  new Node.World(
+                      transport(self.transport(), opened),
+                      self.scheduler(),
+                      self.nanoClock(),
+                      time,
+                      simulation.newRandom(),
+                      opened,
+                      opened,
+                      disk.ring,
+                      disk.taken,
+                      disk.leftovers));
+          frontEnd = new SimFrontEnd(node, replica, self, time, witnesses);
+          node.start();
+          sweep(self, opened, time);
+          return this;
+        });
+  }
+
+  private Member member() {
+    return new Member(
+        id(),
+        machine.wallClock().millis(),
+        0,
+        MemberState.JOINING,
+        announced,
+        announced,
+        "",
+        dataCentre,
+        100,
+        0);
+  }
+
+  /** Commits before a message leaves, and remembers the writes that are under way. */
+  private Transport transport(Transport network, SimStore opened) {
+    return new Transport() {
+      @Override
+      public boolean send(NodeAddress to, ConnectionClass connectionClass, Message message) {
+        opened.commit();
+        if (message instanceof Message.Write write) {
+          unanswered.put(write.id(), new Sent(write.key(), simulation.nowNanos()));
+        }
+        if (message instanceof Message.Timed timed && timed.timeoutMillis() > SILENCE_MILLIS) {
+          var unused =
+              machine.scheduler().schedule(SILENCE_MILLIS, () -> breakIfUnanswered(timed.id(), to));
+          awaited.add(timed.id());
+        }
+        return network.send(to, connectionClass, message);
+      }
+
+      @Override
+      public @Nullable Contact contact(NodeAddress address) {
+        return network.contact(address);
+      }
+
+      @Override
+      public void reset(NodeAddress address) {
+        // what is on its way comes late or never here as it is
+      }
+
+      @Override
+      public void forget(NodeAddress address) {
+        network.forget(address);
+      }
+    };
+  }
+
+  /**
+   * The simulated network loses single messages, where TCP delivers them or breaks its connection.
+   */
+  private void breakIfUnanswered(long request, NodeAddress to) {
+    if (awaited.remove(request)) {
+      node().members().members().stream()
+          .filter(member -> member.busAddress().equals(to))
+          .forEach(member -> disconnected(member.id(), to));
+    }
+  }
+
+  /** The process ends and its peers notice. */
+  void crash() {
+    forgetProcess();
+    machine.crash();
+  }
+
+  /** The machine is gone without closing its connections; what was committed stays on its disk. */
+  void vanish() {
+    forgetProcess();
+    machine.vanish();
+  }
+
+  /** The machine loses its power, and with it what was not forced to the disk. */
+  void losePower() {
+    vanish();
+    history.onlyRepairFinds(disk.losePower());
+  }
+
+  private void forgetProcess() {
+    Set<Key> keys = new HashSet<>(store().uncommittedKeys());
+    for (Sent sent : unanswered.values()) {
+      if (simulation.nowNanos() - sent.atNanos() < REPLY_NANOS) {
+        keys.add(sent.key());
+      }
+    }
+    history.onlyRepairFinds(keys);
+    busy.forEach(SimConnection::breakOff);
+    busy.clear();
+    unanswered.clear();
+    awaited.clear();
+    node = null;
+    frontEnd = null;
+    store = null;
+    clock = null;
+  }
+
+  void pause() {
+    machine.pause();
+  }
+
+  void suspend() {
+    machine.suspend();
+  }
+
+  /** From now on commits that the node waits for never end. */
+  void hangDisk() {
+    store().hang();
+  }
+
+  void resume() {
+    stoodStillUntilNanos = simulation.nowNanos();
+    machine.resume();
+  }
+
+  /** Whether this process ran all the time since a moment of virtual time. */
+  boolean ranSince(long nanos) {
+    return machine.isRunning() && !machine.isPaused() && stoodStillUntilNanos < nanos;
+  }
+
+  // What comes from other nodes.
+
+  @Override
+  public void receive(NodeId from, Message message, ReplyTo replyTo) {
+    if (message instanceof Message.Reply reply) {
+      awaited.remove(reply.id());
+    }
+    if (message instanceof Message.WriteReply reply) {
+      Sent sent = unanswered.remove(reply.id());
+      if (sent != null && reply.status() == Message.Status.SUPERSEDED) {
+        history.onlyRepairFinds(List.of(sent.key())); // such a refusal leaves no hint
+      }
+    }
+    node().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));
+  }
+
+  @Override
+  public void disconnected(NodeId peer, NodeAddress address) {
+    node().disconnected(peer, address);
+  }
+
+  /** Lets a reply leave the process. */
+  void afterCommit(Runnable leaving) {
+    SimStore current = store();
+    Runnable commit =
+        () -> {
+          current.commit();
+          leaving.run();
+        };
+    if (random.nextInt(BURST) == 0) {
+      var unused = machine.scheduler().schedule(random.nextInt(2), commit);
+    } else {
+      commit.run();
+    }
+  }
+
+  // What clients want.
+
+  /** Connects a client; the node must run. */
+  SimConnection connect(Witness witness, Level level) {
+    return new SimConnection(this, frontEnd(), witnesses, witness, level);
+  }
+
+  /** Runs a command of a client that connects here for it. */
+  void run(SimCommand command, Operation operation) {
+    connect(history.witnessOf(operation), command.level()).send(command.lines(), operation::end);
+  }
+
+  /** A connection waits for a reply. */
+  void isBusy(SimConnection connection) {
+    busy.add(connection);
+  }
+
+  void isIdle(SimConnection connection) {
+    busy.remove(connection);
+  }
+
+  private SimFrontEnd frontEnd() {
+    return Objects.requireNonNull(frontEnd, "the node does not run");
+  }
+
+  @Override
+  public String toString() {
+    return id().toString().substring(14);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.simulation.SimClient.Workload;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Transactions over 1 to 5 slots, in a cluster that keeps all slots together, are as isolated as on
+ * a single server: no client sees a part of one, and they have the effect of one order.
+ */
+final class TransactionSimulationTest {
+  private static final Duration STORM = Duration.ofSeconds(10);
+
+  private final FormedRings rings = new FormedRings();
+
+  private static List<Workload> transactions() {
+    Workload any =
+        new Workload(
+            List.of(Kind.GET_GROUP, Kind.SET_GROUP), SimClient.keys("g", 6), Duration.ofMillis(40));
+    return Collections.nCopies(8, any);
+  }
+
+  private SimCluster together(Simulation simulation) {
+    int slowPercent = simulation.newRandom().nextInt(20);
+    return rings.together(new SimCluster(simulation, SimCluster.REPLICAS, true, slowPercent));
+  }
+
+  private static void check(SimCluster cluster) {
+    cluster.healAndFinishPlans();
+    cluster.history.checkAllAnswered();
+    cluster.history.checkIsLinearizable();
+  }
+
+  @Test
+  void transactionsAreSerializableUnderFaults() {
+    Seeds.run(
+        Seeds.count(10),
+        simulation -> {
+          SimCluster cluster = together(simulation);
+          SimClient.start(cluster, transactions(), STORM);
+          Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+
+  @Test
+  void transactionsAreSerializableWhileTheSettingChanges() {
+    Seeds.run(
+        Seeds.count(5),
+        simulation -> {
+          SimCluster cluster = together(simulation);
+          SimClient.start(cluster, transactions(), STORM);
+          for (int i = 0; i < 6; i++) {
+            cluster.member(i % SimCluster.REPLICAS).node().admin().keepTogether(i % 2 != 0);
+            simulation.runUntil(
+                "the ring does not change",
+                Duration.ofSeconds(10),
+                () -> cluster.members.stream().noneMatch(TransactionSimulationTest::hasPlan));
+            simulation.runFor(Duration.ofMillis(500));
+          }
+          check(cluster);
+        });
+  }
+
+  @Test
+  void transactionsAreSerializableWhileANodeIsReplaced() {
+    Seeds.run(
+        Seeds.count(4),
+        simulation -> {
+          RandomGenerator random = simulation.newRandom();
+          SimCluster cluster =
+              rings.together(
+                  new SimCluster(simulation, SimCluster.REPLICAS, 2, true, random.nextInt(20)));
+          SimClient.start(cluster, transactions(), STORM);
+          simulation.runFor(Duration.ofMillis(random.nextInt(2000)));
+          SimMember lost = cluster.member(random.nextInt(SimCluster.REPLICAS));
+          cluster.lose(lost);
+          SimMember fresh = cluster.add();
+          fresh.start();
+          cluster.replace(cluster.present().get(0), lost, fresh);
+          simulation.runFor(STORM);
+          check(cluster);
+        });
+  }
+
+  private static boolean hasPlan(SimMember member) {
+    Topology topology = member.node().topology();
+    return topology != null && topology.plan() != null;
+  }
+}

@@ -1,0 +1,130 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Shows to witnesses what handlers do with a node's keyspace, and changes nothing. */
+record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implements Keyspace {
+  @Override
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  public void read(
+      Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
+    Witness witness = witnesses.current();
+    real.read(
+        key,
+        needsElements,
+        consistency,
+        Completions.<@Nullable Entry>then(
+            done,
+            entry -> {
+              witness.read(node, entry);
+              done.success(entry);
+            }));
+  }
+
+  @Override
+  public <T extends @Nullable Object> void update(
+      Key key, Consistency consistency, Update<T> update, Completion<T> done) {
+    Witness witness = witnesses.current();
+    Update<T> witnessed =
+        passingOn(
+            Update.class,
+            update,
+            arguments -> {
+              Entry current = (Entry) arguments[0];
+              Change<T> change = update.apply(current, (Long) arguments[1]);
+              witness.saw(key, current);
+              witness.applying(change.effect());
+              return change;
+            },
+            "apply");
+    real.update(key, consistency, witnessed, done);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transact(
+      Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    Witness witness = witnesses.current();
+    Transaction<T> witnessed =
+        passingOn(
+            Transaction.class,
+            work,
+            arguments -> work.run(witnessed((Transaction.View) arguments[0], witness)),
+            "run");
+    real.transact(keys, consistency, witnessed, done);
+  }
+
+  private static Transaction.View witnessed(Transaction.View view, Witness witness) {
+    return passingOn(
+        Transaction.View.class,
+        view,
+        arguments -> {
+          Key key = (Key) arguments[0];
+          Entry entry = view.read(key);
+          witness.saw(key, entry);
+          return entry;
+        },
+        "read",
+        "lookUp");
+  }
+
+  /** An object that differs from the original in the named methods alone. */
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // it has the original's type
+  private static <I> I passingOn(
+      Class<?> type, I original, Function<Object[], @Nullable Object> instead, String... methods) {
+    List<String> replaced = List.of(methods);
+    return (I)
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> {
+              try {
+                return replaced.contains(method.getName())
+                    ? instead.apply(arguments)
+                    : method.invoke(original, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactExclusively(
+      Transaction<T> work, Completion<T> done) {
+    real.transactExclusively(work, done);
+  }
+
+  @Override
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+    real.scan(database, cursor, maxKeys, done);
+  }
+
+  @Override
+  public long size(int database) {
+    return real.size(database);
+  }
+
+  @Override
+  public long sizeWithExpiry(int database) {
+    return real.sizeWithExpiry(database);
+  }
+
+  @Override
+  public int replicas() {
+    return real.replicas();
+  }
+}
