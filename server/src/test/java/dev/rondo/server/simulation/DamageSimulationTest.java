@@ -12,7 +12,9 @@ import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,9 @@ final class DamageSimulationTest {
   /** So rarely that only what reads and writes meet is found. */
   private static final RepairSettings NEVER =
       new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, 4000, 2000);
+
+  /** A write recovers its row once, and fails if the row is damaged again before it is applied. */
+  private static final Duration SAME_KEY_PAUSE = Duration.ofMillis(50);
 
   private final FormedRings rings = new FormedRings();
 
@@ -56,10 +61,11 @@ final class DamageSimulationTest {
         rings.formed(
             new SimCluster(simulation, size, 1, random.nextBoolean(), random.nextInt(30), NEVER));
     SimClient.start(cluster, workloads, WORK);
+    Map<Key, Long> damagedAtNanos = new HashMap<>();
     int damaged = 0;
     for (long end = simulation.nowNanos() + WORK.toNanos(); simulation.nowNanos() < end; ) {
       simulation.runFor(Duration.ofMillis(1 + random.nextInt(20)));
-      damaged += damageOne(cluster, random) ? 1 : 0;
+      damaged += damageOne(cluster, random, damagedAtNanos, simulation.nowNanos()) ? 1 : 0;
     }
     assertThat(damaged).isGreaterThan(100);
     simulation.runFor(History.ANSWER_WITHIN);
@@ -76,12 +82,17 @@ final class DamageSimulationTest {
   }
 
   /** Damages one copy of a key of which all replicas have the same; one copy at a time. */
-  private static boolean damageOne(SimCluster cluster, RandomGenerator random) {
+  private static boolean damageOne(
+      SimCluster cluster, RandomGenerator random, Map<Key, Long> damagedAtNanos, long nowNanos) {
     List<Key> keys = List.copyOf(cluster.history.keys());
     if (keys.isEmpty()) {
       return false;
     }
     Key key = keys.get(random.nextInt(keys.size()));
+    Long before = damagedAtNanos.put(key, nowNanos);
+    if (before != null && nowNanos - before < SAME_KEY_PAUSE.toNanos()) {
+      return false;
+    }
     List<@Nullable Entry> copies = new ArrayList<>();
     List<SimMember> holders = new ArrayList<>();
     for (SimMember member : cluster.members) {
