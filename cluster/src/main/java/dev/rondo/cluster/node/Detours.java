@@ -186,7 +186,7 @@ final class Detours {
         hop.busAddress(),
         ConnectionClass.GOSSIP,
         requests.deadlineIn(PROBE_MILLIS),
-        id -> paths.wrap(node.id(), ConnectionClass.GOSSIP, new Message.Clock(id)),
+        id -> paths.wrap(node.id(), ConnectionClass.GOSSIP, new Message.Clock(id), PROBE_MILLIS),
         new Requests.Outcome() {
           @Override
           public void replied(Message.Reply reply) {

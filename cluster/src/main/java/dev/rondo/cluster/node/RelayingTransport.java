@@ -76,11 +76,18 @@ final class RelayingTransport implements Transport {
     return relay == null
         ? direct.send(to, connectionClass, message)
         : direct.send(
-            relay.busAddress(), connectionClass, wrap(path.node, connectionClass, message));
+            relay.busAddress(),
+            connectionClass,
+            wrap(path.node, connectionClass, message, LONG_MILLIS));
   }
 
-  /** A message of this node for a relay. */
-  Message.Relay wrap(NodeId to, ConnectionClass connectionClass, Message message) {
+  /**
+   * A message of this node for a relay.
+   *
+   * @param timeoutMillis how long the relay waits for the reply, unless the message names that
+   */
+  Message.Relay wrap(
+      NodeId to, ConnectionClass connectionClass, Message message, int timeoutMillis) {
     long id = message instanceof Message.Request request ? request.id() : Message.Relay.NO_REQUEST;
     return message instanceof Message.Timed timed
         ? new Message.Relay(
@@ -91,7 +98,7 @@ final class RelayingTransport implements Transport {
             to,
             connectionClass,
             nanoClock.getAsLong() / NANOS_PER_MILLI,
-            LONG_MILLIS,
+            timeoutMillis,
             message);
   }
 
