@@ -332,7 +332,11 @@ final class CoordinatedWrites {
       return;
     }
     List<Key> doubtful = unconfirmed.among(keys);
-    AllOf<T> all = new AllOf<>(doubtful.size(), result, done);
+    Completion<T> honest =
+        hasWritten
+            ? Completions.of(done::success, cause -> done.failure(mayBeApplied(cause)))
+            : done;
+    AllOf<T> all = new AllOf<>(doubtful.size(), result, honest);
     for (Key key : doubtful) {
       // a read of the holder waits for the same reason
       reads.read(
@@ -344,16 +348,17 @@ final class CoordinatedWrites {
                 // based on
                 if (writes.isRenewed(request, lease, lease.lastTime())) {
                   all.success(true);
-                } else if (hasWritten) {
-                  all.failure(
-                      new ClusterException(
-                          ClusterException.Kind.TIMEOUT,
-                          "the lease ended; the write may have been applied"));
                 } else {
                   all.failure(new LeaseEndedException());
                 }
               }));
     }
+  }
+
+  private static ClusterException mayBeApplied(Throwable cause) {
+    String reason = cause instanceof LeaseEndedException ? "the lease ended" : cause.getMessage();
+    return new ClusterException(
+        ClusterException.Kind.TIMEOUT, reason + "; the write may have been applied");
   }
 
   /**

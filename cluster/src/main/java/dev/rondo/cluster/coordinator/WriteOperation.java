@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * none, this node keeps the hint. So every replica receives the write in the end.
  *
  * <p>The answer of a fallback node counts only when too few replicas can be reached, because a
- * later quorum might not include that node.
+ * later quorum might not include that node. A lease shows that a majority could be reached a moment
+ * ago, so a write under a lease waits for suspected replicas first.
  */
 final class WriteOperation {
   /**
@@ -51,6 +52,9 @@ final class WriteOperation {
 
   /** The pause before a replica that refused a valid lease, or was suspected, is asked again. */
   private static final long REFUSED_MILLIS = 20;
+
+  /** So long before its deadline a write under a lease lets fallback nodes count. */
+  private static final long FALLBACK_MILLIS = 500;
 
   private final RowWriter writer;
   private final ClusterState state;
@@ -158,6 +162,12 @@ final class WriteOperation {
       send(node, null);
     } else {
       writeToFallback(node);
+      if (request.lease() != null && !canReachReplicas()) {
+        synchronized (this) {
+          outstanding++;
+        }
+        awaitReturn(node);
+      }
     }
   }
 
@@ -223,12 +233,14 @@ final class WriteOperation {
    */
   private void awaitReturn(NodeId replica) {
     boolean isNeeded;
+    long leftMillis;
     synchronized (this) {
-      isNeeded = !finished && kept.isEmpty() && !quorum.isReached();
+      isNeeded = !finished && !quorum.isReached();
+      leftMillis = kept.isEmpty() ? 2 * REFUSED_MILLIS : FALLBACK_MILLIS;
     }
     if (!isNeeded
         || request.lease() == null
-        || requests.deadlineIn(2 * REFUSED_MILLIS) - request.deadlineNanos() >= 0) {
+        || requests.deadlineIn(leftMillis) - request.deadlineNanos() >= 0) {
       ended();
     } else if (state.isLive(replica)) {
       send(replica, null);
@@ -345,7 +357,7 @@ final class WriteOperation {
     synchronized (this) {
       outstanding--;
       isLast = outstanding == 0;
-      if (!kept.isEmpty() && (isLast || !canReachReplicas())) {
+      if (!kept.isEmpty() && (isLast || (request.lease() == null && !canReachReplicas()))) {
         kept.forEach(quorum::answered);
         kept.clear();
       }

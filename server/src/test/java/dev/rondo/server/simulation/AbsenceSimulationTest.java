@@ -8,6 +8,8 @@ import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +79,38 @@ final class AbsenceSimulationTest {
           Operation write = write(cluster);
           simulation.runFor(Duration.ofMillis(100));
           assertThat(write.outcome()).isEqualTo(Answer.Outcome.REFUSED);
+        });
+  }
+
+  /** Both other replicas run, so a majority without the holder must see the write. */
+  @Test
+  void holderThatWronglySuspectsItsReplicasDoesNotRelyOnFallbackNodes() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = rings.formed(new SimCluster(simulation, 5, true, 0));
+          simulation.runFor(Duration.ofSeconds(1));
+          Key key = new Key(0, SimCommand.bytes("k"));
+          List<SimMember> replicas =
+              cluster.member(0).node().state().replicas(key.slot()).stream()
+                  .map(id -> cluster.member((int) id.actor() - 1))
+                  .toList();
+          List<SimMember> others = replicas.subList(1, 3);
+          others.forEach(
+              other -> replicas.get(0).disconnected(other.id(), other.machine.address()));
+          assertThat(replicas.get(0).node().members().live()).hasSize(3);
+          AtomicBoolean isOnAMajority = new AtomicBoolean();
+          replicas
+              .get(0)
+              .connect(Witness.NONE, Level.Named.QUORUM)
+              .send(
+                  List.of("SET k v"),
+                  answer ->
+                      isOnAMajority.set(
+                          answer.isDone()
+                              && others.stream().anyMatch(other -> other.applied(key) != null)));
+          simulation.runFor(Duration.ofSeconds(2));
+          assertThat(isOnAMajority).isTrue();
         });
   }
 }

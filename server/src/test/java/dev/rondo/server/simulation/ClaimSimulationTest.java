@@ -234,6 +234,20 @@ final class ClaimSimulationTest {
   }
 
   @Test
+  void deletionThatWasAppliedIsNotReportedAsRefused() {
+    scenes(
+        s -> {
+          String tag = s.keyOf(s.a, "k");
+          s.done(s.a, "MSET " + tag + "one v " + tag + "other v");
+          s.cutOff(s.a);
+          CompletableFuture<Answer> first = s.begin(s.a, "DEL " + tag + "one");
+          Answer both = s.await(s.begin(s.a, "DEL " + tag + "one " + tag + "other"));
+          assertThat(List.of(s.await(first), both))
+              .allMatch(answer -> answer.outcome() == Answer.Outcome.UNKNOWN);
+        });
+  }
+
+  @Test
   void moveTakesNothingThatHasNoMajority() {
     scenes(
         s -> {
