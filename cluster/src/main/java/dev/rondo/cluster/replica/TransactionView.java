@@ -3,6 +3,7 @@ package dev.rondo.cluster.replica;
 import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
@@ -33,7 +34,7 @@ final class TransactionView implements Transaction.View {
   private final boolean onlyReads;
   private final Claims.@Nullable Claim claim;
 
-  /** The failure because of the first claimed key that the work has met. */
+  /** Why the whole work has to be abandoned: a claimed key, or the end of the lease. */
   private @Nullable RuntimeException obstacle;
 
   /** The rows that a repeated transaction has changed, as they were; null if it is the first. */
@@ -62,7 +63,7 @@ final class TransactionView implements Transaction.View {
     this.authority = authority;
   }
 
-  /** Does the work, and abandons it at its end if it has met a claimed key. */
+  /** Does the work, and abandons it at its end if it has met an obstacle. */
   <R extends @Nullable Object> R run(Transaction<R> work) {
     OtherAttempt other = work.otherAttempt();
     return other != null && other.mayHaveRun(nowMillis, authority)
@@ -149,7 +150,13 @@ final class TransactionView implements Transaction.View {
     VersionedUpdate<R> write =
         replica.versioned(actor, key, update, nowMillis, attempt.isObserved(), authority, null);
     check(key, false);
-    R result = attempt.write(key, write);
+    R result;
+    try {
+      result = attempt.write(key, write);
+    } catch (LeaseEndedException ended) {
+      obstacle = ended; // EXEC would go on, and apply a part of its commands
+      throw ended;
+    }
     check(key, write.hasEffect());
     if (changed != null) {
       changed.add(key, write);
