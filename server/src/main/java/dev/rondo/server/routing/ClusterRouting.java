@@ -93,10 +93,13 @@ public final class ClusterRouting implements CommandRouting {
       }
       byte[] request = ForwardCodec.encode(new ForwardRequest.Command(caller, arguments));
       if (call.spec().changesData()) {
+        EarlierAttempts earlier = earlierAttempts(call);
+        RoutedCall guarded =
+            call.spec().isRepeatable(call.arguments()) ? earlier.guarding(call) : call;
         Attempts.start(
             ofWrite(call, () -> call.spec().keysOf(call.session().database(), call.arguments())),
             forward.to(),
-            new ForwardedCommand(call, router, request, earlierAttempts(call)));
+            new ForwardedCommand(guarded, router, request, earlier));
       } else if (router.isSnapshot(call.spec(), call.arguments(), call.consistency())) {
         Attempts.start(
             dependencies, forward.to(), new ForwardedCommand(call, router, request, null));
@@ -162,10 +165,12 @@ public final class ClusterRouting implements CommandRouting {
       QueuedTransaction.end(call.session());
       Caller caller = transaction.runsScripts() ? call.callerOfScripts() : call.caller();
       if (understands(forward, caller)) {
+        EarlierAttempts earlier = earlierAttempts(call);
+        RoutedCall guarded = transaction.writtenKeys().isEmpty() ? call : earlier.guarding(call);
         Attempts.start(
             ofWrite(call, transaction::keys),
             forward.to(),
-            new ForwardedTransaction(call, router, transaction, caller, earlierAttempts(call)));
+            new ForwardedTransaction(guarded, router, transaction, caller, earlier));
       } else {
         call.refuse(TOO_OLD);
       }

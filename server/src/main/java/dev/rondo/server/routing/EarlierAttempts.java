@@ -4,7 +4,13 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.ErrorReplies;
+import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.storage.version.HybridClock;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class EarlierAttempts {
   /** The approximate clock skew between nodes; see {@code ClusterClock}. */
   private static final long CLOCKS_DIFFER_MILLIS = 5;
+
+  private static final Pattern NOTHING_DONE = Pattern.compile("(CLUSTERDOWN|BUSY|CROSSSLOT) ");
 
   private final ClusterState state;
   private final Replica local;
@@ -51,5 +59,40 @@ final class EarlierAttempts {
     return since == 0 || state.messageLevelOf(to) < ForwardRequest.Caller.REPEATED_LEVEL
         ? first
         : ForwardCodec.repeated(first, since);
+  }
+
+  /**
+   * The call for all attempts. Once one may have run, no error may tell the client that nothing was
+   * done.
+   */
+  RoutedCall guarding(RoutedCall call) {
+    ReplyTarget client = call.target();
+    ReplyTarget guarded =
+        new ReplyTarget() {
+          @Override
+          public void deliver(Reply reply) {
+            client.deliver(reply);
+          }
+
+          @Override
+          public void deliverFailure(Throwable cause, Reply reply) {
+            String error = since == 0 ? "" : ErrorReplies.textOf(cause);
+            if (NOTHING_DONE.matcher(error).lookingAt()) {
+              CommandException uncertain =
+                  new CommandException(
+                      "TIMEOUT the command may have run, and could not be repeated");
+              client.deliverFailure(uncertain, out -> out.error(Bytes.of(uncertain.reply())));
+            } else {
+              client.deliverFailure(cause, reply);
+            }
+          }
+        };
+    return new RoutedCall(
+        call.dispatcher(),
+        call.spec(),
+        call.arguments(),
+        call.session(),
+        call.consistency(),
+        guarded);
   }
 }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -112,7 +113,9 @@ record SimCommand(long id, Kind kind, Key key, String value, Level level) {
     if (values.stream().distinct().count() > 1) {
       throw new AssertionError("half a transaction is visible: " + this + " sees " + values);
     }
-    return kind == Kind.GET_GROUP ? values.get(0) : values.get(0) + ", OK";
+    return kind == Kind.GET_GROUP
+        ? values.get(0)
+        : String.join(", ", new LinkedHashSet<>(List.of(reply.split(", "))));
   }
 
   private long expiryMillis() {
