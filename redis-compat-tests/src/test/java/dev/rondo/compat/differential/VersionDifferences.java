@@ -73,8 +73,7 @@ record VersionDifferences(double redisVersion) {
           reworded(
               words("CONFIG", "SET"),
               "ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy')"),
-          reworded(command -> command.words().size() == 1, "ERR unknown command "),
-          reworded(names("HGETEX", "HSETEX"), "ERR unknown argument"));
+          reworded(command -> command.words().size() == 1, "ERR unknown command "));
 
   List<Rule> rules() {
     return isNew() ? SINCE_7_4 : BEFORE_7_4;
@@ -91,6 +90,9 @@ record VersionDifferences(double redisVersion) {
    * when an error of FUNCTION quotes a line break.
    */
   boolean diverges(Command command) {
+    if (redisVersion >= 8.0 && redisVersion < 8.8 && meetsFaultOfEarly8(command)) {
+      return true;
+    }
     return isNew()
         && switch (command.name()) {
           case "RESTORE" -> command.word(3).endsWith(ZERO_CHECKSUM);
@@ -100,6 +102,20 @@ record VersionDifferences(double redisVersion) {
           case "FUNCTION" -> command.words().stream().anyMatch(word -> word.contains("\r\n"));
           default -> false;
         };
+  }
+
+  /**
+   * Before 8.8, Redis 8 refuses hexadecimal numbers, and HGETEX and HSETEX take each other's
+   * options.
+   */
+  private static boolean meetsFaultOfEarly8(Command command) {
+    String words =
+        switch (command.name()) {
+          case "HGETEX" -> "(?i)FNX|FXX|KEEPTTL";
+          case "HSETEX" -> "(?i)PERSIST";
+          default -> "(?i)0x.*";
+        };
+    return command.words().stream().anyMatch(word -> word.matches(words));
   }
 
   /** Redis 8.8 leaves a failed login out of the reply of EXEC, which then never ends. */
