@@ -49,13 +49,29 @@ final class Streams {
   /** XINFO STREAM without the fields that Redis 8.6 has about idempotent producers. */
   static Reply withoutProducers(Reply reply) {
     List<Reply> parts = reply.children();
+    if (!isNamed(parts)) {
+      return reply;
+    }
     List<Reply> kept = new ArrayList<>();
     for (int i = 0; i + 1 < parts.size(); i += 2) {
       if (!parts.get(i).string().matches("(idmp|pids|iids)-.*")) {
         kept.addAll(parts.subList(i, i + 2));
       }
     }
-    return kept.isEmpty() ? reply : reply.withChildren(kept);
+    return reply.withChildren(kept);
+  }
+
+  /** A reply without the lag of its groups. */
+  static Reply withoutLag(Reply reply) {
+    if (!reply.isAggregate() || reply.isNull()) {
+      return reply;
+    }
+    List<Reply> parts = new ArrayList<>(reply.children());
+    int at = isNamed(parts) ? parts.indexOf(Reply.bulk("lag")) : -1;
+    if (at >= 0) {
+      parts.remove(at + 1);
+    }
+    return reply.withChildren(parts).mapChildren(Streams::withoutLag);
   }
 
   private static boolean isNamed(List<Reply> parts) {

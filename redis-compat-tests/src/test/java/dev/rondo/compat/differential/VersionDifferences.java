@@ -69,6 +69,12 @@ record VersionDifferences(double redisVersion) {
               "Redis 8 refuses the lowest integer as a rank.",
               names("LPOS").and(command -> command.words().contains(LOWEST_INTEGER)),
               (redis, rondo) -> says(redis, "out of range")),
+          rule(
+              "Redis 8 does not count trimmed entries in a group's lag.",
+              names("XINFO"),
+              same(
+                  reply ->
+                      Streams.withoutLag(Streams.withoutTimes(Streams.withoutProducers(reply))))),
           reworded(names("XREAD", "XREADGROUP"), "ERR Unbalanced "),
           reworded(
               words("CONFIG", "SET"),

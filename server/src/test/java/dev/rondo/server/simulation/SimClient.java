@@ -4,7 +4,9 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -45,11 +47,21 @@ final class SimClient {
   private final Workload workload;
   private final RandomGenerator random;
   private final long endNanos;
+
+  /** The last value of each key that any of the clients saw, so that conditions often hold. */
+  private final Map<Key, String> lastSeen;
+
   private long commands;
   private SimMember at;
 
-  private SimClient(SimCluster cluster, int number, Workload workload, Duration duration) {
+  private SimClient(
+      SimCluster cluster,
+      int number,
+      Workload workload,
+      Duration duration,
+      Map<Key, String> lastSeen) {
     this.cluster = cluster;
+    this.lastSeen = lastSeen;
     this.number = number;
     this.workload = workload;
     this.random = cluster.simulation.newRandom();
@@ -64,8 +76,9 @@ final class SimClient {
 
   /** Runs one client per workload for some time. */
   static void start(SimCluster cluster, List<Workload> workloads, Duration duration) {
+    Map<Key, String> lastSeen = new HashMap<>();
     for (Workload workload : workloads) {
-      new SimClient(cluster, ++cluster.clients, workload, duration).think();
+      new SimClient(cluster, ++cluster.clients, workload, duration, lastSeen).think();
     }
   }
 
@@ -102,13 +115,19 @@ final class SimClient {
     }
     long id = number * MAX_COMMANDS + ++commands;
     String value = Long.toString(id * INCREMENTS);
-    SimCommand command = new SimCommand(id, kind, key, value, workload.level());
+    SimCommand command =
+        new SimCommand(id, kind, key, value, workload.level(), lastSeen.getOrDefault(key, "none"));
     Operation operation =
         cluster.history.begin(command, at, ended -> ended(ended, kind, key, tries));
     at.run(command, operation);
   }
 
   private void ended(Operation operation, Kind kind, Key key, int tries) {
+    if (operation.reply().equals("OK")) {
+      lastSeen.put(key, operation.command.value());
+    } else if ((kind == Kind.GET || kind == Kind.INCR) && operation.reply().matches("\\d+")) {
+      lastSeen.put(key, operation.reply());
+    }
     if (operation.outcome() == Answer.Outcome.REFUSED && tries > 1) {
       at = anyNode();
       var unused =

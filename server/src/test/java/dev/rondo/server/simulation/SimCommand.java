@@ -15,8 +15,13 @@ import java.util.stream.Stream;
  * @param id of the operation; unlike any other's
  * @param value what SET and SET NX store, and elements are given; a number, so that INCR can count
  *     on from it
+ * @param compared the value that a conditional write compares the key with
  */
-record SimCommand(long id, Kind kind, Key key, String value, Level level) {
+record SimCommand(long id, Kind kind, Key key, String value, Level level, String compared) {
+  SimCommand(long id, Kind kind, Key key, String value, Level level) {
+    this(id, kind, key, value, level, "none");
+  }
+
   /** The kinds of commands. */
   enum Kind {
     GET,
@@ -28,6 +33,9 @@ record SimCommand(long id, Kind kind, Key key, String value, Level level) {
     SET_EX,
     /** SET NX with an expiry a second or two ahead, as for a lock. */
     SET_NX_PX,
+    SET_IFEQ,
+    SET_IFNE,
+    DELEX_IFEQ,
     PEXPIRE,
     /** GET and SET in one transaction. */
     GET_AND_SET,
@@ -84,6 +92,9 @@ record SimCommand(long id, Kind kind, Key key, String value, Level level) {
       case SET_PX -> "SET %s " + value + " PX " + expiryMillis();
       case SET_EX -> "SET %s " + value + " PX " + SESSION_MILLIS;
       case SET_NX_PX -> "SET %s " + value + " NX PX " + expiryMillis();
+      case SET_IFEQ -> "SET %s " + value + " IFEQ " + compared;
+      case SET_IFNE -> "SET %s " + value + " IFNE " + compared;
+      case DELEX_IFEQ -> "DELEX %s IFEQ " + compared;
       case PEXPIRE -> "PEXPIRE %s " + expiryMillis();
       case HSET -> "HSET %s " + member + " " + value;
       case HDEL, ZREM, SADD, SREM -> kind + " %s " + member;
@@ -131,6 +142,9 @@ record SimCommand(long id, Kind kind, Key key, String value, Level level) {
       case SET_PX -> Command.set(value, expiryMillis());
       case SET_EX -> Command.set(value, SESSION_MILLIS);
       case SET_NX_PX -> Command.ifAbsent(Command.set(value, expiryMillis()));
+      case SET_IFEQ -> Command.setIfEqual(compared, Command.set(value));
+      case SET_IFNE -> Command.setIfNotEqual(compared, Command.set(value));
+      case DELEX_IFEQ -> Command.delIfEqual(compared);
       case PEXPIRE -> Command.expire(expiryMillis());
       case GET_AND_SET, SET_GROUP -> Command.transaction(Command.get(), Command.set(value));
       case INCR -> Command.incr();
