@@ -15,7 +15,7 @@ RUN --mount=type=bind,target=/packages \
 USER 900
 VOLUME /var/lib/rondo
 WORKDIR /var/lib/rondo
-# clients, other nodes, metrics
-EXPOSE 6379 16379 9121
+# clients, other nodes, Sentinel, metrics
+EXPOSE 6379 16379 26379 9121
 ENTRYPOINT ["rondo"]
 CMD ["server", "--dir", "/var/lib/rondo"]

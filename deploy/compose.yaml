@@ -3,6 +3,7 @@
 #   docker compose -f deploy/compose.yaml up --build --detach
 #   redis-cli -p 7001 set k v
 #
+# Applications in the same network use the sentinels node1:26379, node2:26379 and node3:26379.
 # The ports are open to this machine only, so there is no password.
 name: rondo
 
@@ -12,6 +13,7 @@ x-node: &node
   environment:
     RONDO_SEEDS: node1:6379,node2:6379,node3:6379
     RONDO_PROTECTED_MODE: "no"
+    RONDO_SENTINEL_PORT: "26379"
     RONDO_NODE_MEMORY: 1gb
   healthcheck:
     test: [CMD, rondo, ping]

@@ -4,7 +4,8 @@
 #     --from-literal=password="$(openssl rand -hex 24)" --from-literal=cluster="$(openssl rand -hex 24)"
 #   kubectl apply -f deploy/kubernetes.yaml
 #
-# Applications connect to the service "rondo", port 6379. A pod that is restarted stops cleanly and
+# Applications connect to the service "rondo", port 6379, or use the sentinels rondo-0.rondo-nodes:26379,
+# rondo-1.rondo-nodes:26379 and rondo-2.rondo-nodes:26379. A pod that is restarted stops cleanly and
 # catches up afterwards. Only deploy/scale-in removes pods for good: their data move to the others first.
 apiVersion: v1
 kind: Service
@@ -29,6 +30,7 @@ spec:
   ports:
     - {name: redis, port: 6379}
     - {name: nodes, port: 16379}
+    - {name: sentinel, port: 26379}
     - {name: metrics, port: 9121}
 ---
 # With three replicas of each key, one node may be missing.
@@ -85,11 +87,13 @@ spec:
             - name: RONDO_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: rondo, key: cluster}}
             - {name: RONDO_NODE_MEMORY, value: 3gb}
+            - {name: RONDO_SENTINEL_PORT, value: "26379"}
             - {name: RONDO_ADMIN_PORT, value: "9121"}
             - {name: RONDO_ADMIN_BIND, value: 0.0.0.0}
           ports:
             - {name: redis, containerPort: 6379}
             - {name: nodes, containerPort: 16379}
+            - {name: sentinel, containerPort: 26379}
             - {name: metrics, containerPort: 9121}
           # a node that reads a long log after a crash may take an hour
           startupProbe:

@@ -165,10 +165,17 @@ final class Gossiper {
   }
 
   List<Outgoing> setState(MemberState state, long nowNanos) {
+    return become(table.self().member().withState(state), nowNanos);
+  }
+
+  List<Outgoing> setSentinelPort(int port, long nowNanos) {
+    return become(table.self().member().withSentinelPort(port), nowNanos);
+  }
+
+  private List<Outgoing> become(Member self, long nowNanos) {
     List<Outgoing> out = new ArrayList<>();
-    Member self = table.self().member();
-    if (self.state() != state) {
-      rewriteSelf(self.withState(state));
+    if (!self.equals(table.self().member())) {
+      rewriteSelf(self);
       announce(out);
     }
     settle(nowNanos, out);

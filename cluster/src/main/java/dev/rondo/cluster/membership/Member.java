@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
  * @param loadPermille how busy it is, 0 to 1000
  * @param messageLevel the messages that it knows, 0 to 255; see {@link #MESSAGE_LEVEL}
  * @param tlsPort where it listens for clients that use TLS; 0 if it does not
+ * @param sentinelPort where it answers as a Sentinel; 0 while no clients should be sent to it
  */
 public record Member(
     NodeId id,
@@ -35,7 +36,8 @@ public record Member(
     int weight,
     int loadPermille,
     int messageLevel,
-    int tlsPort) {
+    int tlsPort,
+    int sentinelPort) {
 
   /**
    * The messages that this version knows; each level includes those before. 0: version 1 of {@code
@@ -79,11 +81,21 @@ public record Member(
         || messageLevel < 0
         || messageLevel > 255
         || tlsPort < 0
-        || tlsPort > MAX_PORT) {
+        || tlsPort > MAX_PORT
+        || sentinelPort < 0
+        || sentinelPort > MAX_PORT) {
       throw new IllegalArgumentException(
-          ("member %s: incarnation %d, heartbeat %d, weight %d, load %d, messages %d or TLS port %d"
-                  + " out of range")
-              .formatted(id, incarnation, heartbeat, weight, loadPermille, messageLevel, tlsPort));
+          ("member %s: incarnation %d, heartbeat %d, weight %d, load %d, messages %d, TLS port %d"
+                  + " or Sentinel port %d out of range")
+              .formatted(
+                  id,
+                  incarnation,
+                  heartbeat,
+                  weight,
+                  loadPermille,
+                  messageLevel,
+                  tlsPort,
+                  sentinelPort));
     }
     checkLength(busAddress.host());
     checkLength(clientAddress.host());
@@ -115,6 +127,36 @@ public record Member(
         weight,
         loadPermille,
         MESSAGE_LEVEL,
+        0);
+  }
+
+  /** A member at its start, which offers no Sentinel port yet. */
+  public Member(
+      NodeId id,
+      long incarnation,
+      long heartbeat,
+      MemberState state,
+      NodeAddress busAddress,
+      NodeAddress clientAddress,
+      String rack,
+      String dataCentre,
+      int weight,
+      int loadPermille,
+      int messageLevel,
+      int tlsPort) {
+    this(
+        id,
+        incarnation,
+        heartbeat,
+        state,
+        busAddress,
+        clientAddress,
+        rack,
+        dataCentre,
+        weight,
+        loadPermille,
+        messageLevel,
+        tlsPort,
         0);
   }
 
@@ -157,15 +199,22 @@ public record Member(
 
   /** The same member, which listens for clients that use TLS. */
   public Member withTlsPort(int port) {
-    return withPorts(clientAddress, port);
+    return withPorts(clientAddress, port, sentinelPort);
+  }
+
+  /** The same member, which offers this Sentinel port. */
+  public Member withSentinelPort(int port) {
+    return withPorts(clientAddress, tlsPort, port);
   }
 
   /** The same member as clients see it that use TLS. */
   public Member forEncryptedClients() {
-    return tlsPort == 0 ? this : withPorts(new NodeAddress(clientAddress.host(), tlsPort), tlsPort);
+    return tlsPort == 0
+        ? this
+        : withPorts(new NodeAddress(clientAddress.host(), tlsPort), tlsPort, sentinelPort);
   }
 
-  private Member withPorts(NodeAddress newClientAddress, int newTlsPort) {
+  private Member withPorts(NodeAddress newClientAddress, int newTlsPort, int newSentinelPort) {
     return new Member(
         id,
         incarnation,
@@ -178,7 +227,8 @@ public record Member(
         weight,
         loadPermille,
         messageLevel,
-        newTlsPort);
+        newTlsPort,
+        newSentinelPort);
   }
 
   Member withLoad(int newLoadPermille) {
@@ -199,6 +249,7 @@ public record Member(
         weight,
         newLoadPermille,
         messageLevel,
-        tlsPort);
+        tlsPort,
+        sentinelPort);
   }
 }

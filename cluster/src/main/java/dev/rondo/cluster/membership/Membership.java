@@ -130,6 +130,11 @@ public final class Membership {
     act(() -> gossiper.setState(state, nanoClock.getAsLong()));
   }
 
+  /** Changes this node's {@link Member#sentinelPort}, and notifies some other members at once. */
+  public void setSentinelPort(int port) {
+    act(() -> gossiper.setSentinelPort(port, nanoClock.getAsLong()));
+  }
+
   /**
    * Declares that another member has left permanently. If it returns nevertheless, it learns of
    * that and refutes it with a higher incarnation.

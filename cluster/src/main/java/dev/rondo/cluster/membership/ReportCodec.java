@@ -33,11 +33,15 @@ final class ReportCodec {
       into.putLong(suspicion.suspect().actor());
       into.putLong(suspicion.incarnation());
     }
-    if (member.messageLevel() > 0 || member.tlsPort() > 0) {
+    boolean hasPorts = member.tlsPort() > 0 || member.sentinelPort() > 0;
+    if (member.messageLevel() > 0 || hasPorts) {
       into.put((byte) member.messageLevel());
     }
-    if (member.tlsPort() > 0) {
+    if (hasPorts) {
       into.putShort((short) member.tlsPort());
+    }
+    if (member.sentinelPort() > 0) {
+      into.putShort((short) member.sentinelPort());
     }
     byte[] contents = new byte[into.position()];
     into.flip().get(contents);
@@ -77,6 +81,7 @@ final class ReportCodec {
     List<Suspicion> suspicions = readSuspicions(from);
     int messageLevel = from.hasRemaining() ? Byte.toUnsignedInt(from.get()) : 0;
     int tlsPort = from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
+    int sentinelPort = from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
     Member member =
         new Member(
             id,
@@ -90,7 +95,8 @@ final class ReportCodec {
             weight,
             loadPermille,
             messageLevel,
-            tlsPort);
+            tlsPort,
+            sentinelPort);
     return Report.received(member, suspicions, contents);
   }
 

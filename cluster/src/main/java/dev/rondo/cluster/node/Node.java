@@ -347,6 +347,17 @@ public final class Node implements Inbox {
             .allMatch(replicas -> 2 * state.live(replicas).size() > replicas.size());
   }
 
+  /** Notifies the members that this node should get no more clients and slots. It serves on. */
+  public void announceStop() {
+    lifecycle.stop();
+    updateState(world.nanoClock().getAsLong());
+  }
+
+  /** Sets this node's {@link Member#sentinelPort}. */
+  public void offerSentinelPort(int port) {
+    membership.setSentinelPort(port);
+  }
+
   /**
    * Passes this node's slots to other replicas and finishes the requests of other nodes, so that
    * {@link #stop} fails none of them; see {@link PlannedStop}.
@@ -354,8 +365,7 @@ public final class Node implements Inbox {
    * @param done runs after a second, and after a request timeout more at the latest
    */
   public void handOver(Runnable done) {
-    lifecycle.stop();
-    updateState(world.nanoClock().getAsLong());
+    announceStop();
     boolean isAlone = membership.view().live().size() <= 1;
     new PlannedStop(
             world.scheduler(), forwarder, () -> coordinator.isDeliveredBefore(Long.MAX_VALUE), done)

@@ -161,8 +161,18 @@ final class PacketCodecTest {
   }
 
   @Test
+  void theSentinelPortFollowsThePortForTls() {
+    String longer = DELTA_HEX.replace("0029" + "04", "002d" + "04") + "0000" + "670b";
+    Member member = MEMBER.withSentinelPort(26_379);
+    List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));
+    assertThat(hex(new Delta(List.of(Report.of(member, suspicions))))).isEqualTo(longer);
+    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().get(0).member())
+        .isEqualTo(member);
+  }
+
+  @Test
   void unknownContentsAreForwarded() {
-    String longer = DELTA_HEX.replace("0029" + "04", "002d" + "04") + "0000" + "beef";
+    String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "beef";
     GossipPacket read = PacketCodec.decode(bytes(longer));
     assertThat(((Delta) read).reports().get(0).member()).isEqualTo(MEMBER);
     assertThat(hex(read)).isEqualTo(longer);
@@ -251,7 +261,8 @@ final class PacketCodecTest {
     NodeAddress address = new NodeAddress(longest, 1);
     Member member =
         new Member(new NodeId(1), 1, 1, MemberState.UP, address, address, longest, longest, 1, 0)
-            .withTlsPort(1);
+            .withTlsPort(1)
+            .withSentinelPort(1);
     List<Suspicion> suspicions =
         LongStream.rangeClosed(1, Report.MAX_SUSPICIONS)
             .mapToObj(actor -> new Suspicion(new NodeId(actor), 1))

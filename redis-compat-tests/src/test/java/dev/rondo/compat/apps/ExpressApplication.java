@@ -19,10 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The program {@code src/test/node/application.js}, a child process that ends with its owner. */
-final class ExpressApplication implements AutoCloseable {
+public final class ExpressApplication implements AutoCloseable {
   private static final Path SOURCE = Path.of("src", "test", "node");
   private static final List<String> FILES =
-      List.of(".npmrc", "package.json", "package-lock.json", "application.js", "servers.js");
+      List.of(
+          ".npmrc",
+          "package.json",
+          "package-lock.json",
+          "application.js",
+          "servers.js",
+          "sessions.js");
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(3);
   private static final String READY = "listening ";
 
@@ -38,7 +44,7 @@ final class ExpressApplication implements AutoCloseable {
    * Skips a test without Node.js or npm, unless {@code -Drondo.required=true} demands that they
    * exist: then it fails.
    */
-  static void requireNode() {
+  public static void requireNode() {
     for (String program : List.of("node", "npm")) {
       ServerKind.demand(
           RedisProcess.find(program).isPresent(),
@@ -52,7 +58,7 @@ final class ExpressApplication implements AutoCloseable {
    *
    * @return the directory to run it in
    */
-  static Path install() throws IOException {
+  public static Path install() throws IOException {
     Path home = Files.createDirectories(Path.of("target", "node").toAbsolutePath());
     // another test process may be installing
     try (FileChannel lock =

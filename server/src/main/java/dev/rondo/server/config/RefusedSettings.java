@@ -37,9 +37,10 @@ final class RefusedSettings {
               .fileOnly(),
           fixed(
                   "sentinel",
-                  none("Sentinel is not supported; a cluster does not need it"),
+                  none(
+                      "Rondo monitors no other servers; set sentinel-port for clients of Sentinel"),
                   List.of(),
-                  "Not supported: a cluster needs no sentinels.")
+                  "Not supported: see sentinel-port.")
               .fileOnly(),
           fixed(
               "socket-mark-id",

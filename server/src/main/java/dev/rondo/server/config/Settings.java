@@ -17,6 +17,7 @@ public final class Settings {
               StorageSettings.ALL,
               EvictionSettings.ALL,
               ClusterSettings.ALL,
+              FailoverSettings.ALL,
               MonitoringSettings.ALL,
               ProcessSettings.ALL,
               CompatibilitySettings.ALL,

@@ -1,6 +1,7 @@
 package dev.rondo.server.config;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.transport.NodeAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -152,6 +153,23 @@ final class ValueTypes {
 
   static ValueType<String> text() {
     return new Scalar<>(word -> word, Function.identity(), "any text");
+  }
+
+  /** {@code host:port}, one word, or nothing. */
+  static ValueType<String> addressOr(String keyword) {
+    return new Scalar<>(
+        word -> {
+          if (word.isEmpty() || word.equalsIgnoreCase(keyword)) {
+            return word.isEmpty() ? word : keyword;
+          }
+          try {
+            return NodeAddress.parse(word).toString();
+          } catch (IllegalArgumentException e) {
+            throw new InvalidSettingException(String.valueOf(e.getMessage()));
+          }
+        },
+        Function.identity(),
+        "\"\" | " + keyword + " | host:port");
   }
 
   /** Accepts only the default, because Redis's other values require unsupported features. */

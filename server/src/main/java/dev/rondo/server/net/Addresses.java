@@ -44,10 +44,18 @@ final class Addresses {
     if (!(address instanceof InetSocketAddress inet) || inet.getAddress() == null) {
       return "?:0";
     }
+    String shown = host(inet);
+    return (shown.indexOf(':') >= 0 ? "[" + shown + "]" : shown) + ":" + inet.getPort();
+  }
+
+  /** {@code 127.0.0.1}, or {@code ?} when unknown. */
+  static String host(@Nullable SocketAddress address) {
+    if (!(address instanceof InetSocketAddress inet) || inet.getAddress() == null) {
+      return "?";
+    }
     String host = plain(inet.getAddress()).getHostAddress();
     int zone = host.indexOf('%');
-    String shown = zone < 0 ? host : host.substring(0, zone);
-    return (shown.indexOf(':') >= 0 ? "[" + shown + "]" : shown) + ":" + inet.getPort();
+    return zone < 0 ? host : host.substring(0, zone);
   }
 
   /** Whether the client of a channel is on this machine. */

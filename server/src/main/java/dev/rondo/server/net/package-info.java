@@ -15,7 +15,8 @@
  *
  * <p>Of the server's packages only this one, {@code tls} and {@code cli} may use Netty.
  *
- * <p>In this module it may use {@code acl}, {@code command}, {@code session} and {@code tls}.
+ * <p>In this module it may use {@code acl}, {@code command}, {@code sentinel}, {@code session} and
+ * {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.net;

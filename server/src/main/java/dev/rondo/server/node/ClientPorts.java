@@ -59,9 +59,7 @@ final class ClientPorts {
             base.store(),
             base.loops(),
             () -> config.get(NetworkSettings.MAXCLIENTS),
-            () ->
-                config.get(NetworkSettings.PROTECTED_MODE)
-                    && users.defaultAccount().needsNoPassword(),
+            this::isProtected,
             () -> config.get(NetworkSettings.TCP_KEEPALIVE));
     base.resources().add(listener, Listener::close);
   }
@@ -89,6 +87,22 @@ final class ClientPorts {
     return config.get(NetworkSettings.PORT) == 0 && (unixSocket != null || encrypted != null)
         ? encrypted
         : listen(config.get(NetworkSettings.PORT), null);
+  }
+
+  /** Whether only clients on this machine are accepted. */
+  boolean isProtected() {
+    return config.get(NetworkSettings.PROTECTED_MODE)
+        && clients.users().users().defaultAccount().needsNoPassword();
+  }
+
+  /** Closes each connection after its running requests. Clients may connect again. */
+  void disconnectAll() {
+    listener.disconnectAll(clients.blocked()::disconnected);
+  }
+
+  /** Waits until the present clients have disconnected, and returns false if the time is over. */
+  boolean awaitNoClients(long limitMillis) {
+    return listener.awaitNoClients(limitMillis);
   }
 
   /** Answers the requests that are running, and closes all connections. */

@@ -8,6 +8,7 @@ import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.membership.Member;
+import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.netty.Admission;
 import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
@@ -18,6 +19,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.backup.Manifest;
@@ -32,6 +34,7 @@ import dev.rondo.server.command.cluster.RepairControl;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.events.ClusterExpiryPublisher;
 import dev.rondo.server.events.KeyspaceNotifications;
@@ -47,6 +50,8 @@ import dev.rondo.server.routing.ForwardService;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
+import dev.rondo.server.sentinel.Candidacy;
+import dev.rondo.server.sentinel.Candidate;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.server.tls.Tls;
 import dev.rondo.server.tracking.TrackedKeys;
@@ -363,6 +368,28 @@ final class ClusterMember implements OtherNodes {
           scheduler.schedule(
               START_CHECK_MILLIS, () -> admitCommands(leftMillis - START_CHECK_MILLIS));
     }
+  }
+
+  @Override
+  public Candidacy candidacy(int port) {
+    return new MemberCandidacy(
+        node, this::service, config, config.get(FailoverSettings.SENTINEL_TLS));
+  }
+
+  @Override
+  public @Nullable NodeAddress successorFor(String clientHost, boolean isEncrypted) {
+    Candidate next =
+        new MemberCandidacy(node, this::service, config, isEncrypted)
+            .masters()
+            .masterFor(clientHost);
+    return next.id().equals(node.state().self()) ? null : new NodeAddress(next.host(), next.port());
+  }
+
+  @Override
+  public boolean announceStop() {
+    var unused = scheduler.schedule(0, node::announceStop);
+    return node.members().live().stream()
+        .anyMatch(each -> each.state() == MemberState.UP && !each.id().equals(node.state().self()));
   }
 
   @Override

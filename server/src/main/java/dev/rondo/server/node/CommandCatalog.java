@@ -24,6 +24,7 @@ import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.cluster.ClusterCommands;
 import dev.rondo.server.command.cluster.RebalanceCommands;
 import dev.rondo.server.command.connection.ConnectionCommands;
+import dev.rondo.server.command.connection.Handoffs;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.consistency.SiblingCommands;
 import dev.rondo.server.command.geo.GeoCommands;
@@ -45,6 +46,7 @@ import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.ClusterSettings.PubSubCounts;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
@@ -127,6 +129,13 @@ final class CommandCatalog {
         new MigrateCommand(new CommandSender(base.loops())).rows());
   }
 
+  /** Clients take an unknown subcommand as a sign that the server sends no notifications. */
+  private CommandSpec[] handoffs() {
+    return config.get(FailoverSettings.HANDOFF_ADDRESS).isEmpty()
+        ? new CommandSpec[0]
+        : new CommandSpec[] {Handoffs.row()};
+  }
+
   private Stream<List<CommandSpec>> clientCommands() {
     return Stream.of(
         new ConnectionCommands(
@@ -141,7 +150,7 @@ final class CommandCatalog {
                 clients.pause(),
                 clients.blocked()::unblock,
                 clock)
-            .rows(),
+            .rows(handoffs()),
         new PubSubCommands(
                 clients.subscriptions(),
                 others.broadcast(),

@@ -4,6 +4,7 @@ import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.backup.Manifest;
 import dev.rondo.server.command.CommandRouting;
@@ -12,6 +13,7 @@ import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.events.KeyspaceNotifications;
+import dev.rondo.server.sentinel.Candidacy;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -104,6 +106,23 @@ interface OtherNodes {
    * in this dispatcher.
    */
   void start(Dispatcher dispatcher);
+
+  /**
+   * This node among those that clients can be sent to.
+   *
+   * @param port where it accepts these clients
+   */
+  Candidacy candidacy(int port);
+
+  /**
+   * Notifies the other nodes of a planned stop; this node serves on.
+   *
+   * @return whether another node can take its clients
+   */
+  boolean announceStop();
+
+  /** The node that takes a client when this one stops; null if there is none. */
+  @Nullable NodeAddress successorFor(String clientHost, boolean isEncrypted);
 
   /** Passes this node's work to the others before a planned stop, and waits for that. */
   void handOver();

@@ -59,6 +59,10 @@ public final class RondoServer {
     // a stop begins with these, while all other parts still work
     resources.add(parts.others(), OtherNodes::handOver);
     resources.add(ports, ClientPorts::finish);
+    SentinelPort.start(parts, ports, address);
+    resources.add(
+        new Drain(config, parts.others(), ports, clients.sessions(), parts.base().clock()),
+        Drain::run);
   }
 
   /** Where clients reach the node; null when it listens on a Unix socket alone. */

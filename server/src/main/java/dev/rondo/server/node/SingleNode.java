@@ -1,8 +1,10 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.backup.Manifest;
 import dev.rondo.server.command.CommandRouting;
@@ -10,9 +12,12 @@ import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.pubsub.Broadcast;
+import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.events.ExpiryPublisher;
 import dev.rondo.server.events.KeyspaceNotifications;
 import dev.rondo.server.events.RemoteSubscribers;
+import dev.rondo.server.sentinel.Candidacy;
+import dev.rondo.server.sentinel.Candidate;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -134,4 +139,20 @@ final class SingleNode implements OtherNodes {
 
   @Override
   public void handOver() {}
+
+  @Override
+  public Candidacy candidacy(int port) {
+    String host = base.config().get(ClusterSettings.ANNOUNCE_IP);
+    return new SoleCandidacy(new Candidate(new NodeId(base.store().actor()), host, port, 0));
+  }
+
+  @Override
+  public boolean announceStop() {
+    return false;
+  }
+
+  @Override
+  public @Nullable NodeAddress successorFor(String clientHost, boolean isEncrypted) {
+    return null;
+  }
 }

@@ -48,6 +48,7 @@ public final class Session {
   private volatile String libraryVersion = "";
   private String lastCommand = "NULL";
   private volatile boolean monitor;
+  private volatile Handoff handoff = Handoff.OFF;
   private volatile boolean noEvict;
   private volatile boolean noTouch;
   private volatile boolean closing;
@@ -219,6 +220,14 @@ public final class Session {
 
   public void monitor(boolean value) {
     monitor = value;
+  }
+
+  public Handoff handoff() {
+    return handoff;
+  }
+
+  public void handoff(Handoff wanted) {
+    handoff = wanted;
   }
 
   public boolean noEvict() {
@@ -526,6 +535,7 @@ public final class Session {
 
   /** RESET: restores the initial state, except for the id, addresses and counters. */
   public void reset() {
+    handoff = Handoff.OFF;
     wantsDebugger = false;
     transaction(null);
     watched(WatchedKeys.NONE);

@@ -92,7 +92,7 @@ class RedisConfTest {
         "replicaof 10.0.0.1 6379 | wrong number of arguments",
         "loadmodule /path/to/my_module.so | modules are not supported",
         "search.timeout 5 | it belongs to a module, and modules are not supported",
-        "sentinel monitor m 127.0.0.1 6379 2 | Sentinel is not supported",
+        "sentinel monitor m 127.0.0.1 6379 2 | set sentinel-port for clients of Sentinel",
         "maxmemory-clients 101% | percentage argument must be less or equal to 100",
         "maxmemory-clients x% | argument must be a memory or percent value",
         "rdma-port 6379 | RDMA is not supported",

@@ -173,7 +173,7 @@ final class ClientCommands {
     };
   }
 
-  private static CommandSpec of(String name, int arity, Handler handler) {
+  static CommandSpec of(String name, int arity, Handler handler) {
     return CommandSpec.named("client|" + name, arity, CONNECTION, handler)
         .flags(NOSCRIPT, LOADING, STALE, KEEPS_CACHING_FLAG);
   }

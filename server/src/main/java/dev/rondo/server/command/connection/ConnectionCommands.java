@@ -66,8 +66,12 @@ public final class ConnectionCommands {
     this.client = new ClientCommands(users, sessions, tracked, pause, unblocking, clock);
   }
 
-  /** The declarations of these commands. */
-  public List<CommandSpec> rows() {
+  /**
+   * The declarations of these commands.
+   *
+   * @param moreOfClient further subcommands of CLIENT
+   */
+  public List<CommandSpec> rows(CommandSpec... moreOfClient) {
     return List.of(
         CommandSpec.named("auth", -2, CONNECTION, login::auth)
             .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
@@ -114,7 +118,7 @@ public final class ConnectionCommands {
         CommandSpec.named("select", 2, CONNECTION, this::select)
             .flags(LOADING, STALE, FAST, WHOLE_KEYSPACE)
             .summary("Changes the database of the connection."),
-        client.row());
+        client.row().with(moreOfClient));
   }
 
   private static void echo(Invocation call) {

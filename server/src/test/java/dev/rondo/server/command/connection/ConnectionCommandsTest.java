@@ -33,6 +33,10 @@ final class ConnectionCommandsTest {
   private final Clients clients = new Clients(ConnectionCommandsTest::rows);
 
   static List<CommandSpec> rows(Clients clients) {
+    return rowsWith(clients);
+  }
+
+  static List<CommandSpec> rowsWith(Clients clients, CommandSpec... moreOfClient) {
     List<CommandSpec> rows = new ArrayList<>(new TransactionCommands().rows());
     rows.addAll(
         new ConnectionCommands(
@@ -47,7 +51,7 @@ final class ConnectionCommandsTest {
                 clients.pause,
                 Unblocking.NONE,
                 clients.clock)
-            .rows());
+            .rows(moreOfClient));
     return rows;
   }
 

@@ -1,0 +1,33 @@
+package dev.rondo.compat.faults;
+
+import dev.rondo.compat.apps.ExpressApplication;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Applications survive the loss of the node that they talk to. */
+class FailoverTest {
+  @BeforeAll
+  static void installClients() throws IOException {
+    ExpressApplication.requireNode();
+    ExpressApplication.install();
+  }
+
+  @Test
+  void clientsOfSentinelMoveWhenTheirNodeFails() {
+    Drill.run(SentinelDrill.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void springSessionWithReadFromLeavesAPausedNode() {
+    Drill.run(SentinelDrill.WithReadFrom.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void rollingRestartFailsNoRequest() {
+    Drill.run(RestartDrill.class);
+  }
+}

@@ -1,0 +1,154 @@
+package dev.rondo.compat.faults;
+
+import dev.rondo.compat.faults.Application.Library;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.MaintNotificationsConfig;
+import io.lettuce.core.ReadFrom;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.sync.RedisCommands;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.redisson.Redisson;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
+import org.redisson.config.ConstantDelay;
+import org.redisson.config.ReadMode;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.RedisTemplate;
+import org.springframework.data.redis.serializer.RedisSerializer;
+import org.springframework.session.Session;
+import org.springframework.session.SessionRepository;
+import org.springframework.session.data.redis.RedisSessionRepository;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.RedisSentinelClient;
+
+/** Java's client libraries, configured as {@code docs/CLIENTS.md} says. */
+record Libraries(List<String> sentinels, Duration timeout) {
+  static final String MASTER = "mymaster";
+
+  Library jedis() {
+    JedisClientConfig config =
+        DefaultJedisClientConfig.builder().timeoutMillis((int) timeout.toMillis()).build();
+    RedisSentinelClient client =
+        RedisSentinelClient.builder()
+            .masterName(MASTER)
+            .sentinels(new LinkedHashSet<>(sentinels.stream().map(HostAndPort::from).toList()))
+            .clientConfig(config)
+            .sentinelClientConfig(config)
+            .build();
+    return of(client::set, client::get, client::close);
+  }
+
+  /** Without MOVING, so that only Sentinel moves it. */
+  Library lettuce() {
+    String uri =
+        "redis-sentinel://%s?timeout=%ds#%s"
+            .formatted(String.join(",", sentinels), timeout.toSeconds(), MASTER);
+    RedisClient client = RedisClient.create(uri);
+    client.setOptions(
+        ClientOptions.builder()
+            .maintNotificationsConfig(MaintNotificationsConfig.disabled())
+            .build());
+    return of(client);
+  }
+
+  static Library lettuceAt(String address) {
+    return of(RedisClient.create("redis://" + address));
+  }
+
+  private static Library of(RedisClient client) {
+    RedisCommands<String, String> commands = client.connect().sync();
+    return of(commands::set, commands::get, client::shutdown);
+  }
+
+  Library redisson() {
+    Config config = new Config().setNettyThreads(2);
+    config
+        .useSentinelServers()
+        .setMasterName(MASTER)
+        .setReadMode(ReadMode.MASTER)
+        .setScanInterval(500)
+        .setConnectTimeout((int) timeout.toMillis())
+        .setRetryDelay(new ConstantDelay(Duration.ofMillis(200)))
+        .setTimeout((int) timeout.toMillis())
+        .addSentinelAddress(
+            sentinels.stream().map(each -> "redis://" + each).toArray(String[]::new));
+    RedissonClient client = Redisson.create(config);
+    return of(
+        (key, value) -> client.getBucket(key).set(value),
+        key -> client.<String>getBucket(key).get(),
+        client::shutdown);
+  }
+
+  Library springSession() {
+    return springSession(LettuceClientConfiguration.builder());
+  }
+
+  /** With {@code ReadFrom}, Lettuce subscribes to the sentinels' messages. */
+  Library springSessionWithReadFrom() {
+    return springSession(LettuceClientConfiguration.builder().readFrom(ReadFrom.UPSTREAM));
+  }
+
+  private Library springSession(LettuceClientConfigurationBuilder settings) {
+    LettuceConnectionFactory connections =
+        new LettuceConnectionFactory(
+            new RedisSentinelConfiguration(MASTER, new LinkedHashSet<>(sentinels)),
+            settings.commandTimeout(timeout).build());
+    connections.afterPropertiesSet();
+    RedisTemplate<String, Object> template = new RedisTemplate<>();
+    template.setConnectionFactory(connections);
+    template.setKeySerializer(RedisSerializer.string());
+    template.setHashKeySerializer(RedisSerializer.string());
+    template.afterPropertiesSet();
+    RedisSessionRepository sessions = new RedisSessionRepository(template);
+    return new Library() {
+      @Override
+      public String visit(String key) {
+        return visitIn(sessions, key);
+      }
+
+      @Override
+      public void close() {
+        connections.destroy();
+      }
+    };
+  }
+
+  private static <S extends Session> String visitIn(SessionRepository<S> sessions, String user) {
+    S session = sessions.createSession();
+    session.setAttribute("user", user);
+    sessions.save(session);
+    S found = sessions.findById(session.getId());
+    return outcome(
+        found != null && user.equals(found.getAttribute("user")),
+        "spring:session:sessions:" + session.getId());
+  }
+
+  private static Library of(
+      BiConsumer<String, String> set, UnaryOperator<String> get, Runnable end) {
+    return new Library() {
+      @Override
+      public String visit(String key) {
+        set.accept(key, key);
+        return outcome(key.equals(get.apply(key)), key);
+      }
+
+      @Override
+      public void close() {
+        end.run();
+      }
+    };
+  }
+
+  private static String outcome(boolean wasRead, String key) {
+    return (wasRead ? "ok " : "lost ") + key;
+  }
+}

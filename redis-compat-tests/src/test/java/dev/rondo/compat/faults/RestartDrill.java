@@ -1,0 +1,99 @@
+package dev.rondo.compat.faults;
+
+import dev.rondo.compat.support.Program;
+import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.Reply;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+
+/**
+ * A rolling restart fails no request of applications that use Sentinel, MOVING or HAProxy. See
+ * {@link FailoverTest}.
+ */
+final class RestartDrill {
+  private static final String ROUND = "restart";
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
+  private static final Path PHP = Path.of("/usr/bin/php");
+
+  private RestartDrill() {}
+
+  public static void main(String[] args) throws IOException {
+    try (FailoverCluster cluster = new FailoverCluster("--handoff-address", "node")) {
+      int first = cluster.awaitMaster();
+      List<String> one = FailoverCluster.addresses(first, FailoverCluster.PORT).subList(0, 1);
+      List<Application> applications = new ArrayList<>(behindHaproxy());
+      applications.addAll(FailoverCluster.sentinelClients(ROUND, first, TIMEOUT));
+      applications.add(
+          Application.of("Lettuce with MOVING", "moving", () -> Libraries.lettuceAt(one.get(0))));
+      applications.add(FailoverCluster.nodeClient("node-redis-one", ROUND, one));
+      try {
+        restartAll(cluster, first, applications);
+      } finally {
+        FailoverCluster.end(ROUND, applications);
+      }
+      applications.forEach(each -> Drill.equal(List.of(), each.failures()));
+      FailoverCluster.checkSessions(applications, first);
+    }
+    System.exit(0); // the libraries' threads may still try to connect
+  }
+
+  private static void restartAll(
+      FailoverCluster cluster, int first, List<Application> applications) {
+    FailoverCluster.awaitProgress(applications);
+    applications.forEach(Application::beginMeasuring);
+    for (int i = first; i < first + FailoverCluster.NODES; i++) {
+      cluster.node(i % FailoverCluster.NODES).terminate();
+      FailoverCluster.awaitProgress(applications);
+      cluster.node(i % FailoverCluster.NODES).restart();
+      cluster.awaitMaster();
+    }
+    FailoverCluster.awaitProgress(applications);
+  }
+
+  /** Runs the packaged configuration. HAProxy ends with this process's namespace. */
+  private static List<Application> behindHaproxy() throws IOException {
+    if (!Files.exists(HAPROXY)) {
+      System.out.println("HAProxy is not installed, so no application uses it");
+      return List.of();
+    }
+    String packaged = Files.readString(Path.of("..", "deploy", "haproxy.cfg"));
+    Path config =
+        Files.writeString(
+            Path.of("target", "haproxy.cfg"), packaged.replace("10.0.0.", "10.84.0."));
+    new ProcessBuilder(HAPROXY.toString(), "-db", "-n", "100", "-f", config.toString())
+        .inheritIO()
+        .start();
+    Awaitility.await("HAProxy serves")
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(RestartDrill::isProxyUp);
+    List<String> proxy = List.of("127.0.0.1:" + FailoverCluster.PORT);
+    List<Application> applications = new ArrayList<>();
+    applications.add(FailoverCluster.nodeClient("ioredis-one", ROUND, proxy));
+    if (hasPhpredis()) {
+      applications.add(
+          FailoverCluster.program(
+              "php", List.of(PHP.toString(), "src/test/php/sessions.php"), ROUND, proxy));
+    }
+    return applications;
+  }
+
+  private static boolean isProxyUp() {
+    try (RawClient client =
+        RawClient.connect(new InetSocketAddress("127.0.0.1", FailoverCluster.PORT))) {
+      return client.call("PING").equals(Reply.line("+PONG"));
+    }
+  }
+
+  private static boolean hasPhpredis() {
+    return Files.exists(PHP)
+        && Program.run(TIMEOUT, "", List.of(PHP.toString(), "--ri", "redis")).exitCode() == 0;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.membership.Member;
+import dev.rondo.cluster.membership.MemberState;
+import dev.rondo.cluster.membership.MembershipView;
+import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.FailoverSettings;
+import dev.rondo.server.sentinel.Candidacy;
+import dev.rondo.server.sentinel.Masters;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * A member of a cluster among the nodes of its data centre.
+ *
+ * @param isEncrypted whether the clients use TLS
+ */
+record MemberCandidacy(Node node, Supplier<Service> service, Config config, boolean isEncrypted)
+    implements Candidacy {
+  @Override
+  public Standing standing() {
+    MembershipView view = node.members();
+    Ring ring = node.ring();
+    if (ring == null || isInMinority(view, ring) || !service.get().writes()) {
+      return Standing.CUT_OFF;
+    }
+    return view.self().state() == MemberState.UP ? Standing.READY : Standing.SERVING;
+  }
+
+  /** A minority of a large cluster can write some slots, but the majority can write more. */
+  private static boolean isInMinority(MembershipView view, Ring ring) {
+    List<RingNode> near =
+        ring.nodes().stream()
+            .filter(each -> each.dataCentre().equals(view.self().dataCentre()))
+            .toList();
+    return 2 * near.stream().filter(each -> view.isLive(each.id())).count() < near.size();
+  }
+
+  /**
+   * This node's own suspicion removes no candidate. Otherwise a node that is being cut off would
+   * send all its subscribers to itself.
+   */
+  @Override
+  public Masters masters() {
+    MembershipView view = node.members();
+    List<Member> reachable =
+        view.members().stream()
+            .filter(each -> each.dataCentre().equals(view.self().dataCentre()))
+            .filter(
+                each ->
+                    each.id().equals(view.self().id())
+                        || view.status(each.id()) != MembershipView.Status.DOWN)
+            .map(each -> isEncrypted ? each.forEncryptedClients() : each)
+            .toList();
+    return Masters.of(
+        reachable,
+        node.state().keepsTogether() ? node.state().replicas(0) : List.of(),
+        config.get(FailoverSettings.SENTINEL_SPREAD));
+  }
+
+  @Override
+  public void offer(int sentinelPort) {
+    if (node.members().self().sentinelPort() != sentinelPort) {
+      node.offerSentinelPort(sentinelPort);
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.FailoverSettings;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.net.BindAddress;
+import dev.rondo.server.net.SentinelListener;
+import dev.rondo.server.sentinel.Candidacy;
+import dev.rondo.server.sentinel.Sentinel;
+import dev.rondo.server.sentinel.SentinelDuty;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the Sentinel port with the parts of a node, and runs its timer. */
+final class SentinelPort implements SentinelDuty.Ports {
+  private static final Logger LOG = LoggerFactory.getLogger(SentinelPort.class);
+
+  private final NodeBase base;
+  private final Config config;
+  private final ClientPorts clients;
+  private final SentinelListener listener;
+  private final SentinelDuty duty;
+  private final ThreadScheduler timer = new ThreadScheduler("rondo-sentinel");
+  private boolean isOpen;
+  private boolean hasWarned;
+  private boolean isStopped;
+
+  private SentinelPort(NodeParts parts, ClientPorts clients, int dataPort) {
+    this.base = parts.base();
+    this.config = base.config();
+    this.clients = clients;
+    Candidacy candidacy = parts.others().candidacy(dataPort);
+    Sentinel sentinel =
+        new Sentinel(
+            new NodeId(base.store().actor()),
+            config.get(FailoverSettings.SENTINEL_MASTER_NAMES),
+            () -> config.get(FailoverSettings.SENTINEL_PASSWORD),
+            parts::redisVersion,
+            candidacy.masters());
+    this.listener =
+        new SentinelListener(
+            sentinel,
+            base.loops(),
+            () -> config.get(NetworkSettings.MAXCLIENTS),
+            clients::isProtected,
+            () -> config.get(NetworkSettings.TCP_KEEPALIVE));
+    this.duty =
+        new SentinelDuty(sentinel, candidacy, this, config.get(FailoverSettings.SENTINEL_PORT));
+  }
+
+  /**
+   * Serves the port, if {@code sentinel-port} is set.
+   *
+   * @param address where the node accepts clients; null if only on a Unix socket
+   * @throws BindException when the port is not available
+   */
+  static void start(NodeParts parts, ClientPorts clients, @Nullable InetSocketAddress address)
+      throws BindException {
+    Config config = parts.base().config();
+    if (config.get(FailoverSettings.SENTINEL_PORT) == 0) {
+      return;
+    }
+    checkNames(config.get(FailoverSettings.SENTINEL_MASTER_NAMES));
+    SentinelPort port = new SentinelPort(parts, clients, dataPort(config, address));
+    parts.base().resources().add(port, SentinelPort::stop);
+    port.listen(); // fails the start if the port is taken; the first tick may close it again
+    port.tick();
+  }
+
+  private static void checkNames(List<String> names) {
+    if (names.isEmpty() || names.stream().anyMatch(name -> !name.matches("\\S+"))) {
+      throw ConfigException.unusable(
+          FailoverSettings.SENTINEL_MASTER_NAMES, "it needs at least one name, without blanks");
+    }
+  }
+
+  private static int dataPort(Config config, @Nullable InetSocketAddress address) {
+    if (address == null) {
+      throw ConfigException.unusable(FailoverSettings.SENTINEL_PORT, "it needs port or tls-port");
+    }
+    if (!config.get(FailoverSettings.SENTINEL_TLS)) {
+      return address.getPort();
+    }
+    if (config.get(TlsSettings.PORT) == 0) {
+      throw ConfigException.unusable(FailoverSettings.SENTINEL_TLS, "it needs tls-port");
+    }
+    return config.get(TlsSettings.PORT);
+  }
+
+  private synchronized void tick() {
+    if (!isStopped) {
+      var unused = timer.schedule(SentinelDuty.TICK_MILLIS, this::tick);
+      duty.tick();
+    }
+  }
+
+  private synchronized void stop() {
+    isStopped = true;
+    timer.close();
+    listener.close();
+  }
+
+  private void listen() throws BindException {
+    listener.open(
+        BindAddress.parse(config.get(NetworkSettings.BIND)),
+        config.get(FailoverSettings.SENTINEL_PORT),
+        config.get(NetworkSettings.TCP_BACKLOG),
+        config.get(FailoverSettings.SENTINEL_TLS) ? base.tls() : null);
+  }
+
+  @Override
+  public boolean open() {
+    if (isOpen) {
+      return true;
+    }
+    try {
+      listen();
+      LOG.info("the Sentinel port is open");
+      isOpen = true;
+    } catch (BindException e) {
+      if (!hasWarned) {
+        LOG.warn("the Sentinel port stays closed until it is available: {}", e.getMessage());
+      }
+    }
+    hasWarned = !isOpen;
+    return isOpen;
+  }
+
+  @Override
+  public void close() {
+    if (isOpen) {
+      LOG.warn("the Sentinel port is closed, because this node reaches too few others");
+    }
+    isOpen = false;
+    listener.close();
+  }
+
+  @Override
+  public void notifySubscribers() {
+    listener.notifySubscribers();
+  }
+
+  @Override
+  public void disconnectClients() {
+    clients.disconnectAll();
+  }
+}

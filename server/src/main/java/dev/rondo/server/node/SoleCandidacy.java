@@ -1,0 +1,24 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.sentinel.Candidacy;
+import dev.rondo.server.sentinel.Candidate;
+import dev.rondo.server.sentinel.Masters;
+import java.util.List;
+
+/** A node without a cluster: the master of all clients. */
+record SoleCandidacy(Candidate self) implements Candidacy {
+  @Override
+  public Standing standing() {
+    return Standing.READY;
+  }
+
+  @Override
+  public Masters masters() {
+    return new Masters(List.of(self), self);
+  }
+
+  @Override
+  public void offer(int sentinelPort) {
+    // there is no other node to notify
+  }
+}
