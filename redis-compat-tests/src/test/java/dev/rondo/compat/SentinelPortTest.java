@@ -6,6 +6,7 @@ import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +21,7 @@ class SentinelPortTest {
   static void start() {
     RondoProcess.requirePackaged();
     int port = RondoCluster.freePorts(1).get(0);
-    sentinel = new InetSocketAddress("127.0.0.1", port);
+    sentinel = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     node = RondoProcess.start("--sentinel-port", "" + port, "--sentinel-master-names", "a b");
   }
 

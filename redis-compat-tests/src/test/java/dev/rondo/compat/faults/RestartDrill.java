@@ -4,6 +4,7 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,8 @@ final class RestartDrill {
 
   private static boolean isProxyUp() {
     try (RawClient client =
-        RawClient.connect(new InetSocketAddress("127.0.0.1", FailoverCluster.PORT))) {
+        RawClient.connect(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), FailoverCluster.PORT))) {
       return client.call("PING").equals(Reply.line("+PONG"));
     }
   }

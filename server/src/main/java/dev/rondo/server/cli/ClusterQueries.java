@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 /** Reads the state of a cluster from a node, as plain fields: strings and numbers. */
 final class ClusterQueries {
   private static final String CLUSTER_ENABLED = "cluster_enabled";
+  private static final String AS_ONE_SERVER = "rondo_as_one_server";
 
   private final NodeOptions node;
 
@@ -49,8 +50,8 @@ final class ClusterQueries {
   }
 
   private boolean isCluster() throws IOException, InterruptedException {
-    RedisValue info = ask(List.of("INFO", "cluster"));
-    return "1".equals(colonFields(info.toString()).get(CLUSTER_ENABLED));
+    Map<String, String> info = colonFields(ask(List.of("INFO", "cluster")).toString());
+    return "1".equals(info.get(CLUSTER_ENABLED)) || "1".equals(info.get(AS_ONE_SERVER));
   }
 
   /**

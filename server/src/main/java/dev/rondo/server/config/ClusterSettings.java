@@ -213,6 +213,14 @@ public final class ClusterSettings {
           "Which subscribers PUBSUB counts: node is for clients that ask every node and add up"
               + " the answers.");
 
+  public static final Setting<Boolean> AS_ONE_SERVER =
+      fixed(
+          "cluster-as-one-server",
+          yesNo(),
+          false,
+          "Present the cluster as a single server, for clients that become cluster clients by"
+              + " themselves. Cluster clients cannot connect then.");
+
   static final List<Setting<?>> ALL =
       List.of(
           ENABLED,
@@ -241,12 +249,18 @@ public final class ClusterSettings {
           REPAIR_BANDWIDTH,
           REPAIR_INTERVAL,
           SETTLE_AGE,
-          PUBSUB_COUNTS);
+          PUBSUB_COUNTS,
+          AS_ONE_SERVER);
 
   private ClusterSettings() {}
 
   /** Whether a node with this config is a member of a cluster. */
   public static boolean isCluster(Config config) {
     return config.get(ENABLED) || !config.get(SEEDS).isEmpty();
+  }
+
+  /** Whether a node with this config reports to clients that it is a member of a cluster. */
+  public static boolean showsCluster(Config config) {
+    return isCluster(config) && !config.get(AS_ONE_SERVER);
   }
 }

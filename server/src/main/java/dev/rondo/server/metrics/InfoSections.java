@@ -90,8 +90,12 @@ final class InfoSections {
   }
 
   static InfoSection cluster(NodeFigures figures) {
-    return new InfoSection("Cluster")
-        .add("cluster_enabled", figures.node().clusterEnabled() ? 1 : 0);
+    Node node = figures.node();
+    InfoSection section =
+        new InfoSection("Cluster").add("cluster_enabled", node.clusterEnabled() ? 1 : 0);
+    return node.isMember() && !node.clusterEnabled()
+        ? section.add("rondo_as_one_server", 1)
+        : section;
   }
 
   static InfoSection clients(NodeFigures figures) {

@@ -61,7 +61,8 @@ public record NodeFigures(
    * @param eventLoops threads that serve clients
    * @param executable what was started
    * @param configFile the config file's path, or empty
-   * @param clusterEnabled whether it is one of a cluster
+   * @param clusterEnabled whether it reports that it is one of a cluster
+   * @param isMember whether it is one, even if it presents the cluster as one server
    */
   public record Node(
       String version,
@@ -77,7 +78,8 @@ public record NodeFigures(
       int eventLoops,
       String executable,
       String configFile,
-      boolean clusterEnabled) {}
+      boolean clusterEnabled,
+      boolean isMember) {}
 
   /**
    * The numbers of clients.

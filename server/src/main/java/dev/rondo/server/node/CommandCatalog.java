@@ -140,7 +140,7 @@ final class CommandCatalog {
     return Stream.of(
         new ConnectionCommands(
                 parts::redisVersion,
-                ClusterSettings.isCluster(config),
+                ClusterSettings.showsCluster(config),
                 databases(),
                 clients.users().users(),
                 clients.sessions(),
@@ -194,7 +194,8 @@ final class CommandCatalog {
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
-        new ClusterCommands(others.control(), background).rows(),
+        new ClusterCommands(others.control(), ClusterSettings.showsCluster(config), background)
+            .rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
         new ConfigCommands(config, metrics::reset, background, shared).rows(),

@@ -43,6 +43,7 @@ final class Identity {
         eventLoops,
         process.info().command().orElse("java"),
         file == null ? "" : file.toString(),
+        ClusterSettings.showsCluster(config),
         ClusterSettings.isCluster(config));
   }
 }

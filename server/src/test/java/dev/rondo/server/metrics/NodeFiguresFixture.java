@@ -73,6 +73,7 @@ final class NodeFiguresFixture {
         2,
         "/usr/bin/java",
         "/etc/rondo.conf",
+        false,
         false);
   }
 

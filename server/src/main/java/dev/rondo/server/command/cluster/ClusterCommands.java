@@ -78,14 +78,18 @@ public final class ClusterCommands {
           "    Begin to give a node another weight. Rondo's own.");
 
   private final @Nullable ClusterControl cluster;
+  private final boolean showsSlots;
   private final Background background;
   private final SlotsReply slots = new SlotsReply();
 
   /**
    * @param cluster null on a single node
+   * @param showsSlots false refuses NODES and SLOTS, by which clients detect a cluster
    * @param background runs long work
    */
-  public ClusterCommands(@Nullable ClusterControl cluster, Background background) {
+  public ClusterCommands(
+      @Nullable ClusterControl cluster, boolean showsSlots, Background background) {
+    this.showsSlots = showsSlots;
     this.cluster = cluster;
     this.background = background;
   }
@@ -149,7 +153,11 @@ public final class ClusterCommands {
           .summary("Shows each node's settings, state and reachability."),
       of("myid", 2, this::myId, "Returns this node's ID.").flags(STALE),
       varying("myshardid", 2, this::myId, "Returns the ID of this node's shard.").since("7.2.0"),
-      varying("nodes", 2, verbatim(it -> new NodesText(it).nodes()), "Shows a line for each node.")
+      varying(
+              "nodes",
+              2,
+              ifShown(verbatim(it -> new NodesText(it).nodes())),
+              "Shows a line for each node.")
           .complexity(OF_NODES),
       varying("shards", 2, topology(TopologyReplies::shards), "Shows slots with their nodes.")
           .complexity(OF_NODES)
@@ -163,7 +171,7 @@ public final class ClusterCommands {
           .tips("nondeterministic_output", "request_policy:all_shards")
           .complexity("O(N) with N keys in the slots")
           .since("8.2.0"),
-      varying("slots", 2, this::slots, "Shows which nodes have which slots.")
+      varying("slots", 2, ifShown(this::slots), "Shows which nodes have which slots.")
           .complexity(OF_NODES)
           .deprecated("7.0.0", "`CLUSTER SHARDS`")
     };
@@ -242,6 +250,10 @@ public final class ClusterCommands {
 
   private Handler inCluster(Handler handler) {
     return cluster == null ? ClusterCommands::refuse : handler;
+  }
+
+  private Handler ifShown(Handler handler) {
+    return showsSlots ? handler : ClusterCommands::refuse;
   }
 
   private static void refuse(Invocation call) {

@@ -154,6 +154,7 @@ final class AdminClient implements AutoCloseable {
             1,
             "rondo",
             "",
+            false,
             false),
         1_700_000_000_000_000L,
         new NodeFigures.Clients(3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),

@@ -99,6 +99,7 @@ final class ClusterCommandsTest {
                             repair,
                             new Replica(
                                 store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)),
+                    true,
                     new Background(Runnable::run))
                 .rows());
     rows.addAll(new StringCommands(() -> 512L << 20).rows());
@@ -299,7 +300,7 @@ final class ClusterCommandsTest {
   @Test
   void commandInfoMatchesRedis() throws IOException {
     List<CommandSpec> rows =
-        new ClusterCommands(null, new Background(Runnable::run))
+        new ClusterCommands(null, true, new Background(Runnable::run))
             .rows().stream()
                 .flatMap(row -> Stream.concat(Stream.of(row), row.subcommands().values().stream()))
                 .toList();
