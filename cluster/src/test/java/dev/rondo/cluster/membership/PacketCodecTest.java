@@ -57,7 +57,7 @@ final class PacketCodecTest {
           + "0001" // one suspicion
           + "00000000000000b2"
           + "0000000000000009" // the suspected member, its incarnation
-          + "07"; // message level
+          + "08"; // message level
 
   private static final String DIGEST_HEX =
       "01"
