@@ -201,7 +201,11 @@ final class Writes {
           : new Decision.Refuse(obstacle);
     }
     if (!replicas.contains(state.self())) {
-      return new Decision.Refuse(unavailable("this node is not a replica of the key any more"));
+      NodeId coordinator = state.writeCoordinator(slot, request.level());
+      return new Decision.Refuse(
+          coordinator == null
+              ? unavailable("this node is not a replica of the key any more")
+              : new MovedException(coordinator));
     }
     // each data centre has a coordinator of its own for LOCAL levels
     return replicasOfLevel.size() < replicas.size()

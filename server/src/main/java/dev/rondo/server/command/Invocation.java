@@ -19,6 +19,7 @@ import dev.rondo.storage.store.ScanPage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -93,9 +94,7 @@ public final class Invocation {
     return keyspace == dispatcher.keyspace();
   }
 
-  /**
-   * Only writes and snapshots have a coordinator, and EXEC has ended its transaction when it fails.
-   */
+  /** Only writes and snapshots have a coordinator; EXEC first has to restore its transaction. */
   private boolean mayRunElsewhere() {
     return mayWait()
         && (spec.changesData() || spec.readsSnapshot())
@@ -221,17 +220,36 @@ public final class Invocation {
    * meanwhile, that node runs the command instead.
    */
   public void fail(Throwable failure) {
-    endTurn();
-    if (failure instanceof MovedException && dispatcher.routes() && mayRunElsewhere()) {
-      session
-          .connection()
-          .executeLater(
-              () ->
-                  session.with(
-                      otherAttempt,
-                      () -> dispatcher.route(spec, arguments, session, consistency, target)));
-      return;
+    if (failure instanceof MovedException moved && dispatcher.routes() && mayRunElsewhere()) {
+      routeAgain(moved, () -> true);
+    } else {
+      replyError(failure);
     }
+  }
+
+  /**
+   * Lets the new coordinator run the command.
+   *
+   * @param restore undoes what the command did to its session; returns false if it cannot
+   */
+  public void routeAgain(MovedException moved, BooleanSupplier restore) {
+    endTurn();
+    session
+        .connection()
+        .executeLater(
+            () -> {
+              if (restore.getAsBoolean()) {
+                session.with(
+                    otherAttempt,
+                    () -> dispatcher.route(spec, arguments, session, consistency, target));
+              } else {
+                replyError(moved);
+              }
+            });
+  }
+
+  private void replyError(Throwable failure) {
+    endTurn();
     target.deliverFailure(failure, out -> writeError(ErrorReplies.textOf(failure), out));
   }
 

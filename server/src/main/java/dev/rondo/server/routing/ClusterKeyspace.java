@@ -186,7 +186,7 @@ public final class ClusterKeyspace implements Keyspace {
   }
 
   private boolean holdsEverything() {
-    return Members.all(state).size() <= replicas();
+    return Members.all(state).size() <= replicas() && state.replicas(0).contains(state.self());
   }
 
   /**

@@ -442,6 +442,16 @@ public final class Session {
     return transaction;
   }
 
+  /** Continues a transaction that has ended without running; false if there is no memory for it. */
+  public boolean resume(TransactionState state, WatchedKeys keys) {
+    if (!connection.holdQueued(state.heldBytes())) {
+      return false;
+    }
+    transaction(state);
+    watched(keys);
+    return true;
+  }
+
   /** Opens a transaction, or ends the open one. */
   public void transaction(@Nullable TransactionState state) {
     TransactionState before = transaction;

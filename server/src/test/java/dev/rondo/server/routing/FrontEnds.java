@@ -12,6 +12,7 @@ import dev.rondo.cluster.coordinator.InFlightLimits;
 import dev.rondo.cluster.coordinator.ReplicaService;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
@@ -116,6 +117,10 @@ final class FrontEnds implements AutoCloseable {
   final List<Node> nodes = new ArrayList<>();
   final Set<NodeId> dead = new HashSet<>();
   final Set<NodeId> laggards = new HashSet<>();
+
+  /** The nodes that the others take for older ones. */
+  final Set<NodeId> previousRelease = new HashSet<>();
+
   final Map<NodeId, String> centres = new HashMap<>();
   final List<Forwarded> forwarded = new CopyOnWriteArrayList<>();
   final Deque<Fault> mishaps = new ArrayDeque<>();
@@ -420,6 +425,11 @@ final class FrontEnds implements AutoCloseable {
     @Override
     public boolean isLive(NodeId node) {
       return node.equals(id) || !dead.contains(node);
+    }
+
+    @Override
+    public int messageLevelOf(NodeId node) {
+      return previousRelease.contains(node) && !node.equals(id) ? 7 : Member.MESSAGE_LEVEL;
     }
 
     @Override

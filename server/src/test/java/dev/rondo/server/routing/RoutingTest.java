@@ -212,6 +212,20 @@ final class RoutingTest {
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
   }
 
+  @Test
+  void commandThatMayHaveRunIsNeverReportedAsRefused() {
+    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.mishaps.addAll(Collections.nCopies(20, Fault.UNAVAILABLE));
+    assertThat(here.run("set " + theirs + " 1")).startsWith("-TIMEOUT the command may have run");
+  }
+
+  @Test
+  void nodeOfThePreviousReleaseGetsAWholeCommandOverItsKey() {
+    cluster.previousRelease.add(there.id);
+    here.run("mset %s 1 %s 2".formatted(ours, theirs));
+    assertThat(cluster.forwarded).first().isEqualTo(new FrontEnds.Forwarded(here.id, there.id));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"ANSWER_LOST", "LOST"})
   void repetitionDoesNotUndoAnotherClientsWrite(Fault mishap) {

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class History {
   /**
-   * Two deadlines, as a command is sent again until the first; and timers, slow disks, fast clocks.
+   * Two deadlines, as a command is sent again until the first; and a lease, timers, slow disks,
+   * fast clocks.
    */
-  static final Duration ANSWER_WITHIN = Duration.ofMillis(4500);
+  static final Duration ANSWER_WITHIN = Duration.ofMillis(5500);
 
   /** An expiry of a few seconds is over after so long, on every clock. */
   private static final long EXPIRED_NANOS = 8_000_000_000L;

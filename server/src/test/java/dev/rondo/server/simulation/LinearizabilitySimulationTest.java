@@ -1,5 +1,7 @@
 package dev.rondo.server.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -87,6 +89,11 @@ final class LinearizabilitySimulationTest {
           changeRing(cluster);
           simulation.runFor(STORM);
           check(cluster);
+          assertThat(cluster.history.operations())
+              .filteredOn(operation -> operation.at.isServing())
+              .noneMatch(
+                  operation ->
+                      operation.reply().matches(".*(coordinates the slot|not a replica).*"));
         });
   }
 

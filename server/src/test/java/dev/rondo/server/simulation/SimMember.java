@@ -257,7 +257,7 @@ final class SimMember implements Inbox {
         }
         if (message instanceof Message.Timed timed && timed.timeoutMillis() > SILENCE_MILLIS) {
           var unused =
-              machine.scheduler().schedule(SILENCE_MILLIS, () -> breakIfUnanswered(timed.id(), to));
+              machine.scheduler().schedule(SILENCE_MILLIS, () -> breakIfUnanswered(timed, to));
           awaited.add(timed.id());
         }
         return network.send(to, connectionClass, message);
@@ -283,11 +283,15 @@ final class SimMember implements Inbox {
   /**
    * The simulated network loses single messages, where TCP delivers them or breaks its connection.
    */
-  private void breakIfUnanswered(long request, NodeAddress to) {
-    if (awaited.remove(request)) {
+  private void breakIfUnanswered(Message.Timed request, NodeAddress to) {
+    if (awaited.remove(request.id())) {
       node().members().members().stream()
-          .filter(member -> member.busAddress().equals(to))
-          .forEach(member -> disconnected(member.id(), to));
+          .filter(
+              member ->
+                  request instanceof Message.Relay relay
+                      ? member.id().equals(relay.to())
+                      : member.busAddress().equals(to))
+          .forEach(member -> disconnected(member.id(), member.busAddress()));
     }
   }
 
