@@ -146,18 +146,6 @@ public final class Listener implements AutoCloseable {
    */
   public void finish(Consumer<Session> endWait, long limitMillis) {
     sockets.close();
-    ChannelGroup finishing = closeAfterReplies(endWait);
-    if (!finishing.newCloseFuture().awaitUninterruptibly(limitMillis)) {
-      LOG.warn("{} clients are disconnected before their last replies", finishing.size());
-    }
-  }
-
-  /** As {@link #finish}, but does not wait, and accepts further clients. */
-  public void disconnectAll(Consumer<Session> endWait) {
-    closeAfterReplies(endWait);
-  }
-
-  private ChannelGroup closeAfterReplies(Consumer<Session> endWait) {
     ChannelGroup finishing = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     connections.forEach(
         (channel, connection) -> {
@@ -171,7 +159,9 @@ public final class Listener implements AutoCloseable {
                 });
           }
         });
-    return finishing;
+    if (!finishing.newCloseFuture().awaitUninterruptibly(limitMillis)) {
+      LOG.warn("{} clients are disconnected before their last replies", finishing.size());
+    }
   }
 
   /** Waits until the present clients have disconnected, and returns false if the time is over. */

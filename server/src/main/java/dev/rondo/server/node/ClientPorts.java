@@ -95,9 +95,11 @@ final class ClientPorts {
         && clients.users().users().defaultAccount().needsNoPassword();
   }
 
-  /** Closes each connection after its running requests. Clients may connect again. */
+  /**
+   * Closes each connection, without waiting for its running requests. Clients may connect again.
+   */
   void disconnectAll() {
-    listener.disconnectAll(clients.blocked()::disconnected);
+    clients.sessions().all().forEach(session -> session.connection().closeUnanswered());
   }
 
   /** Waits until the present clients have disconnected, and returns false if the time is over. */

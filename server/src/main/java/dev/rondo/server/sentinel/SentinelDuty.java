@@ -14,7 +14,7 @@ public final class SentinelDuty {
   static final int SETTLE_TICKS = 3000 / TICK_MILLIS;
 
   /** A shorter loss of contact disconnects no client. */
-  static final int DISCONNECT_TICKS = 300 / TICK_MILLIS;
+  static final int DISCONNECT_TICKS = 500 / TICK_MILLIS;
 
   /** Clients may come back until the other nodes have noticed the loss. */
   static final int LAST_DISCONNECT_TICK = 5000 / TICK_MILLIS;
@@ -30,7 +30,7 @@ public final class SentinelDuty {
     /** Calls {@link SentinelClient#follow} for each connection. */
     void notifySubscribers();
 
-    /** Closes each connection to the data ports after its running requests. */
+    /** Closes each connection to the data ports; its running requests would only time out. */
     void disconnectClients();
   }
 
