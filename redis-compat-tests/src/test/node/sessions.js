@@ -2,17 +2,24 @@
 //
 //   node sessions.js ioredis|node-redis PREFIX HOST:PORT...   a client of these sentinels
 //   node sessions.js ioredis-one|node-redis-one PREFIX HOST:PORT   a client of one address
+//   node sessions.js ioredis-cluster|node-redis-cluster PREFIX HOST:PORT...   a client of a cluster
 //
 // Prints "ok KEY" for each session that was written and read, and "failed REASON" for each error.
 
 import Redis from "ioredis";
-import { createClient, createSentinel } from "redis";
+import { createClient, createCluster, createSentinel } from "redis";
 
 const [kind, prefix, ...addresses] = process.argv.slice(2);
 const nodes = addresses.map((each) => each.split(":")).map(([host, port]) => ({ host, port: Number(port) }));
 const report = (error) => console.error(`${kind}: ${error.message}`);
 
 const clients = {
+  "ioredis-cluster": () =>
+    new Redis.Cluster(nodes, { slotsRefreshInterval: 1000, redisOptions: { connectionName: kind } }).on("error", report),
+  "node-redis-cluster": () =>
+    createCluster({ RESP: 3, rootNodes: nodes.map((socket) => ({ socket })), defaults: { name: kind } })
+      .on("error", report)
+      .connect(),
   "ioredis-one": () => new Redis(nodes[0]).on("error", report),
   "node-redis-one": () => createClient({ RESP: 3, socket: nodes[0] }).on("error", report).connect(),
   ioredis: () =>

@@ -6,9 +6,12 @@ import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.cluster.ClusterClientOptions;
+import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.redisson.Redisson;
@@ -28,6 +31,7 @@ import org.springframework.session.data.redis.RedisSessionRepository;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.RedisSentinelClient;
 
 /** Java's client libraries, configured as {@code docs/CLIENTS.md} says. */
@@ -66,6 +70,30 @@ record Libraries(List<String> sentinels, Duration timeout) {
 
   private static Library of(RedisClient client) {
     RedisCommands<String, String> commands = client.connect().sync();
+    return of(commands::set, commands::get, client::shutdown);
+  }
+
+  static Library jedisOfCluster(String name, String address) {
+    RedisClusterClient client =
+        RedisClusterClient.builder()
+            .nodes(Set.of(HostAndPort.from(address)))
+            .clientConfig(
+                DefaultJedisClientConfig.builder().clientName(name).timeoutMillis(20_000).build())
+            .topologyRefreshPeriod(Duration.ofSeconds(1))
+            .build();
+    return of(client::set, client::get, client::close);
+  }
+
+  static Library lettuceOfCluster(String address) {
+    var client = io.lettuce.core.cluster.RedisClusterClient.create("redis://" + address);
+    client.setOptions(
+        ClusterClientOptions.builder()
+            .topologyRefreshOptions(
+                ClusterTopologyRefreshOptions.builder()
+                    .enablePeriodicRefresh(Duration.ofSeconds(1))
+                    .build())
+            .build());
+    var commands = client.connect().sync();
     return of(commands::set, commands::get, client::shutdown);
   }
 

@@ -221,6 +221,14 @@ public final class ClusterSettings {
           "Present the cluster as a single server, for clients that become cluster clients by"
               + " themselves. Cluster clients cannot connect then.");
 
+  public static final Setting<Boolean> SLOTS_REPLICAS =
+      fixed(
+          "cluster-slots-replicas",
+          yesNo(),
+          true,
+          "List replicas in CLUSTER SLOTS: no is for clients that allow a node only one role, such as"
+              + " valkey-glide.");
+
   static final List<Setting<?>> ALL =
       List.of(
           ENABLED,
@@ -250,7 +258,8 @@ public final class ClusterSettings {
           REPAIR_INTERVAL,
           SETTLE_AGE,
           PUBSUB_COUNTS,
-          AS_ONE_SERVER);
+          AS_ONE_SERVER,
+          SLOTS_REPLICAS);
 
   private ClusterSettings() {}
 

@@ -31,6 +31,7 @@ import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.cluster.ClusterReport;
 import dev.rondo.server.command.cluster.RepairControl;
+import dev.rondo.server.command.cluster.SlotMoves;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -98,6 +99,7 @@ final class ClusterMember implements OtherNodes {
   private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
+  private final SlotMoves slotMoves;
   private volatile @Nullable ForwardService forwards;
 
   /**
@@ -158,6 +160,7 @@ final class ClusterMember implements OtherNodes {
             config.get(ClusterSettings.REPLICAS),
             tracked,
             tracked::forgetAll);
+    this.slotMoves = new SlotMoves(clients.sessions(), this::report);
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
   }
@@ -428,6 +431,10 @@ final class ClusterMember implements OtherNodes {
     remoteTracking.tick();
     Objects.requireNonNull(forwards).tick();
     followUpgrade();
+    Topology topology = node.topology();
+    if (topology != null && topology.plan() == null) {
+      slotMoves.follow(topology.ring().epoch());
+    }
   }
 
   private void followUpgrade() {

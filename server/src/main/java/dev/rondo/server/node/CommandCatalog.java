@@ -23,6 +23,7 @@ import dev.rondo.server.command.admin.SlowlogCommands;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.cluster.ClusterCommands;
 import dev.rondo.server.command.cluster.RebalanceCommands;
+import dev.rondo.server.command.cluster.SlotsView;
 import dev.rondo.server.command.connection.ConnectionCommands;
 import dev.rondo.server.command.connection.Handoffs;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
@@ -185,6 +186,13 @@ final class CommandCatalog {
         others::spreadsSlots);
   }
 
+  private SlotsView slotsView() {
+    if (!ClusterSettings.showsCluster(config)) {
+      return SlotsView.NONE;
+    }
+    return config.get(ClusterSettings.SLOTS_REPLICAS) ? SlotsView.ALL : SlotsView.MASTERS;
+  }
+
   private Stream<List<CommandSpec>> serverCommands() {
     RocksStore store = base.store();
     UsersConfig users = clients.users();
@@ -194,8 +202,7 @@ final class CommandCatalog {
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
-        new ClusterCommands(others.control(), ClusterSettings.showsCluster(config), background)
-            .rows(),
+        new ClusterCommands(others.control(), slotsView(), background).rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
         new ConfigCommands(config, metrics::reset, background, shared).rows(),

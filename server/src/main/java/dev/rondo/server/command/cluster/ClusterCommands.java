@@ -78,18 +78,17 @@ public final class ClusterCommands {
           "    Begin to give a node another weight. Rondo's own.");
 
   private final @Nullable ClusterControl cluster;
-  private final boolean showsSlots;
+  private final SlotsView view;
   private final Background background;
-  private final SlotsReply slots = new SlotsReply();
+  private final SlotsReply slots;
 
   /**
    * @param cluster null on a single node
-   * @param showsSlots false refuses NODES and SLOTS, by which clients detect a cluster
    * @param background runs long work
    */
-  public ClusterCommands(
-      @Nullable ClusterControl cluster, boolean showsSlots, Background background) {
-    this.showsSlots = showsSlots;
+  public ClusterCommands(@Nullable ClusterControl cluster, SlotsView view, Background background) {
+    this.view = view;
+    this.slots = new SlotsReply(view == SlotsView.ALL);
     this.cluster = cluster;
     this.background = background;
   }
@@ -253,7 +252,7 @@ public final class ClusterCommands {
   }
 
   private Handler ifShown(Handler handler) {
-    return showsSlots ? handler : ClusterCommands::refuse;
+    return view == SlotsView.NONE ? ClusterCommands::refuse : handler;
   }
 
   private static void refuse(Invocation call) {

@@ -25,6 +25,11 @@ final class SlotsReply {
   private record Encoded(Source source, byte[] bytes) {}
 
   private final Map<Kind, Encoded> latest = new ConcurrentHashMap<>();
+  private final boolean listsReplicas;
+
+  SlotsReply(boolean listsReplicas) {
+    this.listsReplicas = listsReplicas;
+  }
 
   /**
    * The reply for a client.
@@ -50,10 +55,10 @@ final class SlotsReply {
     return known.bytes();
   }
 
-  private static byte[] encode(ClusterReport report, RespVersion version) {
+  private byte[] encode(ClusterReport report, RespVersion version) {
     ReplyBuffer buffer = ReplyBuffer.pooled();
     try {
-      TopologyReplies.slots(report).writeTo(new ReplyWriter(buffer, version));
+      TopologyReplies.slots(report, listsReplicas).writeTo(new ReplyWriter(buffer, version));
       return buffer.takeBytes();
     } finally {
       buffer.release();

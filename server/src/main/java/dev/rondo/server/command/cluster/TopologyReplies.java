@@ -24,7 +24,7 @@ final class TopologyReplies {
    * Each range's bounds, master and reachable replicas. Replicas in other data centres are omitted,
    * because clients refresh their slot map from any node listed here.
    */
-  static Reply slots(ClusterReport report) {
+  static Reply slots(ClusterReport report, boolean listsReplicas) {
     List<ServedRange> ranges = ServedRange.of(report);
     return out -> {
       out.array(ranges.size());
@@ -32,7 +32,8 @@ final class TopologyReplies {
         String dataCentre = range.master().dataCentre();
         List<KnownNode> replicas =
             range.replicas().stream()
-                .filter(node -> node.isLive() && node.dataCentre().equals(dataCentre))
+                .filter(
+                    node -> listsReplicas && node.isLive() && node.dataCentre().equals(dataCentre))
                 .toList();
         out.array(3 + replicas.size());
         out.integer(range.first());

@@ -65,6 +65,7 @@ final class ClusterCommandsTest {
   @TempDir private Path directory = Path.of("");
   private @Nullable CommandHarness node;
   private ClusterFixture cluster = new ClusterFixture();
+  private SlotsView view = SlotsView.ALL;
 
   @AfterEach
   void close() {
@@ -99,7 +100,7 @@ final class ClusterCommandsTest {
                             repair,
                             new Replica(
                                 store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)),
-                    true,
+                    view,
                     new Background(Runnable::run))
                 .rows());
     rows.addAll(new StringCommands(() -> 512L << 20).rows());
@@ -300,7 +301,7 @@ final class ClusterCommandsTest {
   @Test
   void commandInfoMatchesRedis() throws IOException {
     List<CommandSpec> rows =
-        new ClusterCommands(null, true, new Background(Runnable::run))
+        new ClusterCommands(null, view, new Background(Runnable::run))
             .rows().stream()
                 .flatMap(row -> Stream.concat(Stream.of(row), row.subcommands().values().stream()))
                 .toList();
@@ -312,6 +313,14 @@ final class ClusterCommandsTest {
                   rows.stream().filter(row -> row.group() != CommandGroup.RONDO).toList()))
           .containsExactlyInAnyOrderElementsOf(Bytes.text(in.readAllBytes()).lines().toList());
     }
+  }
+
+  @Test
+  void slotsWithoutReplicasGiveEachNodeOneRole() {
+    view = SlotsView.MASTERS;
+
+    assertThat(shown(member().run("CLUSTER", "SLOTS")))
+        .startsWith("*4 *3 :0 :4999 *4 $9 127.0.0.1 :7001 $40 " + ID_1 + " *0 *3 :5000 :10000 ");
   }
 
   @Test
