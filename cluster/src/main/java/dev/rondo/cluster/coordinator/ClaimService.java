@@ -32,7 +32,7 @@ public final class ClaimService {
   /** The message level of the nodes that know claims. */
   public static final int LEVEL = 8;
 
-  /** A claim of another node ends after so long without a request. */
+  /** A claim ends after so long without a request. */
   static final long LIFE_MILLIS = 1000;
 
   /** The extra time for each byte of a large value: a second for 8 MB. */
@@ -325,12 +325,12 @@ public final class ClaimService {
     }
     holding.claim.beginWriting();
     Runnable release = () -> holding.release(key);
-    Runnable again = () -> coordinated.transact(request, work, done);
+    Consumer<Completion<Boolean>> again = then -> coordinated.transact(request, work, then);
     Completion<Boolean> ordinary =
         Completions.orElseOn(
             LeaseEndedException.class,
             local.claims().repeating(done, request.deadlineNanos(), again),
-            ended -> again.run());
+            ended -> again.accept(done));
     coordinated.transactAllowed(
         request,
         grant.lease(),
@@ -356,11 +356,10 @@ public final class ClaimService {
     }
   }
 
-  /** Ends the claims of nodes that have not renewed them, and waits that take too long. */
+  /** Ends the claims that were not renewed, and waits that take too long. */
   void tick(long nowNanos) {
     for (Holding holding : holdings.values()) {
-      if (holding.claimant.age().node() != state.self().actor()
-          && nowNanos - holding.endNanos >= 0) {
+      if (nowNanos - holding.endNanos >= 0) {
         holding.close();
       }
     }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,14 +133,14 @@ final class CoordinatedWrites {
       boolean needsElements,
       Completion<T> done,
       Allowed<T> write) {
-    Runnable again =
-        () ->
+    Consumer<Completion<T>> again =
+        then ->
             run(
                 request.until(waitPolicy.deadline()),
                 waitUntilNanos,
                 turn,
                 needsElements,
-                done,
+                then,
                 write);
     Completion<T> repeating = local.claims().repeating(done, waitUntilNanos, again);
     if (turn == null || turn.isDue()) {
@@ -149,7 +150,8 @@ final class CoordinatedWrites {
     request.keys().forEach(key -> local.prefetch(key, needsElements));
     writes.run(
         request,
-        Completions.orElseOn(EarlyException.class, repeating, early -> turn.whenDue(again)),
+        Completions.orElseOn(
+            EarlyException.class, repeating, early -> turn.whenDue(() -> again.accept(done))),
         (lease, ended) -> inTurn(turn, () -> write.run(request, lease, ended), ended));
   }
 

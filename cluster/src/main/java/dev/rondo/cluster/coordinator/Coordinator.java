@@ -152,7 +152,8 @@ public final class Coordinator implements Keyspace {
     } else {
       local
           .claims()
-          .repeating(done, deadline, () -> read(key, needsElements, consistency, done))
+          .<@Nullable Entry>repeating(
+              done, deadline, then -> read(key, needsElements, consistency, then))
           .failure(claimed);
     }
   }

@@ -7,6 +7,7 @@ import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class Claims {
   /** More requests than this do not wait for one key. */
   private static final int MAX_WAITING = 100_000;
+
+  /** Enough for the disk; a request that takes longer may wait for the next claim's other keys. */
+  private static final int TICKS_FOR_REQUESTS = 10;
 
   /** Who claims keys. */
   public enum Kind {
@@ -93,6 +97,11 @@ public final class Claims {
     final Queue<Waiter> requests = new ArrayDeque<>(0);
     final Queue<Waiter> claimants = new ArrayDeque<>(0);
     volatile @Nullable Claim owner;
+
+    /** The requests that were let through, and for which the next claim waits some ticks. */
+    final Set<Completion<Boolean>> running = new HashSet<>(0);
+
+    int ticksLeft;
 
     /** Whether a thread is passing the key on. */
     boolean isPassing;
@@ -238,32 +247,55 @@ public final class Claims {
    * request must not count as in progress, because the claim's owner may wait for such requests.
    */
   public <T extends @Nullable Object> Completion<T> repeating(
-      Completion<T> done, long deadlineNanos, Runnable request) {
+      Completion<T> done, long deadlineNanos, Consumer<Completion<T>> request) {
     return Completions.orElseOn(
         ClaimedException.class,
         done,
         claimed -> await(claimed, true, deadlineNanos, request, done));
   }
 
-  private void await(
+  private <T extends @Nullable Object> void await(
       ClaimedException claimed,
       boolean hasOtherKeys,
       long deadlineNanos,
-      Runnable request,
-      Completion<?> done) {
+      Consumer<Completion<T>> request,
+      Completion<T> done) {
     Claim own = claimed.own;
     Completion<Boolean> next =
-        Completions.then(
-            done,
-            mayRun -> {
-              if (mayRun || own == null) {
-                request.run();
-              } else {
-                own.releaseAll();
-                await(claimed, false, deadlineNanos, request, done);
-              }
-            });
+        new Completion<>() {
+          @Override
+          public void success(Boolean mayRun) {
+            if (own == null) {
+              request.accept(Completions.after(() -> hasRun(claimed.key, this), done));
+            } else if (mayRun) {
+              request.accept(done);
+            } else {
+              own.releaseAll();
+              await(claimed, false, deadlineNanos, request, done);
+            }
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            done.failure(cause);
+          }
+        };
     join(claimed.key, new Waiter(own, own != null && hasOtherKeys, deadlineNanos, next)).run();
+  }
+
+  private void hasRun(Key key, Completion<Boolean> request) {
+    Line line;
+    synchronized (this) {
+      line = lines.get(key);
+      if (line == null
+          || !line.running.remove(request)
+          || !line.running.isEmpty()
+          || line.isPassing) {
+        return;
+      }
+      line.isPassing = true;
+    }
+    passOn(line);
   }
 
   // The lines. What these methods return is run without the lock.
@@ -303,9 +335,17 @@ public final class Claims {
   private synchronized List<Runnable> step(Line line) {
     List<Runnable> next = new ArrayList<>(0);
     if (line.owner == null) {
+      Waiter head = line.claimants.peek();
+      if (head != null && head.hasDeadlineBehind(null) && !line.requests.isEmpty()) {
+        line.requests.forEach(request -> line.running.add(request.done()));
+        line.ticksLeft = TICKS_FOR_REQUESTS;
+      }
       answer(line.requests, any -> true, done -> done.success(true), next);
     }
-    while (line.owner == null && next.isEmpty() && !line.claimants.isEmpty()) {
+    while (line.owner == null
+        && next.isEmpty()
+        && line.running.isEmpty()
+        && !line.claimants.isEmpty()) {
       Waiter first = line.claimants.remove();
       Claim claim = Objects.requireNonNull(first.claim());
       boolean isGranted = !claim.isClosed;
@@ -316,7 +356,7 @@ public final class Claims {
       }
     }
     line.isPassing = !next.isEmpty();
-    if (!line.isPassing && line.owner == null) {
+    if (!line.isPassing && line.owner == null && line.running.isEmpty()) {
       lines.remove(line.key);
       awaited.remove(line);
     }
@@ -342,6 +382,11 @@ public final class Claims {
                 waiter.hasDeadlineBehind(line.owner) && nowNanos - waiter.deadlineNanos() >= 0;
         answer(line.requests, isLate, done -> done.failure(busy()), late);
         answer(line.claimants, isLate, done -> done.failure(busy()), late);
+        if (!line.running.isEmpty() && !line.isPassing && --line.ticksLeft <= 0) {
+          line.running.clear();
+          line.isPassing = true;
+          late.add(() -> passOn(line));
+        }
       }
     }
     late.forEach(Runnable::run);

@@ -285,7 +285,7 @@ public final class Replica implements Keyspace {
       RowWrite<T> write =
           versioned(key, update, clock.millis(), events.isListening(), Authority.WITHOUT_LEASE);
       Completion<T> last =
-          claims.repeating(done, NO_DEADLINE, () -> update(key, consistency, update, done));
+          claims.repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then));
       new SingleWrite<>(this, SingleWrite.Kind.LOCAL, key, write, update.origin(), last).start();
     }
   }
@@ -355,7 +355,7 @@ public final class Replica implements Keyspace {
                     work)
                 .run(work);
     Completion<T> last =
-        claims.repeating(done, NO_DEADLINE, () -> transactLocally(keys, work, done));
+        claims.repeating(done, NO_DEADLINE, then -> transactLocally(keys, work, then));
     new RowTransaction<>(this, keys, run, work.origin(), last).start();
   }
 

@@ -7,8 +7,12 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who waits for a claimed key, and who gives way. */
 class ClaimsTest {
@@ -32,11 +36,19 @@ class ClaimsTest {
 
   /** A write as the replica runs it. */
   private void write(String name, Key key, Claims.@Nullable Claim own) {
+    write(
+        name,
+        key,
+        own,
+        Completions.of(written -> log.add(name), cause -> log.add(name + " fails")));
+  }
+
+  private void write(String name, Key key, Claims.@Nullable Claim own, Completion<Boolean> done) {
     RuntimeException obstacle = claims.obstacleToWrite(key, own, true);
     if (obstacle == null) {
-      log.add(name);
+      done.success(true);
     } else {
-      claims.repeating(logging(name), DEADLINE, () -> write(name, key, own)).failure(obstacle);
+      claims.repeating(done, DEADLINE, then -> write(name, key, own, then)).failure(obstacle);
     }
   }
 
@@ -51,6 +63,26 @@ class ClaimsTest {
     write("other", OTHER, null);
     first.close();
     assertThat(log).containsExactly("own", "other", "a", "b", "second has it");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void nextClaimWaitsAMomentForAWriteThatNeedsTheDisk(boolean ends) {
+    Claims.Claim first = command();
+    first.add(List.of(KEY));
+    command().acquire(KEY, false, DEADLINE, logging("second"));
+    List<Completion<Boolean>> atDisk = new ArrayList<>();
+    claims
+        .repeating(logging("write"), DEADLINE, atDisk::add)
+        .failure(Objects.requireNonNull(claims.obstacleToWrite(KEY, null, true)));
+    first.close();
+    assertThat(log).isEmpty();
+    if (ends) {
+      atDisk.get(0).success(true);
+    } else {
+      LongStream.range(0, 10).forEach(claims::tick);
+    }
+    assertThat(log).contains("second has it");
   }
 
   @Test

@@ -46,7 +46,7 @@ sealed interface ForwardRequest {
           session.respVersion(),
           consistency,
           cut(session.name()),
-          cut(session.connection().remoteAddress()),
+          cut(addressOf(session)),
           "",
           0);
     }
@@ -64,6 +64,16 @@ sealed interface ForwardRequest {
               caller.clientAddress,
               ForeignAccounts.textOf(session.account()),
               0);
+    }
+
+    /**
+     * The address names the client's writes, so on a Unix socket its id takes the place of port 0.
+     */
+    private static String addressOf(Session session) {
+      String address = session.connection().remoteAddress();
+      return session.connection().isUnixSocket()
+          ? address.substring(0, address.length() - 1) + session.id()
+          : address;
     }
 
     private static String cut(String text) {

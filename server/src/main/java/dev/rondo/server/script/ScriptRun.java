@@ -1,5 +1,6 @@
 package dev.rondo.server.script;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -213,9 +214,15 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
 
   private ScratchView snapshot() {
     record Snapshot(Map<Key, StoreTransaction.Held> entries, long nowMillis) {}
+    Map<Key, StoreTransaction.Held> entries = new LinkedHashMap<>();
+    Runnable discard =
+        () -> {
+          entries.values().forEach(StoreTransaction.Held::close);
+          entries.clear();
+        };
     Transaction<Snapshot> read =
         view -> {
-          Map<Key, StoreTransaction.Held> entries = new LinkedHashMap<>();
+          discard.run(); // it runs again if the lease has ended
           declared.forEach(key -> entries.put(key, view.hold(key)));
           return new Snapshot(entries, view.nowMillis());
         };
@@ -226,7 +233,12 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
                     declared,
                     consistency,
                     Transaction.of(Transaction.Kind.SNAPSHOT, read),
-                    completion));
+                    Completions.of(
+                        completion::success,
+                        cause -> {
+                          discard.run();
+                          completion.failure(cause);
+                        })));
     return new ScratchView(
         versions,
         new ScriptMemory(memory),

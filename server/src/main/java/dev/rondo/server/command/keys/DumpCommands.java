@@ -124,16 +124,8 @@ final class DumpCommands {
       if (!connection.holdQueued(payload.length)) {
         throw new CommandException("BUSY node-memory has no room for another large RESTORE");
       }
-      largeValues.answer(
-          call,
-          () -> {
-            try {
-              restoreInSteps(call, options);
-              return reply;
-            } finally {
-              connection.holdQueued(-payload.length);
-            }
-          });
+      // not on the thread for large values: an earlier write of this client may need it
+      call.inTurn(turn -> restoreLarge(call, options, reply));
       return;
     }
     call.update(
@@ -143,6 +135,25 @@ final class DumpCommands {
             options,
             at -> DumpedValue.put(true, checked(() -> payloads.restore(payload)), at)),
         (done, out) -> reply.writeTo(out));
+  }
+
+  private void restoreLarge(Invocation call, RestoreOptions options, Reply reply) {
+    Runnable release = () -> call.session().connection().holdQueued(-call.argument(3).length);
+    try {
+      largeValues.answer(
+          call,
+          () -> {
+            try {
+              restoreInSteps(call, options);
+              return reply;
+            } finally {
+              release.run();
+            }
+          });
+    } catch (RuntimeException refused) {
+      release.run();
+      call.fail(refused);
+    }
   }
 
   private static boolean isLargeCollection(byte[] payload, int minBytes) {
