@@ -78,6 +78,7 @@
               <includes>
                 <include>dev/rondo/cluster/linearizability/**</include>
                 <include>dev/rondo/cluster/simulation/**</include>
+                <include>dev/rondo/cluster/KeptInMemory*</include>
               </includes>
             </configuration>
           </execution>
