@@ -8,9 +8,11 @@ import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With {@code cluster-as-one-server}, clients see a single server, and operators the cluster. */
+@Tag("slow")
 class AsOneServerTest {
   @Test
   void onlyTheCommandLineSeesTheCluster() {

@@ -21,8 +21,8 @@ class FailoverTest {
 
   @Test
   @Tag("slow")
-  void springSessionWithReadFromLeavesAPausedNode() {
-    Drill.run(SentinelDrill.WithReadFrom.class);
+  void clientsOfSentinelLeaveAPausedNode() {
+    Drill.run(SentinelDrill.Pause.class);
   }
 
   @Test

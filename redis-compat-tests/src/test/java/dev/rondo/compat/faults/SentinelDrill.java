@@ -1,6 +1,7 @@
 package dev.rondo.compat.faults;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
@@ -19,40 +20,41 @@ final class SentinelDrill {
 
   public static void main(String[] args) {
     try (FailoverCluster cluster = new FailoverCluster()) {
-      cluster.heal(survive(cluster, "cut off", cluster::cutOff, Set.of()));
-      int paused =
-          survive(cluster, "paused", node -> cluster.signal(node, "STOP"), STAY_WITH_PAUSED_NODE);
-      cluster.signal(paused, "CONT");
-      survive(cluster, "killed", node -> cluster.node(node).kill9(), Set.of());
+      cluster.heal(survive(cluster, "cut off", cluster::cutOff));
+      survive(cluster, "killed", node -> cluster.node(node).kill9());
     }
     System.exit(0); // the libraries' threads may still try to connect
   }
 
-  /** With {@code ReadFrom}, Spring Session leaves a paused node, too. */
-  static final class WithReadFrom {
-    private WithReadFrom() {}
+  /** The pause, in which Spring Session takes part with and without {@code ReadFrom}. */
+  static final class Pause {
+    private Pause() {}
 
     public static void main(String[] args) {
       try (FailoverCluster cluster = new FailoverCluster()) {
+        int first = cluster.awaitMaster();
         Libraries libraries =
-            new Libraries(
-                FailoverCluster.addresses(cluster.awaitMaster(), FailoverCluster.SENTINEL_PORT),
-                TIMEOUT);
-        Application spring =
-            Application.of("Spring with ReadFrom", "spring", libraries::springSessionWithReadFrom);
+            new Libraries(FailoverCluster.addresses(first, FailoverCluster.SENTINEL_PORT), TIMEOUT);
+        List<Application> all =
+            new ArrayList<>(FailoverCluster.sentinelClients("paused", first, TIMEOUT));
+        all.add(
+            Application.of("Spring with ReadFrom", "spring", libraries::springSessionWithReadFrom));
         int paused =
             survive(
-                cluster, "paused", List.of(spring), node -> cluster.signal(node, "STOP"), Set.of());
+                cluster,
+                "paused",
+                all,
+                node -> cluster.signal(node, "STOP"),
+                STAY_WITH_PAUSED_NODE);
         cluster.signal(paused, "CONT");
       }
       System.exit(0);
     }
   }
 
-  private static int survive(
-      FailoverCluster cluster, String round, IntConsumer fault, Set<String> staying) {
+  private static int survive(FailoverCluster cluster, String round, IntConsumer fault) {
     List<Application> all = FailoverCluster.sentinelClients(round, cluster.awaitMaster(), TIMEOUT);
-    return survive(cluster, round, all, fault, staying);
+    return survive(cluster, round, all, fault, Set.of());
   }
 
   /** Returns the node that the fault has hit. */
