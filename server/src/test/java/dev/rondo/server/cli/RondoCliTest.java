@@ -209,7 +209,7 @@ class RondoCliTest {
   @Test
   void printsTheVersion() {
     assertThat(run("version")).isZero();
-    assertThat(out.toString()).startsWith("rondo ").contains("as Redis 7.", "on Java ");
+    assertThat(out.toString()).startsWith("rondo ").contains("as Redis 8.", "on Java ");
   }
 
   @Test

@@ -21,7 +21,7 @@ final class ConfigCommandsTest {
   @Test
   void severalPatternsAreOneAnswer() {
     try (AdminClient node = new AdminClient(directory)) {
-      assertThat(node.run("CONFIG GET maxmemory-s* slowlog-* maxmemory-samples"))
+      assertThat(node.run("CONFIG GET maxmemory-s* slowlog-[lm]* maxmemory-samples"))
           .isEqualTo(
               "*6 $17 maxmemory-samples $1 5 $23 slowlog-log-slower-than $5 10000"
                   + " $15 slowlog-max-len $3 128");
