@@ -25,6 +25,7 @@ import dev.rondo.storage.version.VectorClock;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Coordinator implements Keyspace {
+  /** About a tenth of a second of work for a small cluster. */
+  private static final int MAX_CLAIMED_KEYS = 512;
+
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
@@ -55,6 +59,7 @@ public final class Coordinator implements Keyspace {
   private final CoordinatedWrites coordinated;
   private final ClaimService claimService;
   private final ClaimClient claimClient;
+  private final Admission admission = new Admission(MAX_CLAIMED_KEYS);
   private final ClaimedTransaction.Dependencies forClaims;
 
   /** One that works without leases; see the other constructor. */
@@ -276,8 +281,16 @@ public final class Coordinator implements Keyspace {
       if (turn != null && !haveOneCoordinator(keys)) {
         turn.end(); // it has no order with later writes, which need not wait for other nodes
       }
-      new ClaimedTransaction<>(forClaims, keys, atLeastMajorities(consistency), kind, work, done)
-          .start();
+      Consumer<Completion<T>> start =
+          ended ->
+              new ClaimedTransaction<>(
+                      forClaims, keys, atLeastMajorities(consistency), kind, work, ended)
+                  .start();
+      if (kind == Claims.Kind.COMMAND && work.kind() != Transaction.Kind.MOVES) {
+        admission.run(keys.size(), done, start);
+      } else {
+        start.accept(done); // the workers of one busy queue would fill the admission
+      }
     }
   }
 
