@@ -29,7 +29,15 @@ final class CollectionHistory {
    * @param base what its writer had seen
    * @param edits what it did; null when it removed everything
    */
-  private record Event(Dot dot, VectorClock base, Change.@Nullable Edit edits) {
+  private record Event(
+      Dot dot, VectorClock base, VectorClock version, Change.@Nullable Edit edits) {
+    /** Whether its version covers a failed write that its writer had not seen. */
+    boolean supersedes(Event other) {
+      return !other.dot().equals(dot)
+          && version.includes(other.dot())
+          && !base.includes(other.dot());
+    }
+
     boolean touches(byte[] element) {
       return edits == null
           || edits.edits().keys().stream().anyMatch(key -> Arrays.equals(key, element));
@@ -39,12 +47,17 @@ final class CollectionHistory {
   private final Map<Key, List<Event>> events = new HashMap<>();
 
   /** A write was applied; only those of collections are kept. */
-  void add(Key key, Dot dot, @Nullable Entry before, Change.@Nullable Effect effect) {
+  void add(
+      Key key,
+      Dot dot,
+      @Nullable Entry before,
+      VectorClock version,
+      Change.@Nullable Effect effect) {
     VectorClock base = before == null ? VectorClock.EMPTY : before.clock();
     if (effect instanceof Change.Edit edit) {
-      of(key).add(new Event(dot, base, edit));
+      of(key).add(new Event(dot, base, version, edit));
     } else if (events.containsKey(key)) {
-      of(key).add(new Event(dot, base, null));
+      of(key).add(new Event(dot, base, version, null));
     }
   }
 
@@ -68,7 +81,10 @@ final class CollectionHistory {
               event.edits().edits().puts(element)
                   && seen.stream()
                       .noneMatch(
-                          other -> other.base().includes(event.dot()) && other.touches(element));
+                          other ->
+                              other.supersedes(event)
+                                  || (other.base().includes(event.dot())
+                                      && other.touches(element)));
           if (holds) {
             expected.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
           }

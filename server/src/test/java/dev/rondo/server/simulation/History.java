@@ -148,7 +148,7 @@ final class History {
     Dot dot = new Dot(node.actor(), own, 0);
     operation.wrote(dot, before);
     writes.computeIfAbsent(key, first -> new ArrayList<>()).add(operation);
-    collections.add(key, dot, before, effect);
+    collections.add(key, dot, before, after.clock(), effect);
     if (!events.add(new Event(key, node.actor(), own))) {
       throw new AssertionError(
           "two writes of %s are event %d of node %s; the second is %s"
