@@ -297,7 +297,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     long time = timeAfter(current);
     return new Entry(
         current.type(),
-        versioning.advance(superseding(current), time, nowMillis),
+        versioning.advance(current.clock(), time, nowMillis),
         expire.expireAtMillis(),
         time,
         current.createdMillis(),
