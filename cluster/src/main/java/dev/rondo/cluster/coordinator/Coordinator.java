@@ -163,11 +163,6 @@ public final class Coordinator implements Keyspace {
     }
   }
 
-  /** The version of a stored entry; empty for none. */
-  static VectorClock versionOf(@Nullable Entry stored) {
-    return stored == null ? VectorClock.EMPTY : stored.clock();
-  }
-
   // Writes.
 
   @Override

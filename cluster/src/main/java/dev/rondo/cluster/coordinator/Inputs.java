@@ -116,7 +116,7 @@ final class Inputs implements AutoCloseable {
 
   /** The version of a key; empty if it has no entry. */
   VectorClock versionOf(Key key) {
-    return Coordinator.versionOf(get(key));
+    return Entry.clockOf(get(key));
   }
 
   private void holdOwn(Key key, VectorClock version, Runnable otherwise, Completion<Boolean> done) {
@@ -124,7 +124,7 @@ final class Inputs implements AutoCloseable {
         key,
         Completions.of(
             own -> {
-              if (Coordinator.versionOf(own.entry()).equals(version)) {
+              if (Entry.clockOf(own.entry()).equals(version)) {
                 put(key, own);
                 done.success(true);
               } else {

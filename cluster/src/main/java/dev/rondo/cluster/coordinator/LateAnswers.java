@@ -38,7 +38,7 @@ final class LateAnswers {
 
   void answered(NodeId node, @Nullable Entry stored) {
     VectorClock known = result == null ? VectorClock.EMPTY : result.clock();
-    VectorClock has = stored == null ? VectorClock.EMPTY : stored.clock();
+    VectorClock has = Entry.clockOf(stored);
     if (known.covers(has)) {
       if (result != null && !has.equals(known)) {
         write(node, result);

@@ -94,7 +94,7 @@ final class ReadOperation {
     }
 
     VectorClock clock() {
-      return stored == null ? VectorClock.EMPTY : stored.clock();
+      return Entry.clockOf(stored);
     }
   }
 

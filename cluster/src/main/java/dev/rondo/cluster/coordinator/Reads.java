@@ -207,7 +207,7 @@ final class Reads {
     /** Answers with an entry of this node, once a majority has it. */
     @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
     private void answerConfirmed(@Nullable Entry stored) {
-      VectorClock version = stored == null ? VectorClock.EMPTY : stored.clock();
+      VectorClock version = Entry.clockOf(stored);
       boolean isTemporary = stored != null && stored.isTemporary();
       switch (unconfirmed.verdict(
           request.key(),
@@ -247,7 +247,7 @@ final class Reads {
               Completions.then(
                   done,
                   stored -> {
-                    VectorClock agreed = stored == null ? VectorClock.EMPTY : stored.clock();
+                    VectorClock agreed = Entry.clockOf(stored);
                     succeed(stored);
                     confirm(key, agreed, doubt);
                   }))

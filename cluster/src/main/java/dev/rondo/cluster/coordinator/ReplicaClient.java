@@ -17,7 +17,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -244,7 +243,7 @@ final class ReplicaClient implements RowWriter {
         new ReadOutcome() {
           @Override
           public void answered(@Nullable Entry stored) {
-            missed.since(key, stored == null ? VectorClock.EMPTY : stored.clock(), done);
+            missed.since(key, Entry.clockOf(stored), done);
           }
 
           @Override

@@ -78,11 +78,6 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
     return entry != null && !entry.isTombstone() && entry.isExpired(nowMillis);
   }
 
-  /** The entry whose elements the key has adopted; null for none. */
-  public @Nullable Entry adopted() {
-    return null;
-  }
-
   /** The result for the client. */
   public final T result() {
     return outcome().result();

@@ -36,7 +36,6 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private final @Nullable OtherAttempt otherAttempt;
 
   private List<KeyEvent> events = List.of();
-  private @Nullable Entry adopted;
 
   /** An update whose events are not published. */
   VersionedUpdate(Versioning versioning, Update<T> update, long nowMillis) {
@@ -115,11 +114,6 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @Override
-  public @Nullable Entry adopted() {
-    return adopted;
-  }
-
-  @Override
   List<KeyEvent> events() {
     return events;
   }
@@ -132,7 +126,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return newContents(
           stored,
           current,
-          clockOf(stored),
+          Entry.clockOf(stored),
           put.expireAtMillis(),
           DataType.STRING,
           dot -> SingleElement.of(dot, put.value()));
@@ -150,15 +144,15 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
           dot -> contents(put, dot));
     }
     if (effect instanceof Change.Adopt adopt) {
-      adopted = adopt.source();
+
       return versioning.deletions() == Deletions.PURGE
           ? moved(stored, current, adopt)
           : newContents(
               stored,
               current,
-              clockOf(stored),
+              Entry.clockOf(stored),
               adopt.expireAtMillis(),
-              adopted.type(),
+              adopt.source().type(),
               dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
     }
     if (effect instanceof Change.Expire expire && nowMillis <= expire.expireAtMillis()) {
@@ -278,12 +272,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
   }
 
-  private static VectorClock clockOf(@Nullable Entry stored) {
-    return stored == null ? VectorClock.EMPTY : stored.clock();
-  }
-
   private VectorClock superseding(@Nullable Entry stored) {
-    return authority.superseding(clockOf(stored));
+    return authority.superseding(Entry.clockOf(stored));
   }
 
   private Dot dotOf(VectorClock clock, long hybridTime) {

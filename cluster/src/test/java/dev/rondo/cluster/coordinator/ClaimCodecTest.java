@@ -86,7 +86,6 @@ class ClaimCodecTest {
     Entry stored = TestPeers.written(1, 10, "value");
     byte[] granted =
         ClaimCodec.encode(new ClaimReply(ClaimReply.Status.DONE, new NodeId(2), stored));
-    assertThat(Coordinator.versionOf(ClaimCodec.decodeReply(granted).stored()))
-        .isEqualTo(stored.clock());
+    assertThat(Entry.clockOf(ClaimCodec.decodeReply(granted).stored())).isEqualTo(stored.clock());
   }
 }

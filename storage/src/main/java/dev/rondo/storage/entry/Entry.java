@@ -3,6 +3,7 @@ package dev.rondo.storage.entry;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The value under a key: its type, the vector clock of the writes it has seen, its expiry, and its
@@ -62,6 +63,11 @@ public record Entry(
 
   /** The value of {@code expireAtMillis} without an expiry. */
   public static final long NO_EXPIRY = Long.MAX_VALUE;
+
+  /** The writes that a stored entry has seen; none if there is no entry. */
+  public static VectorClock clockOf(@Nullable Entry stored) {
+    return stored == null ? VectorClock.EMPTY : stored.clock();
+  }
 
   /** Whether the entry has an expiry. */
   public boolean hasExpiry() {
