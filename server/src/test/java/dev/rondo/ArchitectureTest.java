@@ -227,7 +227,8 @@ final class ArchitectureTest {
   static final class MainClasses implements ImportOption {
     @Override
     public boolean includes(Location location) {
-      return !location.contains("/test-classes/");
+      // The tests of another module come as a directory or, once they are packaged, as a jar.
+      return !location.contains("/test-classes/") && !location.contains("-tests.jar");
     }
   }
 }
