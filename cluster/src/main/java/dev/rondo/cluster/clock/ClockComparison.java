@@ -188,7 +188,7 @@ public final class ClockComparison {
   }
 
   private void askSome() {
-    List<Member> others = members.get().live().stream().filter(this::supportsClockRequest).toList();
+    List<Member> others = members.get().live().stream().filter(this::isOther).toList();
     int asked = Math.min(others.size(), Math.max(ASKED_A_ROUND, others.size() / ROUNDS_TO_ALL));
     for (int i = 0; i < asked; i++) {
       next = (next + 1) % others.size();
@@ -196,13 +196,13 @@ public final class ClockComparison {
     }
   }
 
-  private boolean supportsClockRequest(Member member) {
-    return !member.id().equals(self) && member.messageLevel() >= Message.Clock.LEVEL;
+  private boolean isOther(Member member) {
+    return !member.id().equals(self);
   }
 
   /** Asks a node that has just become live. */
   public void met(Member member) {
-    if (supportsClockRequest(member)) {
+    if (isOther(member)) {
       ask(member);
     }
   }
@@ -295,20 +295,11 @@ public final class ClockComparison {
     }
   }
 
-  /**
-   * The other nodes of the ring, live or not, and those that are about to join it, without nodes
-   * whose version does not know this message.
-   */
+  /** The other nodes of the ring, live or not, and those that are about to join it. */
   private List<NodeId> otherVoters(List<NodeId> nodes) {
-    MembershipView view = members.get();
-    return Stream.concat(nodes.stream(), view.live().stream().map(Member::id))
+    return Stream.concat(nodes.stream(), members.get().liveOthers().stream())
         .distinct()
         .filter(node -> !node.equals(self))
-        .filter(
-            node -> {
-              Member member = view.member(node);
-              return member == null || member.messageLevel() >= Message.Clock.LEVEL;
-            })
         .toList();
   }
 

@@ -81,7 +81,7 @@ final class ClaimClient {
       NodeId node =
           coordinators.computeIfAbsent(
               key, first -> state.writeCoordinator(key.slot(), claimant.level()));
-      if (node == null || state.messageLevelOf(node) < ClaimService.LEVEL) {
+      if (node == null || !state.isUpgraded(node)) {
         coordinators.remove(key);
         done.failure(
             new ClusterException(

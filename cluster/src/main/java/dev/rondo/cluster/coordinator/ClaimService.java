@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * change of the ring waits for it, and its slot's lease is not returned meanwhile. Thread-safe.
  */
 public final class ClaimService {
-  /** The message level of the nodes that know claims. */
-  public static final int LEVEL = 8;
 
   /** A claim ends after so long without a request. */
   static final long LIFE_MILLIS = 1000;
@@ -119,7 +117,7 @@ public final class ClaimService {
             done,
             moved ->
                 done.failure(
-                    state.messageLevelOf(moved.coordinator()) >= LEVEL
+                    state.isUpgraded(moved.coordinator())
                         ? moved
                         : unavailable(moved.getMessage())));
     local.runBySize(

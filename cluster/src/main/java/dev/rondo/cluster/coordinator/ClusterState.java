@@ -4,7 +4,6 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.membership.Member;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,24 +26,9 @@ public interface ClusterState {
     return true;
   }
 
-  /** The messages that a node knows, see {@link Member#MESSAGE_LEVEL}. */
-  default int messageLevelOf(NodeId node) {
-    return Member.MESSAGE_LEVEL;
-  }
-
-  /** Whether a node knows the messages for leases; true for a node that is not known. */
-  default boolean knowsLeases(NodeId node) {
+  /** As {@link Member#isUpgraded}; false for a node that is not known. */
+  default boolean isUpgraded(NodeId node) {
     return true;
-  }
-
-  /** Whether a node knows {@link Message.ReadChanges}. */
-  default boolean answersReadChanges(NodeId node) {
-    return messageLevelOf(node) >= Message.ReadChanges.LEVEL;
-  }
-
-  /** Whether a node applies all rows of a transaction together, see {@link Message.WriteAll}. */
-  default boolean knowsTransactions(NodeId node) {
-    return messageLevelOf(node) >= Message.WriteAll.LEVEL;
   }
 
   /** Whether one node coordinates all slots, so that transactions may use any keys. */
@@ -204,17 +188,15 @@ public interface ClusterState {
 
   /**
    * The node that should answer a read alone: the slot's coordinator, which usually holds the
-   * lease. Null when the replicas are to be asked: the level needs them, the coordinator is in
-   * another data centre, or it does not know leases.
+   * lease. Null when the replicas are to be asked: the level needs them, or the coordinator is in
+   * another data centre.
    */
   default @Nullable NodeId readCoordinator(int slot, Level level) {
     if (!isAnsweredByHolder(level, replicas(slot))) {
       return null;
     }
     NodeId coordinator = writeCoordinator(slot, level);
-    return coordinator != null
-            && dataCentreOf(coordinator).equals(dataCentreOf(self()))
-            && knowsLeases(coordinator)
+    return coordinator != null && dataCentreOf(coordinator).equals(dataCentreOf(self()))
         ? coordinator
         : null;
   }

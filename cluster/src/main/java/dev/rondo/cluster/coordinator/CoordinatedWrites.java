@@ -289,7 +289,7 @@ final class CoordinatedWrites {
       Completion<T> done) {
     Map<Key, EncodedEntry> written = replication.encoded(applied);
     List<NodeId> flushing = applied.flushed().isEmpty() ? List.of() : otherReplicas(request);
-    TransactionWriter writer = new TransactionWriter(client, state, applied.flushed(), written);
+    TransactionWriter writer = new TransactionWriter(client, applied.flushed(), written);
     AllOf<T> all = new AllOf<>(written.size() + flushing.size() + 1, applied.result(), done);
     written.forEach(
         (key, entry) ->

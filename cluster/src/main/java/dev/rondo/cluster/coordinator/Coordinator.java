@@ -312,7 +312,7 @@ public final class Coordinator implements Keyspace {
 
   @Override
   public boolean worksInSteps(Consistency consistency) {
-    return local.usesCopyOffers() && consistency.write() != Level.Named.SERIAL;
+    return consistency.write() != Level.Named.SERIAL;
   }
 
   @Override

@@ -5,11 +5,9 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,30 +111,23 @@ final class CoordinatorTakeover {
               if (mine == null || mine.elements().weightBytes() < LARGE_BYTES || others.isEmpty()) {
                 merge(request, key, level, next, done);
               } else {
-                compare(request, key, level, others, next, again, done);
+                fetchMissed(
+                    request,
+                    key,
+                    others,
+                    next,
+                    () -> mergeOnce(request, key, level, next, again, done));
               }
             }));
   }
 
-  private void compare(
-      Writes.Request request,
-      Key key,
-      Level level,
-      List<NodeId> others,
-      Runnable next,
-      Runnable again,
-      Completion<?> done) {
-    Comparison comparison =
-        new Comparison(
-            others.size(), key, next, () -> mergeOnce(request, key, level, next, again, done));
-    for (NodeId node : others) {
-      long deadlineNanos = request.deadlineNanos();
-      if (state.answersReadChanges(node)) {
-        client.fetchMissed(node, key, deadlineNanos, comparison);
-      } else {
-        client.read(node, key, ReadKind.VERSION, deadlineNanos, comparison);
-      }
-    }
+  /** Fetches the changes that this node misses, which costs less than the whole entries. */
+  private void fetchMissed(
+      Writes.Request request, Key key, List<NodeId> others, Runnable next, Runnable otherwise) {
+    AllOf<Boolean> all =
+        new AllOf<>(
+            others.size(), true, Completions.of(fetched -> next.run(), cause -> otherwise.run()));
+    others.forEach(node -> client.fetchMissed(node, key, request.deadlineNanos(), all));
   }
 
   /**
@@ -149,85 +140,6 @@ final class CoordinatorTakeover {
     boolean counts = others.remove(state.self()) && state.isCaughtUp(state.self());
     int needed = level.required(replicas.size()) - (counts ? 1 : 0);
     return others.subList(0, Math.min(needed, others.size()));
-  }
-
-  /**
-   * Compares the versions of other replicas with this node's. If this node has seen everything that
-   * they have, nothing needs to be merged, even if they have not received its latest writes yet.
-   */
-  private final class Comparison implements ReplicaClient.ReadOutcome, Completion<Boolean> {
-    private final Key key;
-    private final Runnable equal;
-    private final Runnable different;
-    private int missing;
-    private boolean decided;
-    private VectorClock seen = VectorClock.EMPTY;
-
-    Comparison(int asked, Key key, Runnable equal, Runnable different) {
-      this.missing = asked;
-      this.key = key;
-      this.equal = equal;
-      this.different = different;
-    }
-
-    @Override
-    public void answered(@Nullable Entry stored) {
-      synchronized (this) {
-        if (stored != null) {
-          seen = seen.merge(stored.clock());
-        }
-        if (--missing > 0) {
-          return;
-        }
-      }
-      local.stored(
-          key,
-          false,
-          new Completion<>() {
-            @Override
-            public void success(@Nullable Entry mine) {
-              boolean hasAll = (mine == null ? VectorClock.EMPTY : mine.clock()).covers(seen);
-              decide(hasAll ? equal : different);
-            }
-
-            @Override
-            public void failure(Throwable cause) {
-              decide(different);
-            }
-          });
-    }
-
-    /** What the other node has was merged into this node's copy. */
-    @Override
-    public void success(Boolean merged) {
-      answered(null);
-    }
-
-    @Override
-    public void failure(Throwable cause) {
-      decide(different);
-    }
-
-    @Override
-    public void failed() {
-      decide(different);
-    }
-
-    /** Another replica may answer sooner. */
-    @Override
-    public void slow() {
-      decide(different);
-    }
-
-    private void decide(Runnable next) {
-      synchronized (this) {
-        if (decided) {
-          return;
-        }
-        decided = true;
-      }
-      next.run();
-    }
   }
 
   /**

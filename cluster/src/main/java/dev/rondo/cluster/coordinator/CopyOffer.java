@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record CopyOffer(long number, Entry version) {
 
-  /** The message level of the nodes that know it. */
-  public static final int LEVEL = 7;
-
   private static final byte MARK = (byte) 0x83;
   private static final int HEADER_BYTES = 1 + Long.BYTES;
 

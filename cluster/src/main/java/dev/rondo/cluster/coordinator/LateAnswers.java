@@ -46,12 +46,7 @@ final class LateAnswers {
     } else if (stored != null && stored.isLoaded()) {
       spread(node, stored);
     } else {
-      client.read(
-          node,
-          key,
-          client.local().usesRanges() ? ReadKind.FULL_OR_OFFER : ReadKind.FULL,
-          deadlineNanos,
-          new Fetched(node));
+      client.read(node, key, ReadKind.FULL_OR_OFFER, deadlineNanos, new Fetched(node));
     }
   }
 

@@ -10,8 +10,6 @@ import java.util.List;
 record LeaseAuthority(
     ClusterState state, SlotLeases leases, Writes writes, Writes.Request request, Lease lease)
     implements Authority {
-  /** The message level of replicas that notice when a delta supersedes what they have. */
-  private static final int SUPERSEDING_LEVEL = 8;
 
   @Override
   public boolean allows(long hybridTime) {
@@ -45,8 +43,8 @@ record LeaseAuthority(
 
   private boolean maySupersede(long since, List<NodeId> replicas) {
     for (NodeId node : replicas) {
-      if (state.messageLevelOf(node) < SUPERSEDING_LEVEL) {
-        return false;
+      if (!state.isUpgraded(node)) {
+        return false; // it would not notice that a delta supersedes what it has
       }
     }
     return since <= lease.lastTime() && supersedesUpTo() != 0;

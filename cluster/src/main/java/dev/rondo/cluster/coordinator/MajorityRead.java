@@ -53,10 +53,7 @@ final class MajorityRead<T extends @Nullable Object> {
                 inputs.put(key, stored);
                 all.success(true);
               });
-      // older replicas make no offers, and refuse to send a collection that is too large
-      Runnable readVersion = () -> reads.read(new Reads.Request(key, false, level, deadline), keep);
-      reads.read(
-          Reads.Request.withoutLarge(key, level, deadline), Completions.orElse(keep, readVersion));
+      reads.read(Reads.Request.withoutLarge(key, level, deadline), keep);
     }
   }
 

@@ -54,9 +54,15 @@ public final class PeerCopies implements OtherCopies {
     }
     Gathering gathering = new Gathering(others.size(), done);
     long deadlineNanos = requests.deadlineIn(timeoutMillis);
-    ReadKind kind = client.local().usesRanges() ? ReadKind.FULL_OR_OFFER : ReadKind.FULL;
+
     others.forEach(
-        node -> client.read(node, key, kind, deadlineNanos, gathering.of(client.copy(node, key))));
+        node ->
+            client.read(
+                node,
+                key,
+                ReadKind.FULL_OR_OFFER,
+                deadlineNanos,
+                gathering.of(client.copy(node, key))));
   }
 
   private static ClusterException unavailable() {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A large collection of this node is not held in memory while others are asked. Its version is
  * compared, and if all agree it is read again, and returned if it has not changed. While it is
  * being written, versions differ for the moment in which a delta is under way. Then a {@link
- * LargeRead} finishes the operation. With older nodes it is {@linkplain Ended#again repeated} a
- * little later, before whole entries are fetched.
+ * LargeRead} finishes the operation. If the collection is too small for ranges, the operation is
+ * {@linkplain Ended#again repeated} a little later, before whole entries are fetched.
  *
  * <p>If a reply takes longer than usual for its node, or does not come, one more replica is asked,
  * within the budgets for that. {@link LateAnswers} uses replies that arrive too late.

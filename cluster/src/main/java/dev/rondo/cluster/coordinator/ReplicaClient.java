@@ -48,8 +48,7 @@ final class ReplicaClient implements RowWriter {
 
   /** How to ask for contents: only a replica of the key can fetch what an offer leaves out. */
   ReadKind contentsOf(Reads.Request request) {
-    return local.usesRanges()
-            && (!request.needsLarge() || state.replicas(request.slot()).contains(state.self()))
+    return !request.needsLarge() || state.replicas(request.slot()).contains(state.self())
         ? ReadKind.FULL_OR_OFFER
         : ReadKind.FULL;
   }
@@ -348,13 +347,11 @@ final class ReplicaClient implements RowWriter {
                   merged -> {
                     if (merged) {
                       done.success(true);
-                    } else if (local.usesRanges()) {
+                    } else {
                       local
                           .merges()
                           .mergeRanges(
                               key, copy(node, key), delta.clock(), Merges.NOT_COMPARED, done);
-                    } else {
-                      done.failure(unavailable());
                     }
                   }));
     }
@@ -397,7 +394,7 @@ final class ReplicaClient implements RowWriter {
       Outcome outcome) {
     local.encoded(
         key,
-        hintFor == null && local.usesRanges(),
+        hintFor == null,
         new Completion<>() {
           @Override
           public void success(Optional<byte[]> row) {
@@ -426,7 +423,7 @@ final class ReplicaClient implements RowWriter {
       boolean isWrite,
       Outcome outcome) {
     // a fallback node is no replica, and grants no leases
-    long shown = hintFor == null && state.knowsLeases(node) ? lease : Message.Write.NO_CLIENT;
+    long shown = hintFor == null ? lease : Message.Write.NO_CLIENT;
     requests.send(
         node,
         state.addressOf(node),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionWriter implements RowWriter {
   private final ReplicaClient client;
-  private final ClusterState state;
+
   private final TransactionRows changes;
 
   /**
@@ -37,12 +37,10 @@ final class TransactionWriter implements RowWriter {
    * @param flushed as in {@link dev.rondo.cluster.replica.AppliedTransaction#flushed}
    */
   TransactionWriter(
-      ReplicaClient client,
-      ClusterState state,
-      Map<Integer, Long> flushed,
-      Map<Key, EncodedEntry> entries) {
+      ReplicaClient client, Map<Integer, Long> flushed, Map<Key, EncodedEntry> entries) {
+
     this.client = client;
-    this.state = state;
+
     List<KeyedRow> rows = new ArrayList<>(entries.size());
     entries.forEach((key, entry) -> rows.add(new KeyedRow(key, entry.bytes())));
     this.changes = new TransactionRows(flushed, rows);
@@ -60,7 +58,7 @@ final class TransactionWriter implements RowWriter {
       long lease,
       long deadlineNanos,
       Outcome outcome) {
-    if (encoded == null || hintFor != null || !state.knowsTransactions(node)) {
+    if (encoded == null || hintFor != null) {
       client.write(node, key, entry, hintFor, lease, deadlineNanos, outcome);
     } else if (awaitAnswer(node, outcome)) {
       sendTo(node, lease, deadlineNanos);

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * The slots whose lease this node should hold: it is the first of their replicas that is live and
- * caught up, all replicas know leases, and a majority can grant one. Thread-safe.
+ * caught up, and a majority can grant one. Thread-safe.
  */
 final class WantedSlots {
   private final ClusterState state;
@@ -61,16 +61,9 @@ final class WantedSlots {
         && canBeGranted(replicas);
   }
 
-  /** Whether all replicas know leases, and a majority of them can be reached. */
+  /** Whether a majority of the replicas can be reached. */
   boolean canBeGranted(List<NodeId> replicas) {
-    int live = 0;
-    for (NodeId node : replicas) {
-      if (!state.knowsLeases(node)) {
-        return false;
-      }
-      live += state.isLive(node) ? 1 : 0;
-    }
-    return 2 * live > replicas.size();
+    return 2 * state.live(replicas).size() > replicas.size();
   }
 
   /** Whether a slot moves to another node, or is about to be received again. */

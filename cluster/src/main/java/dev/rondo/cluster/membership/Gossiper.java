@@ -35,6 +35,7 @@ final class Gossiper {
   private final PeerChoice peers;
   private final StatePackets statePackets;
   private final Refutation refutation;
+  private final OutdatedNodes outdated;
   private final long intervalNanos;
   private long lastTickNanos;
   private long suspicionsSentNanos;
@@ -56,6 +57,7 @@ final class Gossiper {
     this.peers = new PeerChoice(table, detector, seeds, config.fanout(), random);
     this.statePackets = new StatePackets(config.maxMembers());
     this.refutation = new Refutation(table, config.refuteIntervalMillis());
+    this.outdated = new OutdatedNodes(config.maxMembers());
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.intervalMillis());
     this.lastTickNanos = nowNanos;
     this.suspicionsSentNanos = nowNanos - intervalNanos;
@@ -64,6 +66,11 @@ final class Gossiper {
 
   MembershipView view() {
     return view;
+  }
+
+  /** May be called without the lock. */
+  boolean refuses(NodeId node) {
+    return outdated.contains(node);
   }
 
   double phi(NodeId id, long nowNanos) {
@@ -83,7 +90,9 @@ final class Gossiper {
     to.addAll(peers.suspects(1));
     to.addAll(peers.seed());
     for (NodeAddress peer : to) {
-      out.add(new Outgoing(peer, exchange.open(shared)));
+      out.add(
+          new Outgoing(
+              peer, outdated.isAt(peer) ? exchange.askForAll(shared) : exchange.open(shared)));
     }
     return out;
   }
@@ -103,11 +112,15 @@ final class Gossiper {
     if (table.isSelf(from)) {
       return out; // a seed may be this node, under an address that it does not know to be its own
     }
-    if (packet instanceof Digest digest) {
+    if (packet instanceof Digest digest && outdated.isAt(digest.sender())) {
+      out.add(new Outgoing(digest.sender(), exchange.askForAll(shared))); // it may be upgraded
+    } else if (packet instanceof Digest digest) {
       digest(from, digest, nowNanos, shared, out);
     } else if (packet instanceof Delta delta) {
       for (Report report : delta.reports()) {
-        merge(report, nowNanos);
+        if (outdated.admits(from, report.member())) {
+          merge(report, nowNanos);
+        }
       }
     }
     settle(nowNanos, out);

@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
  * @param dataCentre at most 255 bytes of UTF-8; empty if there are none
  * @param weight its capacity in comparison to other members; 1 to 1,000,000
  * @param loadPermille how busy it is, 0 to 1000
- * @param messageLevel the messages that it knows, 0 to 255; see {@link #MESSAGE_LEVEL}
+ * @param protocolVersion the messages that it knows, 0 to 255; see {@link #PROTOCOL_VERSION}
  * @param tlsPort where it listens for clients that use TLS; 0 if it does not
  * @param sentinelPort where it answers as a Sentinel; 0 while no clients should be sent to it
  */
@@ -35,27 +35,15 @@ public record Member(
     String dataCentre,
     int weight,
     int loadPermille,
-    int messageLevel,
+    int protocolVersion,
     int tlsPort,
     int sentinelPort) {
 
-  /**
-   * The messages that this version knows; each level includes those before. 0: version 1 of {@code
-   * PROTOCOL.md} and {@code FORWARD.md}. 1: also {@code Clock}, and the request <i>subscribers</i>.
-   * 2: also the requests <i>users</i>, <i>missed users</i> and <i>for a user</i>. 3: also {@code
-   * ClientWrite} and {@code LeaseRequest}, and the level SERIAL. 4: also {@code ReadChanges} and
-   * strings in parts. 5: also the request <i>repeated</i>. 6: also offers and {@code ReadRanges}.
-   * 7: also copies, and the requests <i>long read</i> and <i>next part</i>. 8: also the request
-   * <i>no loop</i>, {@code Relay}, claims, and deltas that supersede failed writes. Nodes of level
-   * 8 have the commands of Redis 8. A message is sent only to members of its level.
-   */
-  public static final int MESSAGE_LEVEL = 8;
+  /** The version of the messages between nodes that this release speaks; see {@code GOSSIP.md}. */
+  public static final int PROTOCOL_VERSION = 8;
 
-  /**
-   * The level of nodes that can read strings in parts and row version 3; see {@code
-   * storage/FORMAT.md}.
-   */
-  public static final int KNOWS_NEW_ROWS = 4;
+  /** That of the previous release. Older nodes are refused. */
+  public static final int PREVIOUS_PROTOCOL_VERSION = 7;
 
   /** Refutations are a second apart, and each arrives soon. */
   private static final long MAX_REFUTATION_STEPS = 10;
@@ -78,14 +66,14 @@ public record Member(
         || weight > MAX_WEIGHT
         || loadPermille < 0
         || loadPermille > 1000
-        || messageLevel < 0
-        || messageLevel > 255
+        || protocolVersion < 0
+        || protocolVersion > 255
         || tlsPort < 0
         || tlsPort > MAX_PORT
         || sentinelPort < 0
         || sentinelPort > MAX_PORT) {
       throw new IllegalArgumentException(
-          ("member %s: incarnation %d, heartbeat %d, weight %d, load %d, messages %d, TLS port %d"
+          ("member %s: incarnation %d, heartbeat %d, weight %d, load %d, protocol %d, TLS port %d"
                   + " or Sentinel port %d out of range")
               .formatted(
                   id,
@@ -93,7 +81,7 @@ public record Member(
                   heartbeat,
                   weight,
                   loadPermille,
-                  messageLevel,
+                  protocolVersion,
                   tlsPort,
                   sentinelPort));
     }
@@ -126,7 +114,7 @@ public record Member(
         dataCentre,
         weight,
         loadPermille,
-        MESSAGE_LEVEL,
+        PROTOCOL_VERSION,
         0);
   }
 
@@ -142,7 +130,7 @@ public record Member(
       String dataCentre,
       int weight,
       int loadPermille,
-      int messageLevel,
+      int protocolVersion,
       int tlsPort) {
     this(
         id,
@@ -155,7 +143,7 @@ public record Member(
         dataCentre,
         weight,
         loadPermille,
-        messageLevel,
+        protocolVersion,
         tlsPort,
         0);
   }
@@ -176,6 +164,11 @@ public record Member(
   public boolean isRestartOf(Member other) {
     long steps = incarnation - other.incarnation;
     return steps > MAX_REFUTATION_STEPS || (steps != 0 && heartbeat < other.heartbeat);
+  }
+
+  /** Whether it knows the messages that the previous release does not. */
+  public boolean isUpgraded() {
+    return protocolVersion >= PROTOCOL_VERSION;
   }
 
   /** Whether it left permanently. */
@@ -226,7 +219,7 @@ public record Member(
         dataCentre,
         weight,
         loadPermille,
-        messageLevel,
+        protocolVersion,
         newTlsPort,
         newSentinelPort);
   }
@@ -248,7 +241,7 @@ public record Member(
         dataCentre,
         weight,
         newLoadPermille,
-        messageLevel,
+        protocolVersion,
         tlsPort,
         sentinelPort);
   }

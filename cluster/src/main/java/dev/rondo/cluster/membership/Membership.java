@@ -153,6 +153,11 @@ public final class Membership {
     return view;
   }
 
+  /** Whether a node is older than the previous release. Takes no lock. */
+  public boolean refuses(NodeId node) {
+    return gossiper.refuses(node);
+  }
+
   /**
    * The phi of a member's silence: 0 for this node and for unknown ones. From {@link
    * MembershipConfig#phiThreshold} on the member is suspected.

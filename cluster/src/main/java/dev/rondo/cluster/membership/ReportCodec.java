@@ -33,11 +33,8 @@ final class ReportCodec {
       into.putLong(suspicion.suspect().actor());
       into.putLong(suspicion.incarnation());
     }
-    boolean hasPorts = member.tlsPort() > 0 || member.sentinelPort() > 0;
-    if (member.messageLevel() > 0 || hasPorts) {
-      into.put((byte) member.messageLevel());
-    }
-    if (hasPorts) {
+    into.put((byte) member.protocolVersion());
+    if (member.tlsPort() > 0 || member.sentinelPort() > 0) {
       into.putShort((short) member.tlsPort());
     }
     if (member.sentinelPort() > 0) {
@@ -79,7 +76,7 @@ final class ReportCodec {
     String rack = readText(from);
     String dataCentre = readText(from);
     List<Suspicion> suspicions = readSuspicions(from);
-    int messageLevel = from.hasRemaining() ? Byte.toUnsignedInt(from.get()) : 0;
+    int protocolVersion = from.hasRemaining() ? Byte.toUnsignedInt(from.get()) : 0;
     int tlsPort = from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
     int sentinelPort = from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
     Member member =
@@ -94,7 +91,7 @@ final class ReportCodec {
             dataCentre,
             weight,
             loadPermille,
-            messageLevel,
+            protocolVersion,
             tlsPort,
             sentinelPort);
     return Report.received(member, suspicions, contents);

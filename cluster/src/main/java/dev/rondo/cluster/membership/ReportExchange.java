@@ -66,6 +66,11 @@ final class ReportExchange {
     return digest(false, false, shared, some);
   }
 
+  /** A digest that asks for all reports, and shows none. */
+  Digest askForAll(SharedState.Value shared) {
+    return digest(true, true, shared, List.of());
+  }
+
   /** The digest that answers another one. */
   Digest answer(Comparison comparison, SharedState.Value shared) {
     List<Row> rows = comparison.rows();

@@ -158,7 +158,7 @@ final class SlotFetch {
    */
   private record Part(Movement run, List<NodeId> senders, ReadKind kind, long cursor) {
     static Part of(Movement run, List<NodeId> senders) {
-      return new Part(run, senders, ReadKind.FULL, ScanPage.END);
+      return new Part(run, senders, ReadKind.FULL_OR_OFFER, ScanPage.END);
     }
 
     NodeId sender() {
@@ -190,7 +190,7 @@ final class SlotFetch {
             new Message.FetchRows(
                 id,
                 dependencies.state().epoch(),
-                part.kind() == ReadKind.FULL ? contentsFrom(part.sender()) : part.kind(),
+                part.kind(),
                 part.run().firstSlot(),
                 part.run().lastSlot(),
                 part.cursor(),
@@ -205,12 +205,6 @@ final class SlotFetch {
           }
         },
         () -> again(part));
-  }
-
-  private ReadKind contentsFrom(NodeId sender) {
-    return dependencies.state().messageLevelOf(sender) >= Message.ReadRanges.LEVEL
-        ? ReadKind.FULL_OR_OFFER
-        : ReadKind.FULL;
   }
 
   private void ask(
@@ -262,7 +256,7 @@ final class SlotFetch {
       return;
     }
     long pauseMillis = page.rows().length * 1000L / dependencies.bytesPerSecond();
-    boolean isFull = part.kind() == ReadKind.FULL;
+    boolean isFull = part.kind() != ReadKind.VERSION;
     count(page.rows().length, isFull ? rows.size() : 0);
     AtomicInteger open = new AtomicInteger(rows.size() + 1);
     AtomicBoolean failed = new AtomicBoolean();
@@ -320,7 +314,7 @@ final class SlotFetch {
   private void fetchRow(NodeId sender, Key key, Completion<Boolean> merged) {
     ask(
         sender,
-        id -> new Message.Read(id, dependencies.state().epoch(), key, contentsFrom(sender)),
+        id -> new Message.Read(id, dependencies.state().epoch(), key, ReadKind.FULL_OR_OFFER),
         reply -> {
           if (!(reply instanceof Message.ReadReply read) || read.status() != Status.OK) {
             merged.failure(new IllegalStateException("node " + sender + " does not send " + key));

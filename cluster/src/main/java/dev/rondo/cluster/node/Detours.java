@@ -93,10 +93,10 @@ final class Detours {
   private void check(Member node, MembershipView view, List<Runnable> actions) {
     Watch watch = watches.computeIfAbsent(node.id(), Watch::new);
     RelayingTransport.Activity activity = paths.takeActivity(node);
-    if (!view.isLive(node.id()) || node.messageLevel() < Message.Relay.LEVEL) {
+    if (!view.isLive(node.id()) || !node.isUpgraded()) {
       watch.silentTicks = 0;
       watch.answers.clear();
-      if (node.messageLevel() < Message.Relay.LEVEL && !watch.path.equals(node.id())) {
+      if (!node.isUpgraded() && !watch.path.equals(node.id())) {
         use(node, node, watch); // it was started again with the previous release
       }
       return;
@@ -167,7 +167,7 @@ final class Detours {
     if (watch.silentTicks > PROBE_TICKS) {
       List<Member> relays =
           view.live().stream()
-              .filter(other -> other.messageLevel() >= Message.Relay.LEVEL)
+              .filter(Member::isUpgraded)
               .filter(other -> !List.of(self, node.id(), watch.path).contains(other.id()))
               .toList();
       // other members get their turn if these do not reach the node either

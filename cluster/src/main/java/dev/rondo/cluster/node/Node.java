@@ -8,7 +8,6 @@ import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.coordinator.ClaimService;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Coordinator;
-import dev.rondo.cluster.coordinator.CopyOffer;
 import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.coordinator.Hints;
@@ -412,19 +411,7 @@ public final class Node implements Inbox {
     local.recoverLostRows();
     repair.tick();
     notifyCaughtUp(view);
-    local.usesNewRows(allHaveLevel(Member.KNOWS_NEW_ROWS, view));
-    local.usesRanges(allHaveLevel(Message.ReadRanges.LEVEL, view));
-    local.usesCopyOffers(allHaveLevel(CopyOffer.LEVEL, view));
     ranges.tick();
-  }
-
-  /** The ring is asked, too: after a start, gossip has not named all members yet. */
-  private boolean allHaveLevel(int level, MembershipView view) {
-    Ring ring = ring();
-    return ring != null
-        && ring.nodes().stream().allMatch(node -> state.messageLevelOf(node.id()) >= level)
-        && view.members().stream()
-            .allMatch(member -> member.hasLeft() || member.messageLevel() >= level);
   }
 
   private void updateState(long nowNanos) {
@@ -568,7 +555,9 @@ public final class Node implements Inbox {
 
   @Override
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
-    if (message instanceof Message.RelayReply reply) {
+    if (membership.refuses(from) && !(message instanceof Message.Gossip)) {
+      LOG.debug("dropped a message of node {}, which is too old", from);
+    } else if (message instanceof Message.RelayReply reply) {
       relays.replied(from, reply);
     } else if (message instanceof Message.Reply reply) {
       transport.answered(from, from);

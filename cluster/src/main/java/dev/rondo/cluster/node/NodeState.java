@@ -13,7 +13,6 @@ import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.Iterator;
 import java.util.List;
@@ -73,20 +72,14 @@ final class NodeState implements ClusterState {
   }
 
   @Override
-  public boolean knowsLeases(NodeId node) {
-    Member member = membership.view().member(node);
-    return member == null || member.messageLevel() >= Message.LeaseRequest.LEVEL;
-  }
-
-  @Override
   public boolean isReady() {
     return ready.getAsBoolean();
   }
 
   @Override
-  public int messageLevelOf(NodeId node) {
+  public boolean isUpgraded(NodeId node) {
     Member member = membership.view().member(node);
-    return member == null ? 0 : member.messageLevel();
+    return member != null && member.isUpgraded();
   }
 
   @Override

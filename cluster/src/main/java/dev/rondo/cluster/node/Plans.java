@@ -10,7 +10,6 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
-import dev.rondo.cluster.transport.Message;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -136,20 +135,9 @@ final class Plans {
           require(ring.keepsTogether() != together, "this is already the case");
           if (together) {
             Ring.whyNotTogether(ring.nodes(), ring.replicas()).ifPresent(Plans::refuse);
-            requireTransactions(view, ring);
           }
           return ring.withTogether(together);
         });
-  }
-
-  /** Older nodes cannot read such a ring. */
-  private static void requireTransactions(MembershipView view, Ring ring) {
-    for (RingNode node : ring.nodes()) {
-      Member member = view.member(node.id());
-      require(
-          member != null && member.messageLevel() >= Message.WriteAll.LEVEL,
-          "node " + node.id() + " has an older version");
-    }
   }
 
   private static void refuse(String reason) {

@@ -32,7 +32,7 @@ final class RelayService {
     if (relay.to().equals(state.self())) {
       unpack(relay, replyTo);
     } else if (state.isLive(relay.to())
-        && state.messageLevelOf(relay.to()) >= Relay.LEVEL
+        && state.isUpgraded(relay.to())
         && !paths.isRelayed(relay.to())) {
       passOn(relay, replyTo);
     } else {

@@ -99,12 +99,7 @@ final class RepairClient {
   void entry(NodeId peer, Key key, Completion<@Nullable Entry> done) {
     ask(
         peer,
-        id ->
-            new Message.Read(
-                id,
-                state.epoch(),
-                key,
-                local.usesRanges() ? Message.ReadKind.FULL_OR_OFFER : Message.ReadKind.FULL),
+        id -> new Message.Read(id, state.epoch(), key, Message.ReadKind.FULL_OR_OFFER),
         new Answer(done) {
           @Override
           void reply(Message.Reply reply) {
@@ -137,7 +132,7 @@ final class RepairClient {
   void repairRow(NodeId peer, Key key, Entry entry, long settledUpTo, Completion<Boolean> done) {
     byte[] row;
     try {
-      row = local.usesRanges() ? local.encodeOrOffer(entry) : local.encode(entry);
+      row = local.encodeOrOffer(entry);
     } catch (StoreException e) {
       done.failure(e);
       return;

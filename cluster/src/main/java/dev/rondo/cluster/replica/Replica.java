@@ -22,7 +22,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.entry.StoredRow;
-import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
@@ -64,15 +63,6 @@ public final class Replica implements Keyspace {
   private final RowRecovery lost;
   private final RecentDeltas recent = new RecentDeltas(RECENT_BYTES);
 
-  /** Whether all nodes can read strings in parts, and rows with a time of creation. */
-  private volatile boolean usesNewRows;
-
-  /** Whether all nodes can exchange large collections in ranges. */
-  private volatile boolean usesRanges;
-
-  /** Whether all nodes can fetch the copy of a large collection. */
-  private volatile boolean usesCopyOffers;
-
   private volatile RangeLimits rangeLimits = RangeLimits.DEFAULT;
 
   private final Claims claims;
@@ -103,36 +93,11 @@ public final class Replica implements Keyspace {
       ClockPruning pruning) {
     this.store = store;
     this.clock = clock;
-    this.usesNewRows = deletions == Deletions.PURGE;
-    this.versioning =
-        new Versioning(
-            store.actor(), hybridClock, deletions, pruning, () -> usesNewRows, () -> usesRanges);
+
+    this.versioning = new Versioning(store.actor(), hybridClock, deletions, pruning);
     this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
-  }
-
-  /** Sets whether all nodes can read strings in parts, and rows with a time of creation. */
-  public void usesNewRows(boolean allCanRead) {
-    usesNewRows = allCanRead;
-  }
-
-  /** Sets whether all nodes can exchange large collections in ranges. */
-  public void usesRanges(boolean allCan) {
-    usesRanges = allCan;
-  }
-
-  public boolean usesRanges() {
-    return usesRanges;
-  }
-
-  /** Sets whether all nodes can fetch the copy of a large collection. */
-  public void usesCopyOffers(boolean allCan) {
-    usesCopyOffers = allCan;
-  }
-
-  public boolean usesCopyOffers() {
-    return usesCopyOffers;
   }
 
   /** Replaces the default limits. */
@@ -162,18 +127,13 @@ public final class Replica implements Keyspace {
   }
 
   /**
-   * Encodes a whole entry for other nodes, in the newest form that all of them can read.
+   * Encodes a whole entry for other nodes.
    *
    * @throws StoreException TOO_LARGE
    */
   public byte[] encode(Entry entry) {
-    if (usesRanges) {
-      requireFitsMemory(entry);
-    } else if (entry.elements() instanceof TreeElements tree) {
-      tree.requireFitsFrame();
-    }
-    StoredRow row = StoredRow.of(entry.inMemory());
-    return usesNewRows ? EntryCodec.encodeStored(row) : EntryCodec.encode(row);
+    requireFitsMemory(entry);
+    return EntryCodec.encodeStored(StoredRow.of(entry.inMemory()));
   }
 
   /** From now on, rows that cannot be read are replaced by the copies of other replicas. */
@@ -449,7 +409,7 @@ public final class Replica implements Keyspace {
 
   /** The entry as other replicas receive it, whole or as an offer; empty when there is none. */
   public void encoded(Key key, Completion<Optional<byte[]>> done) {
-    encoded(key, usesRanges, done);
+    encoded(key, true, done);
   }
 
   /** As the other method; a node without a copy of its own cannot use an offer. */

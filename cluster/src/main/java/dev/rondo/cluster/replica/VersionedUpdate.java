@@ -11,7 +11,6 @@ import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
-import dev.rondo.storage.entry.StringParts;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.version.Dot;
@@ -141,7 +140,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
           superseding(stored),
           put.expireAtMillis(),
           put.type(),
-          dot -> contents(put, dot));
+          dot -> MapElements.of(put.edits(), dot));
     }
     if (effect instanceof Change.Adopt adopt) {
 
@@ -159,16 +158,6 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return withExpiry(current, expire);
     }
     return null;
-  }
-
-  /** A string in parts is made whole if a node of the cluster does not know parts. */
-  private Elements contents(Change.PutCollection put, Dot dot) {
-    Elements elements = MapElements.of(put.edits(), dot);
-    return put.type() == DataType.STRING
-            && elements instanceof MapElements parts
-            && !versioning.dividesStrings().getAsBoolean()
-        ? SingleElement.of(dot, StringParts.value(parts))
-        : elements;
   }
 
   private Outcome<T> delete(@Nullable Entry stored, T result) {
@@ -264,10 +253,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
             left);
   }
 
-  /** Only trees are sent in ranges, and older nodes receive all collections whole. */
+  /** Only trees are sent in ranges. */
   private void requireFitsFrame(MapElements collection) {
     if (versioning.deletions() == Deletions.KEEP_TOMBSTONE
-        && !(collection instanceof TreeElements && versioning.sendsRanges().getAsBoolean())) {
+        && !(collection instanceof TreeElements)) {
       collection.requireFitsFrame();
     }
   }

@@ -2,7 +2,6 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
-import java.util.function.BooleanSupplier;
 
 /**
  * What this node needs to create versions.
@@ -12,19 +11,10 @@ import java.util.function.BooleanSupplier;
  * @param deletions what a deletion leaves behind
  * @param pruning when vector clocks are shortened; unused on a single node, because it depends on
  *     the time of writes
- * @param dividesStrings whether long strings may be stored in parts: all nodes must know them
- * @param sendsRanges whether all nodes can exchange collections in ranges, so that their size needs
- *     no limit
  */
-record Versioning(
-    long actor,
-    HybridClock clock,
-    Deletions deletions,
-    ClockPruning pruning,
-    BooleanSupplier dividesStrings,
-    BooleanSupplier sendsRanges) {
+record Versioning(long actor, HybridClock clock, Deletions deletions, ClockPruning pruning) {
   Versioning(long actor, HybridClock clock, Deletions deletions) {
-    this(actor, clock, deletions, ClockPruning.DEFAULT, () -> true, () -> true);
+    this(actor, clock, deletions, ClockPruning.DEFAULT);
   }
 
   /**
@@ -48,8 +38,6 @@ record Versioning(
 
   /** The same under another name. */
   Versioning as(long otherActor) {
-    return otherActor == actor
-        ? this
-        : new Versioning(otherActor, clock, deletions, pruning, dividesStrings, sendsRanges);
+    return otherActor == actor ? this : new Versioning(otherActor, clock, deletions, pruning);
   }
 }

@@ -55,7 +55,7 @@ public sealed interface Message {
     FULL,
     /** Its version alone: type, clock, expiry. */
     VERSION,
-    /** As FULL, but an offer if the entry is large; needs {@link ReadRanges#LEVEL}. */
+    /** As FULL, but an offer if the entry is large. */
     FULL_OR_OFFER
   }
 
@@ -67,8 +67,6 @@ public sealed interface Message {
    *     release the snapshot
    */
   record ReadRanges(long id, long snapshot, Key key, byte[] ranges) implements Request {
-    /** The {@code messageLevel} of nodes that understand it, and offers. */
-    public static final int LEVEL = 6;
 
     /** The number of no snapshot. */
     public static final long OPEN = 0;
@@ -100,10 +98,7 @@ public sealed interface Message {
    * @param version of the sender's copy, as {@link
    *     dev.rondo.storage.entry.EntryCodec#encodeVersion} writes it; nothing when it has none
    */
-  record ReadChanges(long id, long epoch, Key key, byte[] version) implements Request {
-    /** The {@code messageLevel} of nodes that understand it. */
-    public static final int LEVEL = 4;
-  }
+  record ReadChanges(long id, long epoch, Key key, byte[] version) implements Request {}
 
   /**
    * Merges an entry into a replica's copy.
@@ -145,10 +140,7 @@ public sealed interface Message {
    * @param lease as in {@link Write}
    * @param changes as {@code dev.rondo.cluster.coordinator.TransactionRows} encodes them
    */
-  record WriteAll(long id, long epoch, long lease, byte[] changes) implements Request {
-    /** The {@code messageLevel} of nodes that understand it. */
-    public static final int LEVEL = 3;
-  }
+  record WriteAll(long id, long epoch, long lease, byte[] changes) implements Request {}
 
   /**
    * Runs a client's command on another node.
@@ -205,8 +197,6 @@ public sealed interface Message {
       int timeoutMillis,
       Message message)
       implements Timed {
-    /** The {@code messageLevel} of nodes that understand it. */
-    public static final int LEVEL = 8;
 
     /** The id for a message that needs no reply. */
     public static final long NO_REQUEST = 0;
@@ -248,10 +238,7 @@ public sealed interface Message {
    * @param slots as {@code dev.rondo.cluster.lease.SlotRuns} writes them
    */
   record LeaseRequest(long id, long incarnation, long number, long heard, byte[] slots)
-      implements Request {
-    /** The {@code messageLevel} of nodes that understand it. */
-    public static final int LEVEL = 3;
-  }
+      implements Request {}
 
   /**
    * The reply to a {@link LeaseRequest}.
@@ -265,10 +252,7 @@ public sealed interface Message {
   record LeaseReply(long id, long after, long changed, byte[] slots) implements Reply {}
 
   /** Asks a node for its time. */
-  record Clock(long id) implements Request {
-    /** The {@code messageLevel} of nodes that understand it. */
-    public static final int LEVEL = 1;
-  }
+  record Clock(long id) implements Request {}
 
   /**
    * The reply to a {@link Clock}; times are milliseconds since 1970.

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The primary of a slot is unreachable, and the next replica coordinates the writes. */
 class CoordinatorTakeoverTest {
@@ -80,10 +78,8 @@ class CoordinatorTakeoverTest {
     writes.forEach(write -> peers.answerWrite(write, Message.Status.OK));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4})
-  void needsNoContentsWhenItHasSeenEverything(int messageLevel) {
-    peers.messageLevel = messageLevel;
+  @Test
+  void needsNoContentsWhenItHasSeenEverything() {
     set("one");
     answerWrites(answer(null));
     set("two");
@@ -101,17 +97,6 @@ class CoordinatorTakeoverTest {
     List<TestPeers.Sent> writes = answer(TestPeers.written(2, 5, "missed"));
     assertThat(TestPeers.entryOf(writes.get(0)).clock().counterOf(2)).isEqualTo(5);
     answerWrites(writes);
-    peers.close();
-  }
-
-  @Test
-  void readsTheEntriesOfOlderNodes() {
-    peers.messageLevel = 3;
-    set("one");
-    answerWrites(answer(null));
-    set("two");
-    List<TestPeers.Sent> next = answer(TestPeers.written(2, 5, "missed"));
-    assertThat(next).isNotEmpty().allMatch(sent -> sent.message() instanceof Message.Read);
     peers.close();
   }
 }

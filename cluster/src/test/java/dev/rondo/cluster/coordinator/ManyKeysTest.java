@@ -73,10 +73,7 @@ class ManyKeysTest {
     }
     TransactionWriter writer =
         new TransactionWriter(
-            client(),
-            peers,
-            Map.of(),
-            KEYS.stream().collect(Collectors.toMap(key -> key, key -> entry)));
+            client(), Map.of(), KEYS.stream().collect(Collectors.toMap(key -> key, key -> entry)));
     List<Boolean> outcomes = new ArrayList<>();
     Completion<Boolean> noted = Completions.of(outcomes::add, cause -> outcomes.add(false));
     long deadline = peers.requests.deadlineIn(1_000);

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -45,9 +44,6 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   /** Which slots are changing hands. */
   public IntPredicate handedOver = slot -> false;
-
-  /** The messages that the others know. */
-  public int messageLevel = Member.MESSAGE_LEVEL;
 
   public final List<Sent> sent = new ArrayList<>();
   public final RocksStore store;
@@ -126,11 +122,6 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   @Override
   public NodeId self() {
     return SELF;
-  }
-
-  @Override
-  public int messageLevelOf(NodeId node) {
-    return messageLevel;
   }
 
   @Override

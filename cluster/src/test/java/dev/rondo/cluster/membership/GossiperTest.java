@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node alone, with prepared packets. */
 final class GossiperTest {
@@ -96,6 +97,62 @@ final class GossiperTest {
       tick(now + 10_200 + 200L * more);
     }
     assertThat(gossiper.view().live()).hasSize(1);
+  }
+
+  private static Report ofProtocol(long actor, long incarnation, int version) {
+    Member now = Members.member(actor, incarnation, 1);
+    return Report.of(
+        new Member(
+            now.id(),
+            incarnation,
+            1,
+            now.state(),
+            now.busAddress(),
+            now.clientAddress(),
+            "",
+            "",
+            1,
+            0,
+            version,
+            0,
+            0),
+        List.of());
+  }
+
+  private List<GossipPacket> answersToNodeTwo() {
+    GossipPacket digest =
+        new GossipPacket.Digest(Members.member(2, 1, 1).busAddress(), false, true, 0, 0, List.of());
+    return gossiper.receive(new NodeId(2), digest, 0, SimSharedState.NONE).stream()
+        .map(Gossiper.Outgoing::packet)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 6})
+  void refusesANodeThatIsOlderThanThePreviousReleaseUntilItIsUpgraded(int version) {
+    recordArrival(0, ofProtocol(2, 1, version));
+    assertThat(gossiper.refuses(new NodeId(2))).isTrue();
+    assertThat(gossiper.view().members()).hasSize(1);
+    assertThat(answersToNodeTwo())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            GossipPacket.Digest.class,
+            question -> {
+              assertThat(question.rows()).isEmpty();
+              assertThat(question.complete()).isTrue();
+            });
+
+    recordArrival(0, ofProtocol(2, 2, Member.PREVIOUS_PROTOCOL_VERSION));
+    assertThat(gossiper.refuses(new NodeId(2))).isFalse();
+    assertThat(gossiper.view().isLive(new NodeId(2))).isTrue();
+    assertThat(answersToNodeTwo()).hasAtLeastOneElementOfType(Delta.class);
+  }
+
+  @Test
+  void ignoresAnOutdatedReportThatAnotherNodePassesOn() {
+    recordArrival(0, ofProtocol(3, 1, 0));
+    assertThat(gossiper.view().members()).hasSize(1);
+    assertThat(gossiper.refuses(new NodeId(3))).isFalse();
   }
 
   private void tick(long atMillis) {

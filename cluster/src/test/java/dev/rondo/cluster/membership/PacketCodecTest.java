@@ -57,7 +57,7 @@ final class PacketCodecTest {
           + "0001" // one suspicion
           + "00000000000000b2"
           + "0000000000000009" // the suspected member, its incarnation
-          + "08"; // message level
+          + "08"; // protocol version
 
   private static final String DIGEST_HEX =
       "01"
@@ -101,20 +101,14 @@ final class PacketCodecTest {
     assertThat(read.version()).isEqualTo(Report.of(MEMBER, suspicions).version());
   }
 
-  /**
-   * Nodes that know no message level do not write one, and must get their report back as it was.
-   */
+  /** The first builds wrote none. They are refused, so their reports must be understood. */
   @Test
-  void deltaOfMessageLevelZero() {
+  void aMissingProtocolVersionIsZero() {
     String shorter =
         DELTA_HEX.substring(0, DELTA_HEX.length() - 2).replace("0029" + "04", "0028" + "04");
     GossipPacket read = PacketCodec.decode(bytes(shorter));
-    Member member = ((Delta) read).reports().get(0).member();
-    assertThat(member.messageLevel()).isZero();
+    assertThat(((Delta) read).reports().get(0).member().protocolVersion()).isZero();
     assertThat(hex(read)).isEqualTo(shorter);
-    assertThat(
-            hex(new Delta(List.of(Report.of(member, List.of(new Suspicion(new NodeId(0xB2), 9)))))))
-        .isEqualTo(shorter);
   }
 
   @Test
@@ -151,7 +145,7 @@ final class PacketCodecTest {
   }
 
   @Test
-  void aPortForTlsFollowsTheMessageLevel() {
+  void aPortForTlsFollowsTheProtocolVersion() {
     String longer = DELTA_HEX.replace("0029" + "04", "002b" + "04") + "18ec";
     Member member = MEMBER.withTlsPort(6380);
     List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));

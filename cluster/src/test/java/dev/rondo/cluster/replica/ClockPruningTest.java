@@ -51,9 +51,7 @@ class ClockPruningTest {
               actor,
               new HybridClock(() -> Instant.ofEpochMilli(now[0])),
               Deletions.KEEP_TOMBSTONE,
-              pruning,
-              () -> true,
-              () -> true);
+              pruning);
     }
 
     void change(Change<Boolean> change, long now) {

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.coordinator.InFlightLimits;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -61,7 +59,7 @@ class RangeMergeTest {
   }
 
   @Test
-  void collectionOutgrowsAFrameOnlyIfAllNodesKnowRanges() {
+  void aTreeMayOutgrowAFrame() {
     byte[] shared = new byte[1 << 20];
     ElementEdits items = new ElementEdits();
     IntStream.range(0, 256).forEach(i -> items.put(Scores.encode(i), shared));
@@ -73,15 +71,9 @@ class RangeMergeTest {
                 0,
                 MapElements.of(items, new Dot(1, 1, 1)))
             .fitting(TreeElements.MIN_ELEMENTS);
-    AtomicBoolean allKnow = new AtomicBoolean();
+
     Versioning versioning =
-        new Versioning(
-            1,
-            new HybridClock(InstantSource.system()),
-            Deletions.KEEP_TOMBSTONE,
-            ClockPruning.DEFAULT,
-            () -> true,
-            allKnow::get);
+        new Versioning(1, new HybridClock(InstantSource.system()), Deletions.KEEP_TOMBSTONE);
     VersionedUpdate<Boolean> push =
         new VersionedUpdate<>(
             versioning,
@@ -89,8 +81,6 @@ class RangeMergeTest {
                 Change.edit(true, DataType.LIST, new ElementEdits().add(Scores.encode(256))),
             0);
 
-    assertThatThrownBy(() -> push.apply(full)).hasMessageContaining("at most 256 MB");
-    allKnow.set(true);
     assertThat(push.apply(full).entry()).isNotNull();
   }
 

@@ -41,7 +41,7 @@ final class ClusterConfig {
         config.get(ClusterSettings.DATA_CENTRE),
         config.get(ClusterSettings.WEIGHT),
         0,
-        Member.MESSAGE_LEVEL,
+        Member.PROTOCOL_VERSION,
         config.get(TlsSettings.PORT));
   }
 

@@ -7,8 +7,8 @@ import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MemberState;
+import dev.rondo.cluster.membership.MembershipView;
 import dev.rondo.cluster.netty.Admission;
 import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
@@ -61,9 +61,6 @@ import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -438,14 +435,11 @@ final class ClusterMember implements OtherNodes {
   }
 
   private void followUpgrade() {
-    Map<NodeId, Integer> levels = new HashMap<>();
-    for (Member member : node.members().members()) {
-      levels.put(member.id(), member.hasLeft() ? Member.MESSAGE_LEVEL : member.messageLevel());
-    }
+    MembershipView view = node.members();
     Ring ring = node.ring();
     upgrade.tick(
-        Collections.min(levels.values()),
-        ring != null && ring.nodes().stream().allMatch(each -> levels.containsKey(each.id())));
+        view.members().stream().allMatch(member -> member.hasLeft() || member.isUpgraded()),
+        ring != null && ring.nodes().stream().allMatch(each -> view.member(each.id()) != null));
   }
 
   private void runForwarded(

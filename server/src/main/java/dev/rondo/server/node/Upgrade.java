@@ -14,9 +14,6 @@ import org.slf4j.LoggerFactory;
 final class Upgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
 
-  /** The message level of the first release with these commands. */
-  static final int LEVEL = 8;
-
   /** After this many ticks, gossip has shown all members what this one has seen. */
   static final int TICKS_TO_SPREAD = 8;
 
@@ -50,11 +47,11 @@ final class Upgrade {
   /**
    * To be called a few times a second, by one thread.
    *
-   * @param lowestLevel the lowest message level of the members that this node knows
+   * @param areUpgraded whether all members that this node knows have the commands
    * @param knowsAll whether all nodes of the ring are among these
    */
-  synchronized void tick(int lowestLevel, boolean knowsAll) {
-    if (lowestLevel < LEVEL) {
+  synchronized void tick(boolean areUpgraded, boolean knowsAll) {
+    if (!areUpgraded) {
       isComplete = false;
     } else if (!isComplete && knowsAll) {
       ticksUntilSpread = TICKS_TO_SPREAD;

@@ -102,7 +102,7 @@ final class Attempts {
   private void attempt(NodeId to) {
     made++;
     EarlierAttempts earlier = task.earlier();
-    byte[] request = earlier == null ? task.request() : earlier.request(to, task.request());
+    byte[] request = earlier == null ? task.request() : earlier.request(task.request());
     Completion<byte[]> done =
         new Completion<>() {
           @Override

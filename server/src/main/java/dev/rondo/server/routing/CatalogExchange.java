@@ -32,29 +32,22 @@ public final class CatalogExchange implements Exchange {
   /**
    * A kind of catalog.
    *
-   * @param level the message level of nodes that understand the requests
    * @param shown the request that sends a catalog
    * @param missed the request that asks for a catalog, given the digest of the local one
    */
   private record Kind(
       String name,
-      int level,
       Function<byte[], ForwardRequest> shown,
       Function<String, ForwardRequest> missed) {}
 
   private static final Kind LIBRARIES =
       new Kind(
           "libraries of functions",
-          0,
           ForwardRequest.Libraries::new,
           ForwardRequest.MissedLibraries::new);
 
   private static final Kind USERS =
-      new Kind(
-          "users",
-          ForwardRequest.Users.LEVEL,
-          ForwardRequest.Users::new,
-          ForwardRequest.MissedUsers::new);
+      new Kind("users", ForwardRequest.Users::new, ForwardRequest.MissedUsers::new);
 
   private final Kind kind;
   private final ClusterState state;
@@ -112,7 +105,7 @@ public final class CatalogExchange implements Exchange {
   }
 
   private void ask() {
-    List<NodeId> live = live();
+    List<NodeId> live = state.liveOthers();
     if (live.isEmpty()) {
       askAfter(SHORT_PAUSE_MILLIS);
       return;
@@ -155,17 +148,9 @@ public final class CatalogExchange implements Exchange {
         });
   }
 
-  private List<NodeId> live() {
-    return state.liveOthers().stream().filter(this::understands).toList();
-  }
-
-  private boolean understands(NodeId node) {
-    return state.messageLevelOf(node) >= kind.level();
-  }
-
   @Override
   public void show(byte[] shown, Runnable done) {
-    List<NodeId> live = live();
+    List<NodeId> live = state.liveOthers();
     if (live.isEmpty()) {
       done.run();
       return;

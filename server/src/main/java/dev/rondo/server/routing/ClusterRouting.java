@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe, each session by its event loop.
  */
 public final class ClusterRouting implements CommandRouting {
-  private static final String TOO_OLD =
-      "ERR scripts of users with restricted permissions need all nodes to be upgraded first";
 
   private final ClusterState state;
   private final Router router;
@@ -87,10 +85,7 @@ public final class ClusterRouting implements CommandRouting {
       byte[][] arguments = call.spec().forwarded(call.arguments());
       Caller caller =
           call.spec().transactionRunner() == null ? call.caller() : call.callerOfScripts();
-      if (!understands(forward, caller)) {
-        call.refuse(TOO_OLD);
-        return true;
-      }
+
       byte[] request = ForwardCodec.encode(new ForwardRequest.Command(caller, arguments));
       if (call.spec().changesData()) {
         EarlierAttempts earlier = earlierAttempts(call);
@@ -127,12 +122,7 @@ public final class ClusterRouting implements CommandRouting {
   }
 
   private EarlierAttempts earlierAttempts(RoutedCall call) {
-    return new EarlierAttempts(state, local, call.session().otherAttempt());
-  }
-
-  /** Whether the target node can enforce the user's permissions in scripts, or need not. */
-  private boolean understands(Route.Forward forward, Caller caller) {
-    return caller.user().isEmpty() || state.messageLevelOf(forward.to()) >= Caller.USER_LEVEL;
+    return new EarlierAttempts(local, call.session().otherAttempt());
   }
 
   /** Keys of several slots are written to a majority at least, possibly that of one data centre. */
@@ -164,16 +154,14 @@ public final class ClusterRouting implements CommandRouting {
     if (route instanceof Route.Forward forward) {
       QueuedTransaction.end(call.session());
       Caller caller = transaction.runsScripts() ? call.callerOfScripts() : call.caller();
-      if (understands(forward, caller)) {
-        EarlierAttempts earlier = earlierAttempts(call);
-        RoutedCall guarded = transaction.writtenKeys().isEmpty() ? call : earlier.guarding(call);
-        Attempts.start(
-            ofWrite(call, transaction::keys),
-            forward.to(),
-            new ForwardedTransaction(guarded, router, transaction, caller, earlier));
-      } else {
-        call.refuse(TOO_OLD);
-      }
+
+      EarlierAttempts earlier = earlierAttempts(call);
+      RoutedCall guarded = transaction.writtenKeys().isEmpty() ? call : earlier.guarding(call);
+      Attempts.start(
+          ofWrite(call, transaction::keys),
+          forward.to(),
+          new ForwardedTransaction(guarded, router, transaction, caller, earlier));
+
       return true;
     }
     return false;

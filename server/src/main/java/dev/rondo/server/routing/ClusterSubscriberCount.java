@@ -38,12 +38,8 @@ final class ClusterSubscriberCount {
     this.dependencies = dependencies;
     this.request = ForwardCodec.encode(new ForwardRequest.Subscribers(kind, names));
     this.done = done;
-    this.asked = state.liveOthers().stream().filter(this::supportsRequest).toList();
+    this.asked = state.liveOthers();
     this.missing = asked.size();
-  }
-
-  private boolean supportsRequest(NodeId node) {
-    return state.messageLevelOf(node) >= ForwardRequest.Subscribers.LEVEL;
   }
 
   void start() {

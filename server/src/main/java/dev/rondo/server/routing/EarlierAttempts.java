@@ -1,7 +1,5 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.Bytes;
@@ -23,7 +21,6 @@ final class EarlierAttempts {
 
   private static final Pattern NOTHING_DONE = Pattern.compile("(CLUSTERDOWN|BUSY|CROSSSLOT) ");
 
-  private final ClusterState state;
   private final Replica local;
   private volatile long since;
 
@@ -31,8 +28,8 @@ final class EarlierAttempts {
    * @param local provides the hybrid time
    * @param first the first attempt that may have run; null for none
    */
-  EarlierAttempts(ClusterState state, Replica local, @Nullable OtherAttempt first) {
-    this.state = state;
+  EarlierAttempts(Replica local, @Nullable OtherAttempt first) {
+
     this.local = local;
     this.since = first == null ? 0 : first.since();
   }
@@ -54,11 +51,9 @@ final class EarlierAttempts {
     return HybridClock.plusMillis(local.nextHybridTime(), -(millisAgo + CLOCKS_DIFFER_MILLIS));
   }
 
-  /** The bytes for the next attempt. A node that does not know repeated requests runs it as new. */
-  byte[] request(NodeId to, byte[] first) {
-    return since == 0 || state.messageLevelOf(to) < ForwardRequest.Caller.REPEATED_LEVEL
-        ? first
-        : ForwardCodec.repeated(first, since);
+  /** The bytes for the next attempt. */
+  byte[] request(byte[] first) {
+    return since == 0 ? first : ForwardCodec.repeated(first, since);
   }
 
   /**

@@ -34,11 +34,6 @@ sealed interface ForwardRequest {
       String clientAddress,
       String user,
       long repeatedSince) {
-    /** The message level of nodes that support the {@code user} field. */
-    static final int USER_LEVEL = 2;
-
-    /** The message level of nodes that understand a repeated command. */
-    static final int REPEATED_LEVEL = 5;
 
     static Caller of(Session session, Consistency consistency) {
       return new Caller(
@@ -86,20 +81,14 @@ sealed interface ForwardRequest {
   record Command(Caller caller, byte[][] arguments) implements ForwardRequest {}
 
   /** A read whose reply is too long for one message; answered with the first {@link ReplyPart}. */
-  record LongRead(Command command) implements ForwardRequest {
-    /** The message level of the nodes that know it. */
-    static final int LEVEL = 7;
-  }
+  record LongRead(Command command) implements ForwardRequest {}
 
   /**
    * An encoded command or transaction of a client with NOLOOP; answered with the changes that it
    * made, and its own answer.
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record NoLoop(byte[] request) implements ForwardRequest {
-    /** The message level of the nodes that know it. */
-    static final int LEVEL = 8;
-  }
+  record NoLoop(byte[] request) implements ForwardRequest {}
 
   /** Continues a {@link LongRead}; answered with a {@link ReplyPart}. */
   record NextPart(long number) implements ForwardRequest {}
@@ -191,10 +180,7 @@ sealed interface ForwardRequest {
 
   /** All changes of users that a node knows, to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Users(byte[] catalog) implements ForwardRequest {
-    /** The message level of nodes that understand it. */
-    static final int LEVEL = 2;
-  }
+  record Users(byte[] catalog) implements ForwardRequest {}
 
   /**
    * Asks for the node's changes of users. The answer is empty if their digest matches, otherwise it
@@ -208,8 +194,6 @@ sealed interface ForwardRequest {
    * @param names empty for all that have subscribers
    */
   record Subscribers(SubscriptionKind kind, List<String> names) implements ForwardRequest {
-    /** The message level of nodes that understand it. */
-    static final int LEVEL = 1;
 
     public Subscribers {
       names = List.copyOf(names);

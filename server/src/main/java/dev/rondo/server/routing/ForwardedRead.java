@@ -66,7 +66,7 @@ final class ForwardedRead implements Completion<byte[]> {
   private void failed(NodeId node, Throwable cause, Runnable otherwise) {
     if (StreamTarget.TOO_LONG.equals(cause.getMessage())
         && call.target() instanceof StreamTarget stream
-        && router.fetchesLongReply(call.spec(), call.arguments(), node)) {
+        && router.fetchesLongReply(call.spec(), call.arguments())) {
       if (isAnswered.compareAndSet(false, true)) {
         new LongForwardedRead(call, stream, forwarder, node).start();
       }

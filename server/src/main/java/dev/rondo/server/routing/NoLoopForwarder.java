@@ -22,9 +22,7 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
 
   /** Whether a client needs it, and all nodes know its request: a command may be passed on. */
   static boolean isFor(Session session, ClusterState state) {
-    return session.origin() != 0
-        && Members.others(state).stream()
-            .allMatch(node -> state.messageLevelOf(node) >= ForwardRequest.NoLoop.LEVEL);
+    return session.origin() != 0 && Members.others(state).stream().allMatch(state::isUpgraded);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClaimService;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -112,7 +111,7 @@ public final class Router {
     List<Integer> keys = spec.keyPositions(arguments);
     for (int position : keys) {
       NodeId coordinator = state.writeCoordinator(Slots.of(arguments[position]), level);
-      if (coordinator != null && state.messageLevelOf(coordinator) < ClaimService.LEVEL) {
+      if (coordinator != null && !state.isUpgraded(coordinator)) {
         return new Route.Forward(coordinator);
       }
     }
@@ -152,11 +151,9 @@ public final class Router {
   }
 
   /** Whether a long reply is fetched from a node in parts, because this one has no copy to read. */
-  boolean fetchesLongReply(CommandSpec spec, byte[][] arguments, NodeId from) {
+  boolean fetchesLongReply(CommandSpec spec, byte[][] arguments) {
     int slot = slotOf(spec.keyPositions(arguments), arguments);
-    return slot >= 0
-        && !state.replicas(slot).contains(state.self())
-        && state.messageLevelOf(from) >= ForwardRequest.LongRead.LEVEL;
+    return slot >= 0 && !state.replicas(slot).contains(state.self());
   }
 
   /** Runs a read here if this node has a copy, or no better node can be reached. */

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When a member offers the commands of Redis 8. */
 final class UpgradeTest {
-  private static final int OLD = Upgrade.LEVEL - 1;
 
   @TempDir private Path directory = Path.of("");
 
@@ -21,37 +20,37 @@ final class UpgradeTest {
   @Test
   void commandsAppearWhenAllNodesHaveThemAndTheVersionLater() {
     Upgrade upgrade = restart();
-    upgrade.tick(Upgrade.LEVEL, false);
+    upgrade.tick(true, false);
     assertThat(upgrade.isComplete()).isFalse();
-    upgrade.tick(OLD, true);
+    upgrade.tick(false, true);
     assertThat(upgrade.isComplete()).isFalse();
 
     for (int i = 0; i < Upgrade.TICKS_TO_SPREAD; i++) {
-      upgrade.tick(Upgrade.LEVEL, true);
+      upgrade.tick(true, true);
       assertThat(upgrade.isComplete()).isTrue();
       assertThat(upgrade.isKnownToAll()).isFalse();
     }
-    upgrade.tick(Upgrade.LEVEL, true);
+    upgrade.tick(true, true);
     assertThat(upgrade.isKnownToAll()).isTrue();
   }
 
   @Test
   void restartKeepsThemWhileOtherNodesAreUnknown() throws IOException {
-    restart().tick(Upgrade.LEVEL, true);
+    restart().tick(true, true);
     assertThat(Files.readAllBytes(directory.resolve("UPGRADED"))).containsExactly(1);
 
     Upgrade upgrade = restart();
-    upgrade.tick(Upgrade.LEVEL, false);
+    upgrade.tick(true, false);
     assertThat(upgrade.isKnownToAll()).isTrue();
   }
 
   @Test
   void newNodeHasThemUntilItMeetsAnOlderOne() {
     Upgrade upgrade = new Upgrade(WholeFile.upgraded(directory), true);
-    upgrade.tick(Upgrade.LEVEL, false);
+    upgrade.tick(true, false);
     assertThat(upgrade.isKnownToAll()).isTrue();
 
-    upgrade.tick(OLD, false);
+    upgrade.tick(false, false);
     assertThat(upgrade.isComplete()).isFalse();
     assertThat(restart().isComplete()).isFalse();
   }

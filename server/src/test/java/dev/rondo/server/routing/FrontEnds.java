@@ -12,7 +12,6 @@ import dev.rondo.cluster.coordinator.InFlightLimits;
 import dev.rondo.cluster.coordinator.ReplicaService;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
@@ -428,8 +427,8 @@ final class FrontEnds implements AutoCloseable {
     }
 
     @Override
-    public int messageLevelOf(NodeId node) {
-      return previousRelease.contains(node) && !node.equals(id) ? 7 : Member.MESSAGE_LEVEL;
+    public boolean isUpgraded(NodeId node) {
+      return !previousRelease.contains(node) || node.equals(id);
     }
 
     @Override

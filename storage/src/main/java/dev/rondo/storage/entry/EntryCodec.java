@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes and decodes rows, as specified in {@code storage/FORMAT.md}. The version of an entry
  * comes before its contents, so it can be read alone. Row version 1 has the contents, and every
  * node can read it. Row version 3 also has the time of creation and the size; it is stored on the
- * disk, and sent once all nodes know it. Row version 4 refers to a tree, see {@link TreeElements}.
- * Row version 2 is the form of 4 in format 1.
+ * disk, and sent to other nodes. Row version 4 refers to a tree, see {@link TreeElements}. Row
+ * version 2 is the form of 4 in format 1.
  *
  * <p>Pure. Malformed bytes give a {@link StoreException} of kind CORRUPT.
  */

@@ -1,0 +1,60 @@
+package dev.rondo.cluster.membership;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.NodeAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The nodes that are refused because they are older than the previous release. They never become
+ * members here, and get no heartbeats, so each side treats the other as unreachable. Changed by one
+ * thread at a time, and read by any.
+ */
+final class OutdatedNodes {
+  private static final Logger LOG = LoggerFactory.getLogger(OutdatedNodes.class);
+
+  private final Map<NodeId, NodeAddress> addresses = new ConcurrentHashMap<>();
+  private final int maxNodes;
+
+  OutdatedNodes(int maxNodes) {
+    this.maxNodes = maxNodes;
+  }
+
+  /**
+   * Whether a report may be used. Only a node's own word changes whether it is refused: others may
+   * still spread what it reported before an upgrade.
+   */
+  boolean admits(NodeId from, Member member) {
+    boolean isOutdated = member.protocolVersion() < Member.PREVIOUS_PROTOCOL_VERSION;
+    if (member.id().equals(from) && isOutdated) {
+      refuse(member);
+    } else if (member.id().equals(from)) {
+      addresses.remove(from);
+      addresses.values().remove(member.busAddress()); // a new node in the place of an old one
+    }
+    return !isOutdated;
+  }
+
+  private void refuse(Member member) {
+    if (addresses.size() < maxNodes && addresses.put(member.id(), member.busAddress()) == null) {
+      LOG.error(
+          "refused node {} at {}: it speaks protocol version {}, and this node needs {} at least."
+              + " Upgrade all nodes to release 4be53934 first, or stop the whole cluster and start"
+              + " all nodes with this version",
+          member.id(),
+          member.busAddress(),
+          member.protocolVersion(),
+          Member.PREVIOUS_PROTOCOL_VERSION);
+    }
+  }
+
+  boolean contains(NodeId node) {
+    return addresses.containsKey(node);
+  }
+
+  boolean isAt(NodeAddress address) {
+    return addresses.containsValue(address);
+  }
+}
