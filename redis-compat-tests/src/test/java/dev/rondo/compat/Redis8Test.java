@@ -111,6 +111,48 @@ class Redis8Test extends AgainstEachServer {
   }
 
   @Test
+  void infoShowsSizesAndExpiringFields() {
+    try (RawClient client = server().connect()) {
+      client.call("SET", "text", "x".repeat(3000));
+      client.call("RPUSH", "list", "a", "b", "c");
+      client.call("HSETEX", "lasting", "EX", "600", "FIELDS", "1", "f", "v");
+      client.call("HSET", "plain", "f", "v");
+      Awaitility.await()
+          .untilAsserted(
+              () ->
+                  assertThat(client.call("INFO").string())
+                      .contains(
+                          ",subexpiry=1\r\n",
+                          "db0_distrib_strings_sizes:2K=1\r\n",
+                          "db0_distrib_lists_items:2=1\r\n",
+                          "db0_distrib_hashes_items:1=2\r\n")
+                      .containsPattern("io_thread_\\d+:clients=[1-9]\\d*,reads=[1-9]"));
+    }
+  }
+
+  @Test
+  void infoCountsExpiredFields() {
+    skipOnACluster("each node counts what it removes");
+    try (RawClient client = server().connect()) {
+      long before = expiredFields(client);
+      client.call("HSET", "stays", "kept", "v");
+      client.call("HSETEX", "stays", "PX", "50", "FIELDS", "2", "a", "v", "b", "v");
+      client.call("HSETEX", "ends", "PX", "50", "FIELDS", "3", "a", "v", "b", "v", "c", "v");
+      Awaitility.await()
+          .untilAsserted(
+              () -> {
+                client.call("HINCRBY", "stays", "n", "1");
+                assertThat(expiredFields(client) - before).isEqualTo(5);
+              });
+    }
+  }
+
+  private static long expiredFields(RawClient client) {
+    String stats = client.call("INFO", "stats").string();
+    return Long.parseLong(stats.replaceFirst("(?s).*expired_subkeys:(\\d+).*", "$1"));
+  }
+
+  @Test
   void usersNeedPermissionForEveryKey() {
     try (RawClient admin = server().connect();
         RawClient client = server().connect()) {

@@ -30,6 +30,9 @@ public interface KeyEventListener {
   /** A key was changed. The events of a transaction come in their order. */
   void happened(Key key, KeyEvent event);
 
+  /** A write has removed expired fields of a hash; called even if no events are wanted. */
+  default void fieldsExpired(int count) {}
+
   /**
    * A key has expired and was removed, by a write or by the sweeper.
    *

@@ -90,6 +90,7 @@ final class RowTransaction<T extends @Nullable Object>
 
     private boolean flushed;
     private boolean swapped;
+    private int expiredFields;
 
     private Attempt(Rows rows, boolean notifies, @Nullable RecordedEvents events) {
       this.rows = rows;
@@ -109,6 +110,7 @@ final class RowTransaction<T extends @Nullable Object>
 
     <R extends @Nullable Object> R write(Key key, RowWrite<R> write) {
       R result = rows.mutate(key, write);
+      expiredFields += write.expiredFields();
       if (notifies && write.changes()) {
         written.put(key, Optional.ofNullable(write.written()));
       }
@@ -143,6 +145,9 @@ final class RowTransaction<T extends @Nullable Object>
       }
       if (swapped) {
         listener.swapped();
+      }
+      if (expiredFields > 0) {
+        eventListener.fieldsExpired(expiredFields);
       }
       if (events != null) {
         events.publish(eventListener);

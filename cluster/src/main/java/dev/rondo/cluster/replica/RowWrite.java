@@ -63,6 +63,11 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
     return List.of();
   }
 
+  /** How many expired fields of a hash the write removes. */
+  int expiredFields() {
+    return 0;
+  }
+
   @Override
   public final Outcome<T> apply(@Nullable Entry stored) {
     outcome = version(stored);

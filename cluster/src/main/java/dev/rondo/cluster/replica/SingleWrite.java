@@ -95,6 +95,9 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
       replica.listener().written(key, write.written());
       replica.listener().changed(key, origin, write.written());
     }
+    if (write.expiredFields() > 0) {
+      replica.events().fieldsExpired(write.expiredFields());
+    }
     write.publish(key, replica.events());
     done.success(result);
   }

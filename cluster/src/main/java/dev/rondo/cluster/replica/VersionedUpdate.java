@@ -35,6 +35,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private final @Nullable OtherAttempt otherAttempt;
 
   private List<KeyEvent> events = List.of();
+  private int expiredFields;
 
   /** An update whose events are not published. */
   VersionedUpdate(Versioning versioning, Update<T> update, long nowMillis) {
@@ -79,6 +80,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
     Change<T> change = update.apply(current, nowMillis);
     Outcome<T> outcome = outcome(stored, current, change);
+    boolean removesExpired = current == null ? effective : change.effect() instanceof Change.Edit;
+    expiredFields = stored != null && removesExpired ? stored.expiredFields(nowMillis) : 0;
     if (observed) {
       events = ChangeEvents.of(current, change, outcome.entry(), nowMillis);
     }
@@ -110,6 +113,11 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   /** Whether the last application changed something. */
   boolean hasEffect() {
     return effective;
+  }
+
+  @Override
+  int expiredFields() {
+    return expiredFields;
   }
 
   @Override

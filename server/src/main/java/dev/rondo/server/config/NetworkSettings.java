@@ -15,6 +15,9 @@ import java.util.Map;
 
 /** The settings for listening addresses, authentication, and limits per client. */
 public final class NetworkSettings {
+  /** The most event loops that serve clients. */
+  public static final int MAX_IO_THREADS = 128;
+
   /** Which clients may use a command that Redis guards. */
   public enum Guard {
     NO,
@@ -102,7 +105,7 @@ public final class NetworkSettings {
   public static final Setting<Integer> IO_THREADS =
       fixed(
               "io-threads",
-              integer(0, 128),
+              integer(0, MAX_IO_THREADS),
               0,
               "Event loops that serve clients; 0 for one per processor, at most 8.")
           .alias("event-loops");

@@ -61,17 +61,14 @@ public final class LuaState implements AutoCloseable {
   private final int run;
   private final int loadLibrary;
   private final int callFunction;
-  private final String version;
+  private final Dialect dialect;
   private final Set<String> libraries = new HashSet<>();
   private @Nullable ScriptHost host;
   private LuaOutcome.@Nullable Failed stopped;
   private boolean unusable;
 
-  /**
-   * @param version what {@code redis.REDIS_VERSION} is, such as 7.2.0
-   */
-  public LuaState(String version) {
-    this.version = version;
+  public LuaState(Dialect dialect) {
+    this.dialect = dialect;
     lua = LuaLibrary.newState();
     natives = lua.getLuaNatives();
     thread = lua.getPointer();
@@ -82,7 +79,7 @@ public final class LuaState implements AutoCloseable {
     natives.lua_settop(thread, 0);
     strings = new StringChunk(lua);
     known = new KnownStrings(lua);
-    pushNatives(version);
+    pushNatives(dialect.version());
     lua.setGlobal("native");
     String failure = load(prelude(), "=prelude");
     if (failure != null || natives.lua_pcall(thread, 0, PRELUDE_FUNCTIONS, 0) != 0) {
@@ -111,9 +108,8 @@ public final class LuaState implements AutoCloseable {
     return new LuaStack(lua, strings, known);
   }
 
-  /** The version of Redis that scripts see. */
-  public String version() {
-    return version;
+  public Dialect dialect() {
+    return dialect;
   }
 
   /** Whether no script may run in it any more. */
@@ -296,7 +292,9 @@ public final class LuaState implements AutoCloseable {
     function("random", 0, arguments -> List.of(LuaData.of(random.next())));
     function("randomseed", 0, this::seed);
     function("tick", 0, this::tick);
-    function("clock", 0, arguments -> List.of(LuaData.of(processorSeconds())));
+    if (dialect.hasClock()) {
+      function("clock", 0, arguments -> List.of(LuaData.of(processorSeconds())));
+    }
     library("bit", 0, BitLibrary.functions());
     library("cjson", MAX_DEPTH, cjson.functions());
     library("cmsgpack", MAX_DEPTH, CmsgpackLibrary.functions());

@@ -3,7 +3,9 @@ package dev.rondo.server.metrics;
 import dev.rondo.server.acl.AccessLog.Reason;
 import dev.rondo.server.config.Percentiles;
 import dev.rondo.server.metrics.NodeFigures.Database;
+import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.store.StoreStatistics;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -53,7 +55,8 @@ final class InfoActivitySections {
         .add("aof_buffer_length", 0)
         .add("aof_pending_bio_fsync", 0)
         .add("aof_delayed_fsync", 0)
-        .add("unreadable_keys", store.unreadableRows());
+        .add("unreadable_keys", store.unreadableRows())
+        .add("rdb_saves_consecutive_failures", saves.failuresInARow());
   }
 
   private static String status(boolean good) {
@@ -73,7 +76,10 @@ final class InfoActivitySections {
     return section
         .add("evicted_scripts", server.evictedScripts())
         .add("client_query_buffer_limit_disconnections", server.queryLimitDisconnections())
-        .add("client_output_buffer_limit_disconnections", server.outputLimitDisconnections());
+        .add("client_output_buffer_limit_disconnections", server.outputLimitDisconnections())
+        .add("expired_subkeys", server.expiredFields())
+        .add("io_threaded_total_prefetch_batches", 0)
+        .add("io_threaded_total_prefetch_entries", 0);
   }
 
   private static void addTraffic(InfoSection section, ServerFigures server) {
@@ -209,11 +215,54 @@ final class InfoActivitySections {
       if (database.keys() > 0) {
         section.add(
             "db" + database.index(),
-            "keys=%d,expires=%d,avg_ttl=%d",
+            "keys=%d,expires=%d,avg_ttl=%d,subexpiry=%d",
             database.keys(),
             database.expires(),
-            database.averageTtlMillis());
+            database.averageTtlMillis(),
+            database.sample().withExpiringFields(database.keys()));
       }
+    }
+    return section;
+  }
+
+  static InfoSection keySizes(NodeFigures figures) {
+    InfoSection section = new InfoSection("Keysizes");
+    for (Database database : figures.databases()) {
+      addSizes(section, database, DataType.STRING, "strings_sizes");
+      addSizes(section, database, DataType.LIST, "lists_items");
+      addSizes(section, database, DataType.SET, "sets_items");
+      addSizes(section, database, DataType.SORTED_SET, "zsets_items");
+      addSizes(section, database, DataType.HASH, "hashes_items");
+    }
+    return section;
+  }
+
+  private static void addSizes(InfoSection section, Database database, DataType type, String name) {
+    String counts =
+        database.sample().sizes(type, database.keys()).entrySet().stream()
+            .map(each -> powerOfTwo(each.getKey()) + "=" + each.getValue())
+            .collect(Collectors.joining(","));
+    if (!counts.isEmpty()) {
+      section.addText("db" + database.index() + "_distrib_" + name, counts);
+    }
+  }
+
+  /** 512, 1K, 2K and so on. */
+  private static String powerOfTwo(long number) {
+    int unit = number == 0 ? 0 : Long.numberOfTrailingZeros(number) / 10;
+    return (number >> (10 * unit)) + List.of("", "K", "M", "G", "T", "P", "E").get(unit);
+  }
+
+  static InfoSection threads(NodeFigures figures) {
+    InfoSection section = new InfoSection("Threads");
+    for (int i = 0; i < figures.eventLoops().size(); i++) {
+      NodeFigures.EventLoop loop = figures.eventLoops().get(i);
+      section.add(
+          "io_thread_" + i,
+          "clients=%d,reads=%d,writes=%d",
+          loop.clients(),
+          loop.reads(),
+          loop.writes());
     }
     return section;
   }

@@ -22,7 +22,7 @@ public final class InfoReport {
     }
   }
 
-  /** In the order in which Redis prints them. */
+  /** In the order in which Redis 7.2 prints them; the sections of Redis 8 come last. */
   private static final List<Section> SECTIONS =
       List.of(
           new Section("server", true, InfoSections::server),
@@ -38,7 +38,9 @@ public final class InfoReport {
           new Section("latencystats", false, InfoActivitySections::latencyStatistics),
           new Section("cluster", true, InfoSections::cluster),
           new Section("tls", true, InfoSections::tls),
-          new Section("keyspace", true, InfoActivitySections::keyspace));
+          new Section("keyspace", true, InfoActivitySections::keyspace),
+          new Section("keysizes", true, InfoActivitySections::keySizes),
+          new Section("threads", true, InfoActivitySections::threads));
 
   private InfoReport() {}
 

@@ -134,7 +134,17 @@ final class InfoSections {
         .add("lazyfreed_objects", 0)
         .add("allocator_muzzy", 0)
         .add("mem_overhead_db_hashtable_rehashing", 0)
-        .add("mem_replica_full_sync_buffer", 0);
+        .add("mem_replica_full_sync_buffer", 0)
+        .add("used_memory_peak_time", peakMillis(figures) / 1000)
+        .add("mem_cluster_slot_migration_output_buffer", 0)
+        .add("mem_cluster_slot_migration_input_buffer", 0)
+        .add("mem_cluster_slot_migration_input_buffer_peak", 0);
+  }
+
+  private static long peakMillis(NodeFigures figures) {
+    return figures.usedMemoryBytes() > figures.server().peakMemoryBytes()
+        ? figures.nowMicros() / 1000
+        : figures.server().peakMemoryMillis();
   }
 
   private static void addUse(InfoSection section, NodeFigures figures) {

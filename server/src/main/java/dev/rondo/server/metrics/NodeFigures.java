@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusals ACL denials, by kind
  * @param percentiles which percentiles of latency to show; null when latencies are not tracked
  * @param databases those that hold keys, ordered by number
+ * @param eventLoops those that serve clients
  * @param certificates for TLS; null when it is not used
  */
 public record NodeFigures(
@@ -43,6 +44,7 @@ public record NodeFigures(
     Map<AccessLog.Reason, Long> refusals,
     @Nullable Percentiles percentiles,
     List<Database> databases,
+    List<EventLoop> eventLoops,
     @Nullable TlsReport certificates) {
 
   /**
@@ -144,6 +146,7 @@ public record NodeFigures(
    * @param lastTookMillis how long the last attempt took, -1 for none
    * @param startedMillis when the one in progress was begun, -1 for none
    * @param count how many were completed since the node started
+   * @param failuresInARow how many attempts have failed since the last success
    */
   public record Saves(
       boolean inProgress,
@@ -151,7 +154,8 @@ public record NodeFigures(
       boolean lastSucceeded,
       long lastTookMillis,
       long startedMillis,
-      long count) {}
+      long count,
+      long failuresInARow) {}
 
   /**
    * One logical database.
@@ -160,11 +164,17 @@ public record NodeFigures(
    * @param keys keys it holds
    * @param expires keys of those that expire
    * @param averageTtlMillis how long those have left on average, 0 when unknown
+   * @param sample a recent one of its keys
    */
-  public record Database(int index, long keys, long expires, long averageTtlMillis) {}
+  public record Database(
+      int index, long keys, long expires, long averageTtlMillis, KeySample sample) {}
+
+  /** The clients of one event loop, and how often it has read from and written to clients. */
+  public record EventLoop(long clients, long reads, long writes) {}
 
   public NodeFigures {
     databases = List.copyOf(databases);
+    eventLoops = List.copyOf(eventLoops);
   }
 
   /** Memory in use: the heap, direct buffers, and RocksDB's caches and buffers. */

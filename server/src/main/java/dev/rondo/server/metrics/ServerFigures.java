@@ -21,6 +21,8 @@ package dev.rondo.server.metrics;
  * @param evictedScripts scripts of EVAL that were dropped from the cache
  * @param queryLimitDisconnections clients that exceeded client-query-buffer-limit
  * @param outputLimitDisconnections clients that exceeded client-output-buffer-limit
+ * @param peakMemoryMillis when the peak was found, in milliseconds since 1970
+ * @param expiredFields fields of hashes that were removed because they had expired
  */
 public record ServerFigures(
     long connectionsReceived,
@@ -40,4 +42,6 @@ public record ServerFigures(
     long peakMemoryBytes,
     long evictedScripts,
     long queryLimitDisconnections,
-    long outputLimitDisconnections) {}
+    long outputLimitDisconnections,
+    long peakMemoryMillis,
+    long expiredFields) {}

@@ -1,8 +1,10 @@
 package dev.rondo.server.metrics;
 
-import java.util.concurrent.atomic.LongAccumulator;
+import dev.rondo.server.config.NetworkSettings;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * A node's counters. Event loops write them; any thread may call any method but {@link
@@ -39,6 +41,8 @@ public final class ServerStatistics {
     }
   }
 
+  private record Peak(long bytes, long millis) {}
+
   private final LongSupplier nanoClock;
   private final Counter connected = new Counter();
   private final Counter rejected = new Counter();
@@ -46,15 +50,16 @@ public final class ServerStatistics {
   private final Counter errors = new Counter();
   private final Counter inputBytes = new Counter();
   private final Counter outputBytes = new Counter();
-  private final Counter reads = new Counter();
-  private final Counter writes = new Counter();
+  private final List<Counter> reads = forEachEventLoop();
+  private final List<Counter> writes = forEachEventLoop();
   private final Counter hits = new Counter();
   private final Counter misses = new Counter();
   private final Counter evicted = new Counter();
   private final Counter evictedScripts = new Counter();
   private final Counter overQueryLimit = new Counter();
   private final Counter overOutputLimit = new Counter();
-  private final LongAccumulator peakMemory = new LongAccumulator(Math::max, 0);
+  private final Counter expiredFields = new Counter();
+  private volatile Peak peakMemory = new Peak(0, 0);
   private final RateSampler commandRate;
   private final RateSampler inputRate;
   private final RateSampler outputRate;
@@ -65,6 +70,10 @@ public final class ServerStatistics {
     this.commandRate = new RateSampler(now);
     this.inputRate = new RateSampler(now);
     this.outputRate = new RateSampler(now);
+  }
+
+  private static List<Counter> forEachEventLoop() {
+    return Stream.generate(Counter::new).limit(NetworkSettings.MAX_IO_THREADS).toList();
   }
 
   /** A client was accepted. */
@@ -88,15 +97,30 @@ public final class ServerStatistics {
   }
 
   /** Records one socket read and its size. */
-  public void received(long bytes) {
-    reads.increment();
+  public void received(int eventLoop, long bytes) {
+    reads.get(eventLoop).increment();
     inputBytes.add(bytes);
   }
 
   /** Records one socket write and its size. */
-  public void sent(long bytes) {
-    writes.increment();
+  public void sent(int eventLoop, long bytes) {
+    writes.get(eventLoop).increment();
     outputBytes.add(bytes);
+  }
+
+  /** The socket reads of an event loop. */
+  public long reads(int eventLoop) {
+    return reads.get(eventLoop).sinceReset();
+  }
+
+  /** The socket writes of an event loop. */
+  public long writes(int eventLoop) {
+    return writes.get(eventLoop).sinceReset();
+  }
+
+  /** Expired fields of a hash were removed. */
+  public void fieldsExpired(int count) {
+    expiredFields.add(count);
   }
 
   /** A reading command found a key, or did not. */
@@ -125,8 +149,10 @@ public final class ServerStatistics {
   }
 
   /** Takes a sample for the peak of memory, see {@link NodeFigures#usedMemoryBytes}. */
-  public void sampleMemory(long usedBytes) {
-    peakMemory.accumulate(usedBytes);
+  public synchronized void sampleMemory(long usedBytes, long nowMillis) {
+    if (usedBytes > peakMemory.bytes()) {
+      peakMemory = new Peak(usedBytes, nowMillis);
+    }
   }
 
   /** Takes the samples for the rates; one thread calls this every {@value #SAMPLE_MILLIS} ms. */
@@ -139,6 +165,7 @@ public final class ServerStatistics {
 
   /** The current figures. */
   public ServerFigures figures() {
+    Peak peak = peakMemory;
     return new ServerFigures(
         connected.sinceReset(),
         rejected.sinceReset(),
@@ -146,18 +173,20 @@ public final class ServerStatistics {
         errors.sinceReset(),
         inputBytes.sinceReset(),
         outputBytes.sinceReset(),
-        reads.sinceReset(),
-        writes.sinceReset(),
+        reads.stream().mapToLong(Counter::sinceReset).sum(),
+        writes.stream().mapToLong(Counter::sinceReset).sum(),
         hits.sinceReset(),
         misses.sinceReset(),
         evicted.sinceReset(),
         commandRate.perSecond(),
         inputRate.perSecond(),
         outputRate.perSecond(),
-        peakMemory.get(),
+        peak.bytes(),
         evictedScripts.sinceReset(),
         overQueryLimit.sinceReset(),
-        overOutputLimit.sinceReset());
+        overOutputLimit.sinceReset(),
+        peak.millis(),
+        expiredFields.sinceReset());
   }
 
   /** Counts from zero again, as CONFIG RESETSTAT does; the peak of memory stays. */
@@ -170,8 +199,7 @@ public final class ServerStatistics {
           errors,
           inputBytes,
           outputBytes,
-          reads,
-          writes,
+          expiredFields,
           hits,
           misses,
           evicted,
@@ -181,5 +209,7 @@ public final class ServerStatistics {
         }) {
       counter.reset();
     }
+    reads.forEach(Counter::reset);
+    writes.forEach(Counter::reset);
   }
 }

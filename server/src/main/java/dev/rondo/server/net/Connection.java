@@ -54,6 +54,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   private final NetworkContext context;
   private final Channel channel;
+  private final int eventLoop;
   private final CommitGate gate;
   private final Answers answers = new Answers();
   private final RequestDecoder decoder;
@@ -90,9 +91,10 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** Whether closing does not wait for open requests. */
   private boolean unanswered;
 
-  Connection(NetworkContext context, Channel channel, CommitGate gate) {
+  Connection(NetworkContext context, Channel channel, int eventLoop, CommitGate gate) {
     this.context = context;
     this.channel = channel;
+    this.eventLoop = eventLoop;
     this.gate = gate;
     this.session = context.newSession(this);
     this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
@@ -113,7 +115,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     session.countInput(bytes.readableBytes());
-    context.traffic().received(bytes.readableBytes());
+    context.traffic().received(eventLoop, bytes.readableBytes());
     writePushes(); // the client may have learned of their cause before it sent these bytes
     if (session.closing()) {
       bytes.release();
@@ -573,6 +575,11 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public String localAddress() {
     return Addresses.local(channel);
+  }
+
+  @Override
+  public int eventLoop() {
+    return eventLoop;
   }
 
   @Override

@@ -41,12 +41,15 @@ public final class Listener implements AutoCloseable {
           + " set protected-mode to no, to accept clients from other machines.";
   static final String TOO_MANY = "ERR max number of clients reached";
 
+  /** What the connections of an event loop share. */
+  private record Loop(int number, CommitGate gate) {}
+
   private final NetworkContext context;
   private final IntSupplier maxClients;
   private final BooleanSupplier isProtected;
   private final IntSupplier keepAliveSeconds;
   private final ServerSockets sockets;
-  private final Map<EventLoop, CommitGate> gates = new HashMap<>();
+  private final Map<EventLoop, Loop> loops = new HashMap<>();
   private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
 
   /**
@@ -72,10 +75,10 @@ public final class Listener implements AutoCloseable {
         .forEach(
             loop -> {
               SingleThreadEventLoop eventLoop = (SingleThreadEventLoop) loop;
-              gates.put(
-                  eventLoop,
+              CommitGate gate =
                   new CommitGate(
-                      store::commit, eventLoop, eventLoop::executeAfterEventLoopIteration));
+                      store::commit, eventLoop, eventLoop::executeAfterEventLoopIteration);
+              loops.put(eventLoop, new Loop(loops.size(), gate));
             });
   }
 
@@ -103,13 +106,13 @@ public final class Listener implements AutoCloseable {
       reject(channel, tls, TOO_MANY);
       return;
     }
-    CommitGate gate = gates.get(channel.eventLoop());
-    if (gate == null) {
+    Loop loop = loops.get(channel.eventLoop());
+    if (loop == null) {
       throw new IllegalStateException("a channel on a foreign event loop");
     }
     KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     context.traffic().connected();
-    Connection connection = new Connection(context, channel, gate);
+    Connection connection = new Connection(context, channel, loop.number(), loop.gate());
     if (tls != null) {
       tls.acceptClient(channel, name -> context.certified(connection.session(), name));
     }

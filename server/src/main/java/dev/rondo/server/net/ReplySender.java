@@ -91,7 +91,7 @@ final class ReplySender {
       ChannelFuture unused = channel.write(piece, channel.voidPromise());
     }
     session.countOutput(sent);
-    context.traffic().sent(sent);
+    context.traffic().sent(session.connection().eventLoop(), sent);
   }
 
   /** Requests a call when the socket has accepted the channel's bytes. */

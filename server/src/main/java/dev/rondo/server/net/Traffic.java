@@ -2,9 +2,9 @@ package dev.rondo.server.net;
 
 /** Counts bytes and connections; called on event loops, must be cheap. */
 public interface Traffic {
-  void received(long bytes);
+  void received(int eventLoop, long bytes);
 
-  void sent(long bytes);
+  void sent(int eventLoop, long bytes);
 
   void connected();
 

@@ -51,6 +51,7 @@ import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.lua.Dialect;
 import dev.rondo.server.metrics.InfoReport;
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.net.CommandSender;
@@ -167,7 +168,7 @@ final class CommandCatalog {
     ScriptThreads scriptThreads =
         new ScriptThreads(
             base.memory().scriptThreads(),
-            parts::redisVersion,
+            () -> new Dialect(parts.redisVersion(), parts.others().haveRedis8()),
             System::nanoTime,
             () -> config.get(MonitoringSettings.BUSY_REPLY_THRESHOLD));
     base.resources().add(scriptThreads, ScriptThreads::close);

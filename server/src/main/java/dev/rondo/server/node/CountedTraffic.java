@@ -6,13 +6,13 @@ import dev.rondo.server.net.Traffic;
 /** Reports network bytes and connections to the statistics. */
 record CountedTraffic(ServerStatistics statistics) implements Traffic {
   @Override
-  public void received(long bytes) {
-    statistics.received(bytes);
+  public void received(int eventLoop, long bytes) {
+    statistics.received(eventLoop, bytes);
   }
 
   @Override
-  public void sent(long bytes) {
-    statistics.sent(bytes);
+  public void sent(int eventLoop, long bytes) {
+    statistics.sent(eventLoop, bytes);
   }
 
   @Override

@@ -60,12 +60,15 @@ record NodeParts(
     PutListener local =
         PutListener.both(bigKeys, PutListener.both(clients.blocked(), clients.tracked()));
     base.replica().listener(others.withRemoteClients(local));
-    base.replica().events(notifications);
+    base.replica().events(new CountedEvents(notifications, metrics.server()));
     base.data().expired().listener(this::expired);
   }
 
   private void expired(Key key, Entry entry) {
     others.notifications().expired(key, entry);
+    if (entry.endsWithFields()) {
+      metrics.server().fieldsExpired(entry.expiredFields(Entry.NO_EXPIRY));
+    }
     bigKeys.removed(key);
     clients.tracked().changed(key, 0);
     others.expired(key);

@@ -18,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers the figures of a node at one moment, for INFO. Thread-safe. */
@@ -31,6 +32,7 @@ final class NodeReport {
   private final ServerStatistics server;
   private final Supplier<@Nullable InetSocketAddress> address;
   private final ProcessProbe process = new ProcessProbe(Listener::directMemoryBytes);
+  private final KeySampler keySamples;
   private final long startedMillis;
 
   /** How many samples were taken; only the sampling thread uses it. */
@@ -42,6 +44,9 @@ final class NodeReport {
     this.store = parts.base().store();
     this.server = parts.metrics().server();
     this.address = address;
+    this.keySamples =
+        new KeySampler(
+            parts.base().store(), config.get(StorageSettings.DATABASES), parts.base().clock());
     this.startedMillis = parts.base().clock().millis();
   }
 
@@ -49,9 +54,12 @@ final class NodeReport {
   void sample() {
     parts.metrics().load().tick();
     server.sampleRates();
+    keySamples.tick();
     // only once a second, because measuring the memory of the process and store is expensive
     if (samples++ % HZ == 0) {
-      server.sampleMemory(process.usedBytes() + NodeFigures.rocksBytes(store.statistics()));
+      server.sampleMemory(
+          process.usedBytes() + NodeFigures.rocksBytes(store.statistics()),
+          parts.base().clock().millis());
     }
   }
 
@@ -80,7 +88,16 @@ final class NodeReport {
             ? config.get(MonitoringSettings.LATENCY_TRACKING_INFO_PERCENTILES)
             : null,
         databases(),
+        eventLoops(),
         tls == null ? null : tls.report());
+  }
+
+  private List<NodeFigures.EventLoop> eventLoops() {
+    long[] clients = new long[new NetworkConfig(config).eventLoops()];
+    parts.clients().sessions().all().forEach(each -> clients[each.connection().eventLoop()]++);
+    return IntStream.range(0, clients.length)
+        .mapToObj(i -> new NodeFigures.EventLoop(clients[i], server.reads(i), server.writes(i)))
+        .toList();
   }
 
   private NodeFigures.Saves saves() {
@@ -91,7 +108,8 @@ final class NodeReport {
         status.lastSucceeded(),
         status.lastTookMillis(),
         status.startedMillis(),
-        status.saves());
+        status.saves(),
+        status.failuresInARow());
   }
 
   private List<NodeFigures.Database> databases() {
@@ -100,7 +118,8 @@ final class NodeReport {
     for (int i = 0; i < config.get(StorageSettings.DATABASES); i++) {
       long keys = keyspace.size(i);
       if (keys > 0) {
-        databases.add(new NodeFigures.Database(i, keys, keyspace.sizeWithExpiry(i), 0));
+        databases.add(
+            new NodeFigures.Database(i, keys, keyspace.sizeWithExpiry(i), 0, keySamples.of(i)));
       }
     }
     return databases;

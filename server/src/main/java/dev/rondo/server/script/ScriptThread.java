@@ -1,5 +1,6 @@
 package dev.rondo.server.script;
 
+import dev.rondo.server.lua.Dialect;
 import dev.rondo.server.lua.LuaState;
 import dev.rondo.server.script.ScriptQueue.Task;
 import java.util.function.Supplier;
@@ -18,15 +19,15 @@ public final class ScriptThread {
   private static final long STACK_BYTES = 32L << 20;
 
   private final String name;
-  private final Supplier<String> luaVersion;
+  private final Supplier<Dialect> dialect;
   private @Nullable LuaState lua;
   private volatile @Nullable Execution execution;
   private volatile @Nullable Thread thread;
   private volatile long usedBytes;
 
-  ScriptThread(String name, Supplier<String> luaVersion) {
+  ScriptThread(String name, Supplier<Dialect> dialect) {
     this.name = name;
-    this.luaVersion = luaVersion;
+    this.dialect = dialect;
   }
 
   /**
@@ -58,12 +59,10 @@ public final class ScriptThread {
     }
   }
 
-  /**
-   * The reported version is a constant of the interpreter, so another one needs a new interpreter.
-   */
+  /** The dialect is a constant of the interpreter, so another one needs a new interpreter. */
   private void dropIfOutdated() {
     LuaState state = lua;
-    if (state != null && !state.version().equals(luaVersion.get())) {
+    if (state != null && !state.dialect().equals(dialect.get())) {
       lua = null;
       state.close();
     }
@@ -82,7 +81,7 @@ public final class ScriptThread {
       state = null;
     }
     if (state == null) {
-      state = new LuaState(luaVersion.get());
+      state = new LuaState(dialect.get());
       lua = state;
     }
     return state;

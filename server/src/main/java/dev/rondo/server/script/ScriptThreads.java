@@ -1,6 +1,7 @@
 package dev.rondo.server.script;
 
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.lua.Dialect;
 import dev.rondo.server.script.ScriptQueue.Task;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class ScriptThreads implements AutoCloseable {
   private static final long MAX_IDLE_MILLIS = 10_000;
 
   private final int usualCount;
-  private final Supplier<String> luaVersion;
+  private final Supplier<Dialect> dialect;
   private final LongSupplier nanoClock;
   private final LongSupplier busyMillis;
   private final List<ScriptThread> scriptThreads = new CopyOnWriteArrayList<>();
@@ -49,13 +50,13 @@ public final class ScriptThreads implements AutoCloseable {
 
   /**
    * @param count how many threads there are while no script is slow
-   * @param luaVersion Redis's version as scripts see it
+   * @param dialect what scripts are offered now
    * @param busyMillis how long a script may run before waiting ones get BUSY; 0 for no limit
    */
   public ScriptThreads(
-      int count, Supplier<String> luaVersion, LongSupplier nanoClock, LongSupplier busyMillis) {
+      int count, Supplier<Dialect> dialect, LongSupplier nanoClock, LongSupplier busyMillis) {
     this.usualCount = count;
-    this.luaVersion = luaVersion;
+    this.dialect = dialect;
     this.nanoClock = nanoClock;
     this.busyMillis = busyMillis;
   }
@@ -122,7 +123,7 @@ public final class ScriptThreads implements AutoCloseable {
     long slow =
         scriptThreads.stream().filter(scriptThread -> isSlow(scriptThread.execution())).count();
     if (scriptThreads.size() < MAX_THREADS && scriptThreads.size() - slow < usualCount) {
-      ScriptThread scriptThread = new ScriptThread("rondo-script-" + started++, luaVersion);
+      ScriptThread scriptThread = new ScriptThread("rondo-script-" + started++, dialect);
       scriptThreads.add(scriptThread);
       scriptThread.start(this);
     }

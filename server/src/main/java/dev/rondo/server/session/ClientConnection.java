@@ -68,6 +68,11 @@ public interface ClientConnection {
   /** The address it connected to, as {@code host:port}. */
   String localAddress();
 
+  /** The number of the event loop that serves the client, from 0 on. */
+  default int eventLoop() {
+    return 0;
+  }
+
   /** The number the operating system gave the socket, or -1 where that is not known. */
   default int fileDescriptor() {
     return -1;

@@ -419,7 +419,7 @@ world.cmsgpack = protect(library(native.cmsgpack, {
 }))
 world.bit = protect(library(native.bit))
 world.struct = protect(library(native.struct))
-world.os = protect({clock = native.clock})
+if native.clock then world.os = protect({clock = native.clock}) end
 
 -- The globals.
 

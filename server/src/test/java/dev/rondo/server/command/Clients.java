@@ -29,6 +29,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,11 +49,15 @@ public final class Clients {
   private String password = "";
   public final Users users = new Users(() -> password, () -> false);
   public final AccessLog accessLog = new AccessLog(clock, () -> 128);
+
+  /** Whether all nodes have the commands of Redis 8. */
+  public boolean isUpgraded = true;
+
   private final Dispatcher dispatcher;
 
   /** A node with commands that get what this holds. */
   public Clients(Function<Clients, List<CommandSpec>> rows) {
-    CommandTable table = new CommandTable(rows.apply(this));
+    CommandTable table = new CommandTable(rows.apply(this), Map.of(), () -> isUpgraded);
     dispatcher =
         new Dispatcher(
             table,

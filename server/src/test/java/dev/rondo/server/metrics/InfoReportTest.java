@@ -56,16 +56,16 @@ class InfoReportTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "default | Server Clients Memory Persistence Stats Replication CPU Modules Errorstats Cluster Keyspace",
+        "default | Server Clients Memory Persistence Stats Replication CPU Modules Errorstats Cluster Keyspace Keysizes Threads",
         "all | Server Clients Memory Persistence Stats Replication CPU Modules Commandstats Errorstats"
-            + " Latencystats Cluster Keyspace",
+            + " Latencystats Cluster Keyspace Keysizes Threads",
         "EVERYTHING | Server Clients Memory Persistence Stats Replication CPU Modules Commandstats Errorstats"
-            + " Latencystats Cluster Keyspace",
+            + " Latencystats Cluster Keyspace Keysizes Threads",
         "commandstats memory | Memory Commandstats",
         "SERVER foo | Server",
         "keyspace cluster keyspace | Cluster Keyspace",
         "default commandstats | Server Clients Memory Persistence Stats Replication CPU Modules Commandstats"
-            + " Errorstats Cluster Keyspace"
+            + " Errorstats Cluster Keyspace Keysizes Threads"
       })
   void showsTheSectionsAskedForInTheirOrder(String arguments, String expected) {
     assertThat(titles(arguments.split(" "))).isEqualTo(Arrays.asList(expected.split(" ")));

@@ -9,7 +9,16 @@ import dev.rondo.server.metrics.NodeFigures.Limits;
 import dev.rondo.server.metrics.NodeFigures.Node;
 import dev.rondo.server.metrics.NodeFigures.StoredData;
 import dev.rondo.server.tls.TlsReport;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.store.StoreStatistics;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -43,19 +52,54 @@ final class NodeFiguresFixture {
         new ProcessFigures(
             100 * MB, 200 * MB, 400 * MB, 50 * MB, 60 * MB, 600 * MB, 24_000 * MB, 1.25, 0.5),
         new ServerFigures(
-            101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 303, 111.6, 2_048, 3_072, 500 * MB,
-            304, 305, 306),
+            101,
+            102,
+            103,
+            104,
+            105,
+            106,
+            107,
+            108,
+            109,
+            110,
+            303,
+            111.6,
+            2_048,
+            3_072,
+            500 * MB,
+            304,
+            305,
+            306,
+            1_700_000_080_000L,
+            307),
         store(),
-        new NodeFigures.Saves(true, 1_700_000_089_000L, false, 3_456, 1_700_000_088_000L, 7),
+        new NodeFigures.Saves(true, 1_700_000_089_000L, false, 3_456, 1_700_000_088_000L, 7, 1),
         commands.figures(),
         errors.figures(),
         Map.of(Reason.AUTH, 401L, Reason.COMMAND, 402L, Reason.KEY, 403L, Reason.CHANNEL, 404L),
         Config.defaults().get(MonitoringSettings.LATENCY_TRACKING_INFO_PERCENTILES),
         List.of(
-            new Database(0, 1_000, 900, 60_000),
-            new Database(3, 5, 0, 0),
-            new Database(4, 0, 0, 0)),
+            new Database(0, 1_000, 900, 60_000, sample()),
+            new Database(3, 5, 0, 0, new KeySample()),
+            new Database(4, 0, 0, 0, sample())),
+        List.of(new NodeFigures.EventLoop(5, 51, 52), new NodeFigures.EventLoop(6, 56, 56)),
         certificates);
+  }
+
+  private static KeySample sample() {
+    KeySample sample = new KeySample();
+    Dot dot = new Dot(1, 1, 1);
+    for (int length : List.of(0, 5, 7, 3000)) {
+      sample.add(entry(DataType.STRING, SingleElement.of(dot, new byte[length])));
+    }
+    ElementEdits fields = new ElementEdits();
+    fields.put(new byte[1], HashFields.encode(new byte[1], 1_800_000_000_000L));
+    sample.add(entry(DataType.HASH, MapElements.of(fields, dot)));
+    return sample;
+  }
+
+  private static Entry entry(DataType type, Elements elements) {
+    return new Entry(type, VectorClock.EMPTY, Entry.NO_EXPIRY, 0, elements);
   }
 
   static Node node() {

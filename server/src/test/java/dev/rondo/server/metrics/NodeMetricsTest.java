@@ -32,7 +32,7 @@ class NodeMetricsTest {
 
   @Test
   void showsTheNodesFigures() {
-    server.received(1_000);
+    server.received(0, 1_000);
     server.lookedUp(true);
 
     assertThat(metrics.scrape().lines())

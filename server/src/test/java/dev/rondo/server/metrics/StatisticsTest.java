@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,33 +100,35 @@ class StatisticsTest {
     ServerStatistics statistics = new ServerStatistics(nanos::get);
     statistics.connected();
     statistics.rejected();
-    statistics.received(100);
-    statistics.received(60);
-    statistics.sent(1_600);
+    statistics.received(0, 100);
+    statistics.received(1, 60);
+    statistics.sent(1, 1_600);
     statistics.commandProcessed();
     statistics.errorReplied();
     statistics.evicted();
+    statistics.fieldsExpired(3);
     statistics.lookedUp(true);
     statistics.lookedUp(false);
     statistics.lookedUp(false);
-    statistics.sampleMemory(77);
+    statistics.sampleMemory(77, 5);
     statistics.sampleRates();
     nanos.addAndGet(TENTH_NANOS);
-    statistics.sampleMemory(66);
+    statistics.sampleMemory(66, 6);
     statistics.sampleRates();
 
     assertThat(statistics.figures())
         .isEqualTo(
             new ServerFigures(
-                1, 1, 1, 1, 160, 1_600, 2, 1, 1, 2, 1, 10.0 / 16, 100, 1_000, 77, 0, 0, 0));
+                1, 1, 1, 1, 160, 1_600, 2, 1, 1, 2, 1, 10.0 / 16, 100, 1_000, 77, 0, 0, 0, 5, 3));
+    assertThat(List.of(statistics.reads(1), statistics.writes(0))).containsExactly(1L, 0L);
   }
 
   @Test
   void countsFromZeroAfterAReset() {
     ServerStatistics statistics = new ServerStatistics(() -> 0);
-    statistics.received(100);
+    statistics.received(0, 100);
     statistics.reset();
-    statistics.received(7);
+    statistics.received(0, 7);
 
     assertThat(statistics.figures().inputBytes()).isEqualTo(7);
     assertThat(statistics.figures().reads()).isEqualTo(1);

@@ -184,7 +184,7 @@ final class NetFixture implements AutoCloseable {
   /** A client and what it has received. */
   final class Client {
     final EmbeddedChannel channel = new EmbeddedChannel();
-    final Connection connection = new Connection(context, channel, gate);
+    final Connection connection = new Connection(context, channel, 0, gate);
 
     Client() {
       channel.pipeline().addLast(connection);
@@ -393,10 +393,10 @@ final class NetFixture implements AutoCloseable {
 
   private static final class NoTraffic implements Traffic {
     @Override
-    public void received(long bytes) {}
+    public void received(int eventLoop, long bytes) {}
 
     @Override
-    public void sent(long bytes) {}
+    public void sent(int eventLoop, long bytes) {}
 
     @Override
     public void connected() {}

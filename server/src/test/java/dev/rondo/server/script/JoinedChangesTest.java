@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.lua.Dialect;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -187,7 +188,7 @@ class JoinedChangesTest {
   @EnumSource(Deletions.class)
   void leaveWhatSingleChangesLeave(Deletions deletions) throws Exception {
     ScriptThreads scriptThreads =
-        new ScriptThreads(2, () -> "7.2.5", System::nanoTime, () -> 60_000L);
+        new ScriptThreads(2, () -> new Dialect("7.2.5", true), System::nanoTime, () -> 60_000L);
     try (Node one = new Node(directory.resolve("one"), deletions);
         Node other = new Node(directory.resolve("other"), deletions)) {
       ScriptTransactions scripts =

@@ -102,6 +102,23 @@ public record Entry(
     return nowMillis > endMillis();
   }
 
+  /** Whether this is a hash whose last field expires before the key does. */
+  public boolean endsWithFields() {
+    return fieldsEndMillis() < expireAtMillis;
+  }
+
+  /** How many fields of a hash have expired before the key; 0 if the contents are not loaded. */
+  public int expiredFields(long nowMillis) {
+    if (type != DataType.HASH || !(shownElements() instanceof MapElements fields)) {
+      return 0;
+    } else if (isExpired(nowMillis)) {
+      return endsWithFields() ? fields.size() : 0;
+    }
+    return fields.fieldExpiries().firstMillis() < nowMillis
+        ? fields.expiredFields(nowMillis).length
+        : 0;
+  }
+
   /** Whether the key was deleted. */
   public boolean isTombstone() {
     return elements.isEmpty();

@@ -188,7 +188,9 @@ final class ExpirySweeper {
     }
     // to be purged a row's version is enough; to be moved in the index it has to be written again
     Loaded loaded = parts.lookup().find(physical, false);
-    if (!loaded.row().entry().isExpired(now)) {
+    Entry version = loaded.row().entry();
+    // the listener counts the fields that a hash ends with
+    if (!version.isExpired(now) || version.endsWithFields()) {
       loaded = parts.lookup().find(physical, true);
     }
     int stripe = StripedLocks.stripeOf(physical);

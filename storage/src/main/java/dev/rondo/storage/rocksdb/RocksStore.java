@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -170,6 +171,19 @@ public final class RocksStore implements Store {
     if (!failsClosed(done)) {
       threads.execute(onThread(done, () -> rows.scan(database, cursor, maxRows)));
     }
+  }
+
+  /**
+   * Passes about a thousand entries of a database to a reader, on a thread of the store. No key
+   * counts as used. Long strings are not loaded, and entries may have expired.
+   */
+  public void sample(int database, Consumer<Entry> reader, Completion<Boolean> done) {
+    execute(
+        () -> {
+          RowSample.read(rows, database, size(database), reader);
+          return true;
+        },
+        done);
   }
 
   @Override

@@ -119,6 +119,14 @@ final class RowLookup {
     return new Loaded(physical, row != null ? row : fromFiles(physical, needsElements), version);
   }
 
+  /** As {@link #find} with the contents, but the key does not count as used. */
+  Loaded peek(Key physical) {
+    long version = locks.version(StripedLocks.stripeOf(physical));
+    StoredRow row = changedOrCached(physical, false);
+    return new Loaded(
+        physical, row != null && row.serves(true) ? row : readFiles(physical, true), version);
+  }
+
   /**
    * What is still known of a row that may be unreadable: its version, its place in the expiry
    * index, and its tree, so that replacing it leaves no orphans.
@@ -161,6 +169,10 @@ final class RowLookup {
 
   private StoredRow fromFiles(Key physical, boolean needsElements) {
     misses.increment();
+    return readFiles(physical, needsElements);
+  }
+
+  private StoredRow readFiles(Key physical, boolean needsElements) {
     byte[] value;
     try {
       value = files.get(files.entries(), RowKey.encode(physical));

@@ -12,6 +12,7 @@ import dev.rondo.storage.store.StoreTransaction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +114,23 @@ final class RowOperations {
         return held;
       }
       held.close();
+    }
+  }
+
+  /**
+   * Passes on an entry with its contents, unless the row is absent, unreadable or being changed.
+   * The key does not count as used, and its row is not cached.
+   */
+  void peek(Key key, Consumer<Entry> reader) {
+    Loaded loaded = lookup.peek(databases.physical(key));
+    if (loaded.row().isUnreadable() || StripedLocks.isChanging(loaded.stripeVersion())) {
+      return;
+    }
+    try (StoreTransaction.Held held = pages.hold(loaded.key(), loaded.row())) {
+      Entry entry = held.entry();
+      if (entry != null && isUnchanged(loaded)) {
+        reader.accept(entry);
+      }
     }
   }
 

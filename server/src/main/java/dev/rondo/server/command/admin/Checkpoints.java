@@ -48,6 +48,7 @@ public final class Checkpoints {
    * @param lastTookMillis how long the last attempt took, -1 before the first
    * @param startedMillis when the current checkpoint started, -1 if none is in progress
    * @param saves how many were completed since the node was started
+   * @param failuresInARow how many attempts have failed since the last success
    */
   public record Status(
       boolean inProgress,
@@ -55,7 +56,8 @@ public final class Checkpoints {
       boolean lastSucceeded,
       long lastTookMillis,
       long startedMillis,
-      long saves) {}
+      long saves,
+      long failuresInARow) {}
 
   private final Path directory;
   private final Consumer<Path> copier;
@@ -76,7 +78,7 @@ public final class Checkpoints {
     this.copier = copier;
     this.clock = clock;
     this.executor = executor;
-    this.status = new Status(false, clock.millis(), true, -1, -1, 0);
+    this.status = new Status(false, clock.millis(), true, -1, -1, 0, 0);
   }
 
   public synchronized Status status() {
@@ -102,7 +104,8 @@ public final class Checkpoints {
               status.lastSucceeded(),
               status.lastTookMillis(),
               nowMillis,
-              status.saves());
+              status.saves(),
+              status.failuresInARow());
     }
     try {
       executor.execute(() -> run(done));
@@ -176,7 +179,8 @@ public final class Checkpoints {
             succeeded,
             nowMillis - status.startedMillis(),
             -1,
-            status.saves() + (succeeded ? 1 : 0));
+            status.saves() + (succeeded ? 1 : 0),
+            succeeded ? 0 : status.failuresInARow() + 1);
   }
 
   private Path write() throws IOException {

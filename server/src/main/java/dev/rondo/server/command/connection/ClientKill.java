@@ -72,6 +72,7 @@ final class ClientKill {
       return session -> session.connection().localAddress().equals(value);
     }
     if (call.argumentIs(at, "MAXAGE")) {
+      call.usesNewOption();
       long seconds = maxAge(call.argument(at + 1));
       long nowMillis = clock.millis();
       return session -> (nowMillis - session.createdMillis()) / 1000 >= seconds;

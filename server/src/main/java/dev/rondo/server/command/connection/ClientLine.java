@@ -60,7 +60,7 @@ public final class ClientLine {
     into.append(" lib-name=").append(session.libraryName());
     into.append(" lib-ver=").append(session.libraryVersion());
     into.append(" watch=").append(session.watchedKeyCount());
-    into.append(" io-thread=0");
+    into.append(" io-thread=").append(connection.eventLoop());
     into.append(" tot-net-in=").append(session.inputBytes());
     into.append(" tot-net-out=").append(session.outputBytes());
     into.append(" tot-cmds=").append(session.commands());

@@ -12,6 +12,7 @@ import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.metrics.CommandStatistics;
 import dev.rondo.server.metrics.InfoReport;
+import dev.rondo.server.metrics.KeySample;
 import dev.rondo.server.metrics.LatencyMonitor;
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.metrics.ProcessFigures;
@@ -161,14 +162,15 @@ final class AdminClient implements AutoCloseable {
         new NodeFigures.Limits(10_000, 10, "7.2.5"),
         new NodeFigures.StoredData(0, 0, "noeviction", true, 0, 0),
         new ProcessFigures(100, 200, 1000, 10, 20, 300, 10_000, 1, 2),
-        new ServerFigures(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 14, 11, 12, 13, 400, 0, 0, 0),
+        new ServerFigures(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 14, 11, 12, 13, 400, 0, 0, 0, 0, 0),
         new StoreStatistics(60, 40, 25, 30, 40, 20, 5000, 50, 6, 0, 7, 8, 9, 10, 11, true),
-        new NodeFigures.Saves(false, 0, true, -1, -1, 0),
+        new NodeFigures.Saves(false, 0, true, -1, -1, 0, 0),
         new TreeMap<>(),
         new TreeMap<>(),
         Map.of(),
         null,
-        List.of(new NodeFigures.Database(0, 4, 1, 0)),
+        List.of(new NodeFigures.Database(0, 4, 1, 0, new KeySample())),
+        List.of(),
         null);
   }
 

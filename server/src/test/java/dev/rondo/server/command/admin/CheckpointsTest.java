@@ -84,15 +84,15 @@ final class CheckpointsTest {
     Checkpoints checkpoints = checkpoints(CheckpointsTest::copy);
     long begin = clock.millis();
     assertThat(checkpoints.status())
-        .isEqualTo(new Checkpoints.Status(false, begin, true, -1, -1, 0));
+        .isEqualTo(new Checkpoints.Status(false, begin, true, -1, -1, 0, 0));
     clock.advanceMillis(100);
     checkpoints.start(failure -> {});
     assertThat(checkpoints.status())
-        .isEqualTo(new Checkpoints.Status(true, begin, true, -1, begin + 100, 0));
+        .isEqualTo(new Checkpoints.Status(true, begin, true, -1, begin + 100, 0, 0));
     clock.advanceMillis(20);
     work.remove().run();
     assertThat(checkpoints.status())
-        .isEqualTo(new Checkpoints.Status(false, begin + 120, true, 20, -1, 1));
+        .isEqualTo(new Checkpoints.Status(false, begin + 120, true, 20, -1, 1, 0));
   }
 
   @Test
@@ -111,12 +111,14 @@ final class CheckpointsTest {
     save(checkpoints);
     assertThat(outcomes).containsExactly("no room");
     assertThat(checkpoints.status().lastSucceeded()).isFalse();
+    assertThat(checkpoints.status().failuresInARow()).isOne();
     assertThat(checkpoints.status().lastSavedMillis()).isEqualTo(begin);
     assertThat(names()).containsExactly("20231114T221321000Z.unfinished");
 
     fails.set(0, false);
     save(checkpoints);
     assertThat(checkpoints.status().lastSucceeded()).isTrue();
+    assertThat(checkpoints.status().failuresInARow()).isZero();
     assertThat(names()).containsExactly("20231114T221321000Z");
   }
 

@@ -52,6 +52,7 @@ final class MemoryReportTest {
             any.refusals(),
             null,
             any.databases(),
+            any.eventLoops(),
             null));
   }
 }
