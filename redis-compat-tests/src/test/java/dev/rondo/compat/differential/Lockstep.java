@@ -49,6 +49,9 @@ final class Lockstep implements AutoCloseable {
   /** Whether the sequence under way cannot be compared any further. */
   private boolean refused;
 
+  /** Whether the sequence under way had a command that {@link #mayGrowUnnoticed}. */
+  private boolean mayHaveGrown;
+
   private long compared;
 
   Lockstep(RedisUnderTest reference, RedisUnderTest subject, Normalization normalization) {
@@ -149,6 +152,7 @@ final class Lockstep implements AutoCloseable {
             .collect(Collectors.toSet());
     Map<Integer, Link> links = new HashMap<>();
     refused = false;
+    mayHaveGrown = false;
     try {
       for (int i = 0; i < steps.size(); i++) {
         Optional<Reply[]> replies = perform(steps.get(i), links);
@@ -202,7 +206,10 @@ final class Lockstep implements AutoCloseable {
         actual = lookAgain(step, link.subject);
       }
     }
-    if (isRefused(last, link, actual) || normalization.version().hasDiverged(expected)) {
+    mayHaveGrown |= step.commands().stream().anyMatch(Lockstep::mayGrowUnnoticed);
+    if (isRefused(last, link, actual)
+        || isAbortedByGrowth(last, expected, actual)
+        || normalization.version().hasDiverged(expected)) {
       refused = true;
       return Optional.empty();
     }
@@ -225,6 +232,16 @@ final class Lockstep implements AutoCloseable {
     return !link.inMulti
         && !(step instanceof Step.Muted)
         && normalization.mayLag(step.commands().get(0));
+  }
+
+  /** Redis's WATCH misses a string that BITFIELD makes longer while it refuses all writes. */
+  private static boolean mayGrowUnnoticed(Command command) {
+    return command.name().equals("BITFIELD")
+        && command.words().stream().anyMatch("FAIL"::equalsIgnoreCase);
+  }
+
+  private boolean isAbortedByGrowth(Command command, Reply expected, Reply actual) {
+    return mayHaveGrown && command.name().equals("EXEC") && actual.isNull() && !expected.isNull();
   }
 
   /** Whether the subject refused a transaction that it may refuse. */

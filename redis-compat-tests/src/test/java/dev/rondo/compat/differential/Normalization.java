@@ -144,6 +144,16 @@ final class Normalization {
               (redis, rondo) ->
                   redis.isError() && redis.string().contains("can't be converted into double")),
           rule(
+              "With ALPHA, Redis compares only up to a zero byte, and items that are equal so far"
+                  + " come in any order.",
+              names("SORT", "SORT_RO"),
+              same(reply -> reply.mapChildren(Normalization::upToZeroByte))),
+          rule(
+              "A count of -1 gives any one member.",
+              names("ZRANDMEMBER", "SRANDMEMBER", "HRANDFIELD")
+                  .and(command -> command.word(2).equals("-1")),
+              each(Normalization::areBulks)),
+          rule(
               "A set that is not sorted comes in the server's own order.",
               Normalization::keepsOrder,
               (a, b) ->
@@ -337,6 +347,11 @@ final class Normalization {
                     i ->
                         a.children().get(i).equals(b.children().get(i))
                             || equivalent.test(a.children().get(i), b.children().get(i)));
+  }
+
+  private static Reply upToZeroByte(Reply item) {
+    int zero = item.type() == '$' && !item.isNull() ? item.string().indexOf(0) : -1;
+    return zero < 0 ? item : item.withText(item.string().substring(0, zero));
   }
 
   private static boolean keepsOrder(Command command) {
