@@ -86,4 +86,26 @@ public final class Completions {
           done.failure(cause);
         });
   }
+
+  /** A completion that only runs a task, whatever the outcome. */
+  public static <A extends @Nullable Object> Completion<A> always(Runnable task) {
+    return of(value -> task.run(), cause -> task.run());
+  }
+
+  /** As {@link #map}, for a function that may throw: that is a failure. */
+  public static <A extends @Nullable Object, B extends @Nullable Object> Completion<A> attempt(
+      Completion<B> done, Function<A, B> function) {
+    return then(
+        done,
+        value -> {
+          B result;
+          try {
+            result = function.apply(value);
+          } catch (RuntimeException e) {
+            done.failure(e);
+            return;
+          }
+          done.success(result);
+        });
+  }
 }

@@ -2,6 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClaimReply.Status;
 import dev.rondo.cluster.keyspace.Change;
@@ -351,10 +352,6 @@ final class ClaimedTransaction<T extends @Nullable Object> {
 
   private static void forEach(
       List<Key> some, BiConsumer<Key, Completion<Boolean>> step, Completion<Boolean> done) {
-    if (some.isEmpty()) {
-      done.success(true);
-    } else {
-      Steps.run(some.size(), Inputs.KEYS_AT_ONCE, (i, one) -> step.accept(some.get(i), one), done);
-    }
+    Loop.forEach(some, Inputs.KEYS_AT_ONCE, step, done);
   }
 }

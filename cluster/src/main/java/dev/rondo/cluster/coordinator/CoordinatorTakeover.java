@@ -1,6 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Level;
@@ -61,10 +62,10 @@ final class CoordinatorTakeover {
     if (!request.keys().isEmpty()
         && request.isForAny(slot -> mayMissWrites(slot, lease, replicas))) {
       Level level = levelFor(request, replicas);
-      Steps.run(
-          request.keys().size(),
+      Loop.forEach(
+          request.keys(),
           KEYS_AT_ONCE,
-          (i, merged) -> bringUpToDate(request, request.keys().get(i), level, merged),
+          (key, merged) -> bringUpToDate(request, key, level, merged),
           Completions.then(done, all -> write.run()));
     } else {
       write.run(); // a write that may use all keys has waited until this node has everything

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
@@ -96,15 +97,11 @@ final class Inputs implements AutoCloseable {
       hasLoaded = true;
     }
     List<VectorClock> versions = wanted.stream().map(this::versionOf).toList();
-    Steps.run(
-        wanted.size(),
+    Loop.forEach(
+        wanted,
         KEYS_AT_ONCE,
-        (i, loaded) ->
-            holdOwn(
-                wanted.get(i),
-                versions.get(i),
-                () -> fetch(wanted.get(i), deadlineNanos, loaded),
-                loaded),
+        (key, loaded) ->
+            holdOwn(key, versionOf(key), () -> fetch(key, deadlineNanos, loaded), loaded),
         Completions.map(
             done, all -> versions.equals(wanted.stream().map(this::versionOf).toList())));
   }

@@ -2,6 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
@@ -42,10 +43,10 @@ final class TransactionResend {
 
   /** Prepares one row after the other, and sends all. */
   void start() {
-    Steps.run(
-        changes.rows().size(),
+    Loop.forEach(
+        changes.rows(),
         1,
-        (i, done) -> prepare(changes.rows().get(i), Completions.map(done, rows::add)),
+        (row, done) -> prepare(row, Completions.map(done, rows::add)),
         Completions.of(all -> send(), cause -> outcome.failed()));
   }
 

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *     attempt takes long, and then waits for the answer of that one
  */
 public record OtherAttempt(long since, boolean isLater) {
+  /** The approximate clock skew between nodes; see {@code ClusterClock}. */
+  private static final long CLOCKS_DIFFER_MILLIS = 5;
+
   /** A later attempt begins at least so long after an earlier one. */
   public static final long LATE_MILLIS = 50;
 
@@ -85,5 +88,10 @@ public record OtherAttempt(long since, boolean isLater) {
     return before.elements() instanceof MapElements old
         && after.elements() instanceof MapElements written
         && written.hasValuesOf(old);
+  }
+
+  /** A hybrid time before anything that another node did in the last {@code millisAgo} ms. */
+  public static long timeBefore(long nowHybrid, long millisAgo) {
+    return HybridClock.plusMillis(nowHybrid, -(millisAgo + CLOCKS_DIFFER_MILLIS));
   }
 }

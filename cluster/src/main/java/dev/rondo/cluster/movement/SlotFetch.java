@@ -1,5 +1,6 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.RemoteCopy;
@@ -21,8 +22,6 @@ import dev.rondo.storage.store.Store.Commit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -258,34 +257,21 @@ final class SlotFetch {
     long pauseMillis = page.rows().length * 1000L / dependencies.bytesPerSecond();
     boolean isFull = part.kind() != ReadKind.VERSION;
     count(page.rows().length, isFull ? rows.size() : 0);
-    AtomicInteger open = new AtomicInteger(rows.size() + 1);
-    AtomicBoolean failed = new AtomicBoolean();
-    Completion<Boolean> merged =
-        new Completion<>() {
-          @Override
-          public void success(Boolean changed) {
-            if (open.decrementAndGet() == 0) {
-              later(pauseMillis, () -> fetch(part.after(page.nextCursor())));
-            }
+    AllOf.each(
+        rows,
+        (row, merged) -> {
+          if (isFull) {
+            mergeEntry(part.sender(), row.key(), row.entry(), merged);
+          } else {
+            compare(part.sender(), row, merged);
           }
-
-          @Override
-          public void failure(Throwable cause) {
-            // the page stays open, and is fetched again
-            if (failed.compareAndSet(false, true)) {
+        },
+        Completions.of(
+            all -> later(pauseMillis, () -> fetch(part.after(page.nextCursor()))),
+            cause -> {
               LOG.warn("a row cannot be fetched", cause);
               again(part);
-            }
-          }
-        };
-    for (RowPage.Row row : rows) {
-      if (isFull) {
-        mergeEntry(part.sender(), row.key(), row.entry(), merged);
-      } else {
-        compare(part.sender(), row, merged);
-      }
-    }
-    merged.success(true);
+            }));
   }
 
   private synchronized void count(long bytes, int rows) {

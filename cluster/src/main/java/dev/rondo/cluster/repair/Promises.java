@@ -1,5 +1,6 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
@@ -104,7 +105,7 @@ final class Promises {
       return;
     }
     AtomicBoolean all = new AtomicBoolean(true);
-    Sequence.forEach(
+    Loop.forEach(
         others,
         (node, next) ->
             client.promise(

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -101,8 +102,7 @@ final class Purge {
         withTombstones.add(first + i);
       }
     }
-    Sequence.forEach(
-        withTombstones, (slot, done) -> page(slot, ScanPage.END, done), this::nextSoon);
+    Loop.forEach(withTombstones, (slot, done) -> page(slot, ScanPage.END, done), this::nextSoon);
   }
 
   private void page(int slot, long cursor, Runnable done) {
@@ -114,7 +114,7 @@ final class Purge {
         orElse(
             done,
             page ->
-                Sequence.forEach(
+                Loop.forEach(
                     page.rows().stream().filter(row -> mayGo(row.key(), row.entry())).toList(),
                     (row, next) -> purge(row.key(), next),
                     () -> {

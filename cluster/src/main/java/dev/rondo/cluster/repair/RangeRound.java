@@ -1,5 +1,6 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.SlotLeaves;
@@ -52,7 +53,7 @@ final class RangeRound {
    * @param done runs at the end, also after a failure
    */
   void run(Runnable done) {
-    Sequence.forEach(range.peers(), this::compareWith, () -> passOn(() -> settle(done)));
+    Loop.forEach(range.peers(), this::compareWith, () -> passOn(() -> settle(done)));
   }
 
   private void compareWith(NodeId peer, Runnable next) {
@@ -81,7 +82,7 @@ final class RangeRound {
         differing.add(range.first() + i);
       }
     }
-    Sequence.forEach(differing, (slot, goOn) -> compareSlot(slot, peer, goOn), next);
+    Loop.forEach(differing, (slot, goOn) -> compareSlot(slot, peer, goOn), next);
   }
 
   /** Entries that this node received from one replica may be missing on those compared before. */
@@ -91,10 +92,9 @@ final class RangeRound {
       return;
     }
     List<Integer> slots = repaired.stream().boxed().toList();
-    Sequence.forEach(
+    Loop.forEach(
         range.peers(),
-        (peer, next) ->
-            Sequence.forEach(slots, (slot, goOn) -> compareSlot(slot, peer, goOn), next),
+        (peer, next) -> Loop.forEach(slots, (slot, goOn) -> compareSlot(slot, peer, goOn), next),
         done);
   }
 
@@ -143,7 +143,7 @@ final class RangeRound {
       return;
     }
     byte[] slots = SlotNumbers.encode(equal);
-    Sequence.forEach(
+    Loop.forEach(
         range.peers(),
         (peer, next) ->
             parts.client().settle(peer, slots, promisedUpTo, ignoringFailure(peer, next)),

@@ -1,5 +1,7 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.repair.RowRepair.Difference;
 import dev.rondo.storage.Completion;
@@ -90,7 +92,7 @@ final class SlotComparison {
         differing.add(leaf);
       }
     }
-    Sequence.forEach(differing, this::leaf, this::lookAgain);
+    Loop.forEach(differing, this::leaf, this::lookAgain);
   }
 
   private void lookAgain() {
@@ -104,7 +106,7 @@ final class SlotComparison {
             .scheduler()
             .schedule(
                 parts.settings().recheckMillis(),
-                () -> Sequence.forEach(freshLeaves, this::leaf, done));
+                () -> Loop.forEach(freshLeaves, this::leaf, done));
   }
 
   private void leaf(int leaf, Runnable next) {
@@ -145,7 +147,11 @@ final class SlotComparison {
     }
     left.forEach((key, entry) -> compareRow(leaf, key, null, entry, sides, found));
     Runnable goOn = end == ScanPage.END ? next : () -> pages(leaf, end, next);
-    Sequence.forEach(found, WIDTH, repair::repairRow, goOn);
+    Loop.forEach(
+        found,
+        WIDTH,
+        (row, ended) -> repair.repairRow(row, () -> ended.success(true)),
+        Completions.always(goOn));
   }
 
   private static long earlier(long one, long other) {

@@ -2,6 +2,7 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
@@ -9,7 +10,6 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +28,7 @@ final class RangeMergeQueue {
   private final Set<Key> running = new HashSet<>();
   private final Deque<Task> waiting = new ArrayDeque<>();
 
-  /** Above 0 while a thread starts merges; those that end at once must not nest. */
-  private final AtomicInteger starts = new AtomicInteger();
+  private final Loop starting = new Loop(loop -> startAll());
 
   /** Whether an urgent merge has to wait for the running one of a key. */
   synchronized boolean delaysOthers(Key key) {
@@ -46,7 +45,7 @@ final class RangeMergeQueue {
   void run(
       Key key, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {
     if (enter(new Task(key, isUrgent, merge, done))) {
-      startNext();
+      starting.next();
     } else {
       done.failure(
           new ClusterException(
@@ -61,15 +60,10 @@ final class RangeMergeQueue {
         && waiting.add(task);
   }
 
-  private void startNext() {
-    if (starts.getAndIncrement() > 0) {
-      return;
+  private void startAll() {
+    for (Task task = take(); task != null; task = take()) {
+      start(task);
     }
-    do {
-      for (Task task = take(); task != null; task = take()) {
-        start(task);
-      }
-    } while (starts.decrementAndGet() > 0);
   }
 
   private synchronized @Nullable Task take() {
@@ -85,23 +79,13 @@ final class RangeMergeQueue {
   }
 
   private void start(Task task) {
-    task.merge()
-        .accept(
-            Completions.of(
-                changed -> {
-                  ended(task);
-                  task.done().success(changed);
-                },
-                cause -> {
-                  ended(task);
-                  task.done().failure(cause);
-                }));
+    task.merge().accept(Completions.after(() -> ended(task), task.done()));
   }
 
   private void ended(Task task) {
     synchronized (this) {
       running.remove(task.key());
     }
-    startNext();
+    starting.next();
   }
 }

@@ -7,7 +7,7 @@ import dev.rondo.server.blocking.BlockedClient.State;
 import dev.rondo.server.command.Blocking;
 import dev.rondo.server.command.BlockingCall;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.ErrorReplies;
+import dev.rondo.server.command.FailureKind;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.session.Session;
@@ -140,7 +140,7 @@ public final class BlockedClients implements Blocking, PutListener {
 
           @Override
           public void deliverFailure(Throwable cause, Reply reply) {
-            if (endsTheWait(client, ErrorReplies.textOf(cause))) {
+            if (endsTheWait(client, FailureKind.of(cause))) {
               answered(client, reply);
             } else {
               foundNothing(client);
@@ -158,11 +158,10 @@ public final class BlockedClients implements Blocking, PutListener {
    * Whether a failure is returned to the client. A client that is already blocked keeps waiting if
    * nothing was done, and if one of its keys has another type.
    */
-  private synchronized boolean endsTheWait(BlockedClient client, String error) {
-    boolean nothingWasDone = error.startsWith("CLUSTERDOWN ") || error.startsWith("BUSY ");
+  private synchronized boolean endsTheWait(BlockedClient client, FailureKind kind) {
     boolean noNews =
-        client.repeating && !client.call.triesAfterTypeChange() && error.startsWith("WRONGTYPE ");
-    return !client.blocked || !(nothingWasDone || noNews);
+        client.repeating && !client.call.triesAfterTypeChange() && kind == FailureKind.WRONG_TYPE;
+    return !client.blocked || !(kind == FailureKind.NOT_RUN || noNews);
   }
 
   private void answered(BlockedClient client, Reply reply) {

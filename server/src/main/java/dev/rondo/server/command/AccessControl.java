@@ -32,9 +32,11 @@ public final class AccessControl {
     return new AccessControl(new AccessLog(InstantSource.system(), () -> 0), session -> "");
   }
 
-  /** Why a call is denied, or null if it is allowed. The call must have passed the arity check. */
-  public static @Nullable Denial denial(Account account, CommandSpec spec, byte[][] arguments) {
-    return account.isUnrestricted() ? null : denial(account.user(), spec, arguments);
+  /** Why a command is denied, or null if it is allowed. It must have passed the arity check. */
+  public static @Nullable Denial denial(Account account, Command command) {
+    return account.isUnrestricted()
+        ? null
+        : denial(account.user(), command.spec(), command.arguments());
   }
 
   /**

@@ -7,7 +7,6 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,40 +18,37 @@ public final class BlockingCall {
   private static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
   private final Dispatcher dispatcher;
-  private final CommandSpec spec;
+  private final Command command;
   private final Waiting waiting;
-  private final byte[][] arguments;
   private final Session session;
   private final Consistency consistency;
   private final ReplyTarget target;
   private final List<Key> keys;
-  private final List<byte[][]> parts;
+  private final List<Command> parts;
 
   BlockingCall(
       Dispatcher dispatcher,
-      CommandSpec spec,
+      Command command,
       Waiting waiting,
-      byte[][] arguments,
       Session session,
       Consistency consistency,
       ReplyTarget target) {
     this.dispatcher = dispatcher;
-    this.spec = spec;
+    this.command = command;
     this.waiting = waiting;
-    this.arguments = arguments;
+
     this.session = session;
     this.consistency = consistency;
     this.target = target;
     this.keys =
-        spec.keyUses(arguments).stream()
+        command.spec().keyUses(command.arguments()).stream()
             .filter(use -> use.flags().contains("access"))
-            .map(use -> new Key(session.database(), arguments[use.position()]))
+            .map(use -> command.key(session.database(), use.position()))
             .distinct()
             .toList();
     this.parts =
-        dispatcher.routes()
-            ? new ArrayList<>(BlockingParts.of(spec, waiting, arguments))
-            : new ArrayList<>(Collections.singletonList(arguments));
+        new ArrayList<>(
+            dispatcher.routes() ? BlockingParts.of(command, waiting) : List.of(command));
   }
 
   public Session session() {
@@ -71,7 +67,7 @@ public final class BlockingCall {
 
   /** The queue in which the client waits, see {@link Waiting#line}. */
   public @Nullable String line() {
-    return waiting.line(arguments);
+    return waiting.line(command.arguments());
   }
 
   /** Whether the client also retries when a key no longer holds that type. */
@@ -81,7 +77,7 @@ public final class BlockingCall {
 
   /** The timeout in milliseconds; 0 for none. Call only after an attempt found no data. */
   public long timeoutMillis() {
-    return waiting.timeoutMillis(arguments);
+    return waiting.timeoutMillis(command.arguments());
   }
 
   /**
@@ -90,17 +86,17 @@ public final class BlockingCall {
    * Permissions are checked again, because the user may have lost one while the client waited.
    */
   public void attempt(ReplyTarget outcome) {
-    Denial denial = AccessControl.denial(session.account(), spec, arguments);
+    Denial denial = AccessControl.denial(session.account(), command);
     if (denial == null) {
       attemptFrom(0, outcome);
     } else {
       dispatcher.access().refused(session, denial, Context.TOPLEVEL);
-      dispatcher.refuse(spec, denial.reply(), outcome);
+      dispatcher.refuse(command, new CommandException(denial.reply()), outcome);
     }
   }
 
   private void attemptFrom(int part, ReplyTarget outcome) {
-    dispatcher.route(spec, parts.get(part), session, consistency, new PartOutcome(part, outcome));
+    dispatcher.route(parts.get(part), session, consistency, new PartOutcome(part, outcome));
   }
 
   /** Continues with the next part when one found nothing. */
@@ -135,7 +131,7 @@ public final class BlockingCall {
     /** Attempts run sequentially, so the next one sees the updated arguments. */
     @Override
     public void deliverNothing(byte[][] again, Reply reply) {
-      parts.set(part, again);
+      parts.set(part, new Command(command.spec(), again));
       deliverNothing(reply);
     }
   }
@@ -161,7 +157,6 @@ public final class BlockingCall {
   }
 
   private Invocation invocation() {
-    return new Invocation(
-        dispatcher, spec, arguments, session, dispatcher.keyspace(), consistency, target);
+    return new Invocation(dispatcher, command, session, dispatcher.keyspace(), consistency, target);
   }
 }

@@ -2,7 +2,6 @@ package dev.rondo.server.command;
 
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,16 +14,18 @@ final class BlockingParts {
    * The parts, in key order. A call is not split if its keys share a slot, if it has keys that it
    * does not wait for, or if it is read-only and so can run on any node.
    */
-  static List<byte[][]> of(CommandSpec spec, Waiting waiting, byte[][] arguments) {
+  static List<Command> of(Command command, Waiting waiting) {
+    CommandSpec spec = command.spec();
+    byte[][] arguments = command.arguments();
     if (!spec.changesData()) {
-      return Collections.singletonList(arguments);
+      return List.of(command);
     }
     List<KeyUse> uses = spec.keyUses(arguments);
     List<Set<Integer>> runs = new ArrayList<>();
     int slot = -1;
     for (KeyUse use : uses) {
       if (!use.flags().contains("access")) {
-        return Collections.singletonList(arguments);
+        return List.of(command);
       }
       int next = Slots.of(arguments[use.position()]);
       if (next != slot) {
@@ -34,8 +35,8 @@ final class BlockingParts {
       runs.get(runs.size() - 1).add(use.position());
     }
     return runs.size() <= 1
-        ? Collections.singletonList(arguments)
-        : runs.stream().map(run -> part(uses, run, waiting, arguments)).toList();
+        ? List.of(command)
+        : runs.stream().map(run -> new Command(spec, part(uses, run, waiting, arguments))).toList();
   }
 
   private static byte[][] part(

@@ -18,6 +18,11 @@ public final class CommandException extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
+  /** The first word, which in RESP names the kind of an error. */
+  String code() {
+    return reply().split(" ", 2)[0];
+  }
+
   public static CommandException syntaxError() {
     return new CommandException("ERR syntax error");
   }

@@ -37,6 +37,11 @@ public enum CommandFlag {
   ENDS_TRANSACTION(false),
   /** Works on more than the keys it names, so that EXEC has to lock all keys while it runs. */
   WHOLE_KEYSPACE(false),
+
+  /**
+   * Describes the connections of a node, so it runs there even in a forwarded EXEC: CLIENT LIST.
+   */
+  ABOUT_CONNECTIONS(false),
   /** May be sent by a client that has subscriptions and speaks RESP2. */
   FOR_SUBSCRIBERS(false),
   /**

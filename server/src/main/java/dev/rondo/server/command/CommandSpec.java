@@ -1,8 +1,8 @@
 package dev.rondo.server.command;
 
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -36,6 +35,11 @@ public final class CommandSpec {
    */
   public record Deprecation(String since, String replacedBy) {}
 
+  /** Receives a call that another node ran, with the reply as that node encoded it. */
+  public interface AfterForwarding {
+    void ran(byte[][] arguments, Session session, byte[] reply);
+  }
+
   private static final int OWN_DATABASE_ONLY = -1;
   private static final String REDACTED = "(redacted)";
 
@@ -53,6 +57,7 @@ public final class CommandSpec {
   private final Set<String> extraCategories = new TreeSet<>();
   private List<KeySpec> keys = List.of();
   private @Nullable List<KeyUse> sameInEachCall;
+  private List<Integer> samePositions = List.of();
   private List<String> tips = List.of();
   private @Nullable Function<byte[][], List<KeyUse>> movableKeys;
   private @Nullable Function<byte[][], KeySpec> actualKeys;
@@ -63,7 +68,7 @@ public final class CommandSpec {
   private @Nullable Deprecation deprecation;
   private @Nullable TransactionRunner transactionRunner;
   private UnaryOperator<byte[][]> forwarded = arguments -> arguments;
-  private BiConsumer<byte[][], byte[]> ranElsewhere = (arguments, reply) -> {};
+  private AfterForwarding afterForwarding = (arguments, session, reply) -> {};
   private Function<byte[][], List<Integer>> secrets = args -> List.of();
   private @Nullable Waiting waiting;
   private @Nullable ChannelSpec channels;
@@ -114,6 +119,9 @@ public final class CommandSpec {
   public CommandSpec keys(KeySpec... specs) {
     keys = List.of(specs);
     sameInEachCall = sameInEachCall(keys, Math.abs(arity));
+    if (sameInEachCall != null) {
+      samePositions = sameInEachCall.stream().map(KeyUse::position).toList();
+    }
     if (!KeyRange.of(keys).isComplete()) {
       flags.add(CommandFlag.MOVABLEKEYS);
     }
@@ -242,12 +250,9 @@ public final class CommandSpec {
     return this;
   }
 
-  /**
-   * For a command that leaves state on the client's node: receives the arguments and the encoded
-   * reply of a call that another node ran.
-   */
-  public CommandSpec afterForwarding(BiConsumer<byte[][], byte[]> listener) {
-    ranElsewhere = listener;
+  /** For a command that leaves state on the client's node. */
+  public CommandSpec afterForwarding(AfterForwarding listener) {
+    afterForwarding = listener;
     return this;
   }
 
@@ -350,9 +355,8 @@ public final class CommandSpec {
     return forwarded.apply(named);
   }
 
-  /** See {@link #afterForwarding}. */
-  void ranElsewhere(byte[][] args, byte[] reply) {
-    ranElsewhere.accept(args, reply);
+  AfterForwarding afterForwarding() {
+    return afterForwarding;
   }
 
   /** The deprecation notice, or null. */
@@ -387,6 +391,9 @@ public final class CommandSpec {
     if (movableKeys != null) {
       return movableKeys.apply(args).stream().map(KeyUse::position).toList();
     }
+    if (sameInEachCall != null) {
+      return samePositions;
+    }
     List<Integer> positions = new ArrayList<>();
     for (KeySpec spec : keys) {
       if (!spec.is("not_key")) {
@@ -396,18 +403,9 @@ public final class CommandSpec {
     return positions;
   }
 
-  /** All keys that a call may use. The call must have passed the arity check. */
-  public List<Key> keysOf(int database, byte[][] args) {
-    int other = otherDatabase.applyAsInt(args);
-    List<Key> named = new ArrayList<>();
-    for (int position : keyPositions(args)) {
-      Key key = new Key(database, args[position]);
-      named.add(key);
-      if (other != OWN_DATABASE_ONLY) {
-        named.add(key.inDatabase(other));
-      }
-    }
-    return named;
+  /** See {@link #alsoInDatabase}. */
+  int otherDatabase(byte[][] args) {
+    return otherDatabase.applyAsInt(args);
   }
 
   /** The keys of a call, with their flags. The call must have passed the arity check. */

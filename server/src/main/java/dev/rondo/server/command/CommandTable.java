@@ -183,6 +183,11 @@ public final class CommandTable {
     return row.subcommands().get(subcommand);
   }
 
+  /** The command that a client means by some arguments; it may be unknown. */
+  public Command command(byte[][] arguments) {
+    return new Command(resolve(arguments), arguments);
+  }
+
   private static int hash(byte[] name) {
     int hash = 0;
     for (byte b : name) {

@@ -24,11 +24,13 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TrackingOptions;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,33 +190,29 @@ public final class Dispatcher {
     return nanoClock.getAsLong();
   }
 
-  /** Dispatches a request that specifies no consistency. */
-  public Verdict dispatch(Session session, byte[][] arguments, ReplyTarget target) {
-    return dispatch(session, arguments, ConsistencyChoice.NONE, target);
-  }
-
   /**
    * Checks a request, and runs or queues it.
    *
    * @param asked the consistency that the request specifies
    */
   public Verdict dispatch(
-      Session session, byte[][] arguments, ConsistencyChoice asked, ReplyTarget target) {
-    CommandSpec spec = table.resolve(arguments);
-    if (spec == null && CrossProtocol.isHttp(arguments[0])) {
+      Session session, Command command, ConsistencyChoice asked, ReplyTarget target) {
+    CommandSpec spec = command.spec();
+    byte[][] arguments = command.arguments();
+    if (!command.isKnown() && CrossProtocol.isHttp(arguments[0])) {
       crossProtocol.close(session.connection());
       return Verdict.ACCEPTED;
     }
-    if (spec == null || !table.offers(spec)) {
+    if (!command.isKnown() || !table.offers(spec)) {
       return refuse(session, null, UnknownCommand.reply(table, arguments), target);
     }
     session.touched(clock.millis(), spec.name());
-    String refusal = refusal(session, spec, arguments);
+    String refusal = refusal(session, command);
     if (refusal != null) {
       return refuse(session, spec, refusal, target);
     }
     TransactionState transaction = session.transaction();
-    if (isHeldBack(session, spec, arguments)) {
+    if (isHeldBack(session, command)) {
       return Verdict.HELD_BACK;
     }
     if (transaction != null && !spec.is(CONTROLS_TRANSACTION)) {
@@ -222,17 +220,17 @@ public final class Dispatcher {
       if (routing == null && refusesData(session)) {
         return refuse(session, spec, DataLimit.REFUSAL, target);
       }
-      return queue(session, transaction, spec, arguments, target);
+      return queue(session, transaction, command, target);
     }
-    Consistency consistency = consistency(session, asked, spec, arguments);
+    Consistency consistency = consistency(session, asked, command);
     if (session.tracking() != null) {
-      track(session, spec, arguments);
+      track(session, command);
     }
     Waiting waiting = spec.waiting();
     if (waiting == null || blocking == null || !waiting.waits(arguments)) {
-      route(spec, arguments, session, consistency, target);
+      route(command, session, consistency, target);
     } else {
-      blocking.run(new BlockingCall(this, spec, waiting, arguments, session, consistency, target));
+      blocking.run(new BlockingCall(this, command, waiting, session, consistency, target));
     }
     return Verdict.ACCEPTED;
   }
@@ -241,64 +239,48 @@ public final class Dispatcher {
    * Tracks the keys that a client with client-side caching is about to read. For a script these are
    * all declared keys, because its actual reads are known too late.
    */
-  private void track(Session session, CommandSpec spec, byte[][] arguments) {
+  private void track(Session session, Command command) {
     TrackingOptions options = session.tracking();
     if (options != null && options.remembers(session.cachingGiven())) {
-      List<byte[]> keys = new ArrayList<>();
-      TransactionState transaction = session.transaction();
-      if (!spec.is(ENDS_TRANSACTION) || transaction == null) {
-        addKeysRead(spec, arguments, keys);
-      } else {
-        for (byte[][] queued : transaction.queue()) {
-          CommandSpec of = table.resolve(queued);
-          if (of != null) {
-            addKeysRead(of, queued, keys);
-          }
-        }
-      }
-      session.reading(keys);
+      session.reading(
+          keys(
+              session,
+              command,
+              each -> each.is(READONLY) || each.spec().transactionRunner() != null));
     }
-    if (!spec.is(KEEPS_CACHING_FLAG)) {
+    if (!command.is(KEEPS_CACHING_FLAG)) {
       session.cachingGiven(false);
     }
   }
 
-  private static void addKeysRead(CommandSpec spec, byte[][] arguments, List<byte[]> keys) {
-    if (spec.is(READONLY) || spec.transactionRunner() != null) {
-      spec.keyPositions(arguments).forEach(position -> keys.add(arguments[position]));
-    }
-  }
-
-  /** Runs a checked command here, or forwards it. */
-  void route(
-      CommandSpec spec,
-      byte[][] arguments,
-      Session session,
-      Consistency consistency,
-      ReplyTarget target) {
-    if (routing != null && routing.takeOver(this, spec, arguments, session, consistency, target)) {
-      return;
-    }
-    if (dataLimit.isSet() && addsData(session, spec) && refusesData(session)) {
-      refuse(session, spec, DataLimit.REFUSAL, target);
+  /** Runs a checked command on the node that is responsible for it. */
+  void route(Command command, Session session, Consistency consistency, ReplyTarget target) {
+    if (routing == null) {
+      runHere(command, session, consistency, target);
     } else {
-      run(spec, arguments, session, keyspace, consistency, target);
+      routing.route(this, command, session, consistency, target);
     }
   }
 
-  /** Whether a command may add data; for EXEC, whether any queued command may. */
-  private boolean addsData(Session session, CommandSpec spec) {
+  /** Runs a checked command on this node, unless the data limit refuses it. */
+  public void runHere(
+      Command command, Session session, Consistency consistency, ReplyTarget target) {
+    boolean mayAddData = command.is(DENYOOM) || command.is(ENDS_TRANSACTION);
+    if (mayAddData
+        && refusesData(session)
+        && running(session, command).anyMatch(each -> each.is(DENYOOM))) {
+      refuse(session, command.spec(), DataLimit.REFUSAL, target);
+    } else {
+      run(command, session, keyspace, consistency, target);
+    }
+  }
+
+  /** The commands that a request runs: for EXEC the queued ones, otherwise its own. */
+  private Stream<Command> running(Session session, Command command) {
     TransactionState transaction = session.transaction();
-    if (!spec.is(ENDS_TRANSACTION) || transaction == null) {
-      return spec.is(DENYOOM);
-    }
-    for (byte[][] queued : transaction.queue()) {
-      CommandSpec of = table.resolve(queued);
-      if (of != null && of.is(DENYOOM)) {
-        return true;
-      }
-    }
-    return false;
+    return command.is(ENDS_TRANSACTION) && transaction != null
+        ? transaction.queue().stream().map(table::command)
+        : Stream.of(command);
   }
 
   /**
@@ -320,30 +302,21 @@ public final class Dispatcher {
   }
 
   /** Resolves the level. In order of precedence: request, connection, user, key pattern, server. */
-  private Consistency consistency(
-      Session session, ConsistencyChoice asked, CommandSpec spec, byte[][] arguments) {
+  private Consistency consistency(Session session, ConsistencyChoice asked, Command command) {
     ConsistencyPolicy now = policy.get();
     ConsistencyChoice requested =
         asked.orElse(session.consistency()).orElse(now.ofUser(session.user()));
     return now.decide(
-        requested, now.dependsOnKeys(requested) ? keys(session, spec, arguments) : List.of());
+        requested, now.dependsOnKeys(requested) ? keys(session, command, any -> true) : List.of());
   }
 
-  /** The keys of a command; for EXEC, the keys of the queued commands. */
-  private List<byte[]> keys(Session session, CommandSpec spec, byte[][] arguments) {
-    List<byte[]> keys = new ArrayList<>();
-    TransactionState transaction = session.transaction();
-    if (!spec.is(ENDS_TRANSACTION) || transaction == null) {
-      spec.keyPositions(arguments).forEach(position -> keys.add(arguments[position]));
-      return keys;
-    }
-    for (byte[][] queued : transaction.queue()) {
-      CommandSpec of = table.resolve(queued);
-      if (of != null) {
-        of.keyPositions(queued).forEach(position -> keys.add(queued[position]));
-      }
-    }
-    return keys;
+  /** The keys of some of the commands that a request runs. */
+  private List<byte[]> keys(Session session, Command command, Predicate<Command> chosen) {
+    return running(session, command)
+        .filter(chosen)
+        .flatMap(each -> each.keys(session.database()).stream())
+        .map(Key::bytes)
+        .toList();
   }
 
   /** The policy for requests that specify no consistency. */
@@ -351,11 +324,11 @@ public final class Dispatcher {
     return policy.get();
   }
 
-  /** Replies with an error, code first, to a command that passed the checks but cannot run. */
-  public void refuse(CommandSpec spec, String error, ReplyTarget target) {
-    byte[] reply = Bytes.of(error);
-    observer.rejected(spec, error);
-    target.deliverFailure(new CommandException(error), out -> out.error(reply));
+  /** Replies with the error for a failure to a command that passed the checks but cannot run. */
+  public void refuse(Command command, Throwable cause, ReplyTarget target) {
+    String error = ErrorReplies.textOf(cause);
+    observer.rejected(command.spec(), error);
+    target.deliverFailure(cause, out -> out.error(Bytes.of(error)));
   }
 
   /**
@@ -363,16 +336,14 @@ public final class Dispatcher {
    * from the handler becomes the error reply.
    */
   public void run(
-      CommandSpec spec,
-      byte[][] arguments,
+      Command command,
       Session session,
       Keyspace onKeyspace,
       Consistency consistency,
       ReplyTarget target) {
-    Invocation call =
-        new Invocation(this, spec, arguments, session, onKeyspace, consistency, target);
+    Invocation call = new Invocation(this, command, session, onKeyspace, consistency, target);
     try {
-      spec.handler().handle(call);
+      command.spec().handler().handle(call);
     } catch (RuntimeException e) {
       call.fail(e);
     }
@@ -391,8 +362,10 @@ public final class Dispatcher {
    *
    * @param reply as that node encoded it
    */
-  public void ranElsewhere(CommandSpec spec, byte[][] arguments, Session session, byte[] reply) {
-    spec.ranElsewhere(arguments, reply);
+  public void ranElsewhere(Command command, Session session, byte[] reply) {
+    CommandSpec spec = command.spec();
+    byte[][] arguments = command.arguments();
+    spec.afterForwarding().ran(arguments, session, reply);
     if (!monitors.isEmpty() && !spec.is(ADMIN)) {
       monitors.feed(session, spec.shown(arguments));
     }
@@ -412,8 +385,9 @@ public final class Dispatcher {
     }
   }
 
-  private @Nullable String refusal(Session session, CommandSpec spec, byte[][] arguments) {
-    if (!spec.accepts(arguments.length)) {
+  private @Nullable String refusal(Session session, Command command) {
+    CommandSpec spec = command.spec();
+    if (!command.hasArity()) {
       return CommandException.wrongArity(spec.name()).reply();
     }
     if (session.mustAuthenticate() && !spec.is(NO_AUTH)) {
@@ -423,15 +397,15 @@ public final class Dispatcher {
       return "ERR Command not allowed inside a transaction";
     }
     Denial denial =
-        session.isCheckedElsewhere()
-            ? null
-            : AccessControl.denial(session.account(), spec, arguments);
+        session.isCheckedElsewhere() ? null : AccessControl.denial(session.account(), command);
     if (denial != null) {
       access.refused(
           session, denial, session.transaction() == null ? Context.TOPLEVEL : Context.MULTI);
       return denial.reply();
     }
-    if (minReplicas.isSet() && missesReplicas(session, spec, arguments)) {
+    if (minReplicas.isSet()
+        && running(session, command)
+            .anyMatch(each -> minReplicas.refuses(each, session.database()))) {
       return MinReplicas.REFUSAL;
     }
     if (session.isSubscriber() && !spec.is(FOR_SUBSCRIBERS)) {
@@ -448,22 +422,9 @@ public final class Dispatcher {
     return null;
   }
 
-  private boolean missesReplicas(Session session, CommandSpec spec, byte[][] arguments) {
-    TransactionState transaction = session.transaction();
-    if (!spec.is(ENDS_TRANSACTION) || transaction == null) {
-      return minReplicas.refuses(spec, arguments);
-    }
-    for (byte[][] queued : transaction.queue()) {
-      CommandSpec of = table.resolve(queued);
-      if (of != null && minReplicas.refuses(of, queued)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** A monitor counts as a replica, and those are never held back. */
-  private boolean isHeldBack(Session session, CommandSpec spec, byte[][] arguments) {
+  private boolean isHeldBack(Session session, Command command) {
+    CommandSpec spec = command.spec();
     if (pause.awaitsStart() && routing != null && spec.needsKeyspace()) {
       return true;
     }
@@ -478,23 +439,22 @@ public final class Dispatcher {
       case NONE -> false;
       case ALL -> !session.monitor();
       case WRITE ->
-          spec.mayWrite(arguments)
+          command.mayWrite()
               || (spec.is(ENDS_TRANSACTION) && transaction != null && transaction.writes());
     };
   }
 
   private Verdict queue(
-      Session session,
-      TransactionState transaction,
-      CommandSpec spec,
-      byte[][] arguments,
-      ReplyTarget target) {
+      Session session, TransactionState transaction, Command command, ReplyTarget target) {
     if (!transaction.isAborted()
-        && !session.connection().holdQueued(TransactionState.memoryOf(arguments))) {
+        && !session.connection().holdQueued(TransactionState.memoryOf(command.arguments()))) {
       return refuse(
-          session, spec, "ERR node-memory has no room for the commands of the transaction", target);
+          session,
+          command.spec(),
+          "ERR node-memory has no room for the commands of the transaction",
+          target);
     }
-    transaction.add(arguments, spec.mayWrite(arguments));
+    transaction.add(command.arguments(), command.mayWrite());
     session.transactionChanged();
     target.deliver(out -> out.simple("QUEUED"));
     return Verdict.ACCEPTED;

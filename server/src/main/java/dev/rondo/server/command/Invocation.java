@@ -1,6 +1,5 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.coordinator.MovedException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
@@ -19,7 +18,6 @@ import dev.rondo.storage.store.ScanPage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Invocation {
   private final Dispatcher dispatcher;
-  private final CommandSpec spec;
-  private final byte[][] arguments;
+  private final Command command;
   private final Session session;
   private final Keyspace keyspace;
   private final Consistency consistency;
@@ -48,24 +45,22 @@ public final class Invocation {
   private long replyBytes;
   private boolean repliesError;
 
-  public Invocation(
+  Invocation(
       Dispatcher dispatcher,
-      CommandSpec spec,
-      byte[][] arguments,
+      Command command,
       Session session,
       Keyspace keyspace,
       Consistency consistency,
       ReplyTarget target) {
     this.dispatcher = dispatcher;
-    this.spec = spec;
-    this.arguments = arguments;
+    this.command = command;
     this.session = session;
     this.keyspace = keyspace;
     this.consistency = consistency;
     this.target = target;
     this.startedNanos = dispatcher.nanoTime();
     this.otherAttempt = session.otherAttempt();
-    this.turn = mayWait() && spec.changesData() && spec.hasKeys() ? session.nextTurn() : null;
+    this.turn = mayWait() && spec().changesData() && spec().hasKeys() ? session.nextTurn() : null;
   }
 
   /** The dispatcher of this call; for commands that run or describe other commands. */
@@ -74,7 +69,7 @@ public final class Invocation {
   }
 
   public CommandSpec spec() {
-    return spec;
+    return command.spec();
   }
 
   public Session session() {
@@ -94,33 +89,25 @@ public final class Invocation {
     return keyspace == dispatcher.keyspace();
   }
 
-  /** Only writes and snapshots have a coordinator; EXEC first has to restore its transaction. */
-  private boolean mayRunElsewhere() {
-    return mayWait()
-        && (spec.changesData() || spec.readsSnapshot())
-        && !spec.is(CommandFlag.ENDS_TRANSACTION)
-        && !spec.is(CommandFlag.NEVER_FORWARDED);
-  }
-
   /** How many arguments there are, the command's name included. */
   public int argumentCount() {
-    return arguments.length;
+    return arguments().length;
   }
 
   /** All arguments, the command's name first; must not be changed. */
   public byte[][] arguments() {
-    return arguments;
+    return command.arguments();
   }
 
   /** The keys that the arguments name, in the client's database. */
   public List<Key> keys() {
-    return spec.keyPositions(arguments).stream().map(this::key).toList();
+    return command.keys(session.database());
   }
 
   /** How many bytes the arguments have. */
   public long requestBytes() {
     long bytes = 0;
-    for (byte[] argument : arguments) {
+    for (byte[] argument : arguments()) {
       bytes += argument.length;
     }
     return bytes;
@@ -133,17 +120,17 @@ public final class Invocation {
 
   /** An argument; 0 is the command's name. Must not be changed. */
   public byte[] argument(int i) {
-    return arguments[i];
+    return arguments()[i];
   }
 
   /** An argument as text, one character per byte, so that any bytes decode without loss. */
   public String text(int i) {
-    return Bytes.text(arguments[i]);
+    return Bytes.text(arguments()[i]);
   }
 
   /** Whether an argument is this word, ignoring case. */
   public boolean argumentIs(int i, String word) {
-    byte[] argument = arguments[i];
+    byte[] argument = arguments()[i];
     if (argument.length != word.length()) {
       return false;
     }
@@ -168,7 +155,7 @@ public final class Invocation {
 
   /** An argument as a key in the client's database. */
   public Key key(int i) {
-    return new Key(session.database(), arguments[i]);
+    return command.key(session.database(), i);
   }
 
   /** Sends a reply. If it throws before writing anything, sends that error instead. */
@@ -210,45 +197,13 @@ public final class Invocation {
    *
    * @param asked the consistency that the request specifies
    */
-  public Dispatcher.Verdict dispatchAs(byte[][] command, ConsistencyChoice asked) {
+  public Dispatcher.Verdict dispatchAs(byte[][] other, ConsistencyChoice asked) {
     endTurn();
-    return dispatcher.dispatch(session, command, asked, target);
+    return dispatcher.dispatch(session, dispatcher.table().command(other), asked, target);
   }
 
-  /**
-   * Replies with the error for a failure. If another node has become the coordinator of the key
-   * meanwhile, that node runs the command instead.
-   */
+  /** Replies with the error for a failure. */
   public void fail(Throwable failure) {
-    if (failure instanceof MovedException moved && dispatcher.routes() && mayRunElsewhere()) {
-      routeAgain(moved, () -> true);
-    } else {
-      replyError(failure);
-    }
-  }
-
-  /**
-   * Lets the new coordinator run the command.
-   *
-   * @param restore undoes what the command did to its session; returns false if it cannot
-   */
-  public void routeAgain(MovedException moved, BooleanSupplier restore) {
-    endTurn();
-    session
-        .connection()
-        .executeLater(
-            () -> {
-              if (restore.getAsBoolean()) {
-                session.with(
-                    otherAttempt,
-                    () -> dispatcher.route(spec, arguments, session, consistency, target));
-              } else {
-                replyError(moved);
-              }
-            });
-  }
-
-  private void replyError(Throwable failure) {
     endTurn();
     target.deliverFailure(failure, out -> writeError(ErrorReplies.textOf(failure), out));
   }
@@ -332,7 +287,8 @@ public final class Invocation {
       if (target.isRemote()) {
         ReplyStream.requireFitsMessage(entry, reply.elements());
       }
-      if (target instanceof StreamTarget stream && ReplyStream.isLong(entry, reply.elements())) {
+      StreamTarget stream = target.stream();
+      if (stream != null && ReplyStream.isLong(entry, reply.elements())) {
         new ReplyStream(this, stream, entry, reply).start();
         return;
       }
@@ -465,7 +421,7 @@ public final class Invocation {
             byte[][] again = attempt.again();
             if (found != null) {
               reply(out -> reply.accept(found, out));
-            } else if (spec.waiting() == null) {
+            } else if (spec().waiting() == null) {
               reply(nothing);
             } else if (again == null) {
               target.deliverNothing(out -> write(nothing, out));
@@ -491,7 +447,7 @@ public final class Invocation {
   /** The command's flags say of what kind its work is, unless the work does. */
   private <T extends @Nullable Object> Transaction<T> by(Transaction<T> work) {
     Transaction.Kind kind =
-        work.kind() == Transaction.Kind.WRITES ? spec.kindOfWork() : work.kind();
+        work.kind() == Transaction.Kind.WRITES ? spec().kindOfWork() : work.kind();
     return Transaction.of(kind, work).by(session.origin(), otherAttempt, turn);
   }
 

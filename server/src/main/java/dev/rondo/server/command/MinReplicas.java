@@ -25,8 +25,8 @@ public record MinReplicas(IntSupplier wanted, IntUnaryOperator live) {
   }
 
   /** Whether a command is a write that has too few replicas. */
-  public boolean refuses(CommandSpec spec, byte[][] arguments) {
-    return isSet() && spec.is(CommandFlag.WRITE) && refuses(spec.keysOf(0, arguments));
+  public boolean refuses(Command command, int database) {
+    return isSet() && command.is(CommandFlag.WRITE) && refuses(command.keys(database));
   }
 
   /** Whether a write of these keys has too few replicas; one without keys concerns all slots. */

@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.coordinator.TooLongException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
@@ -63,7 +63,7 @@ final class ReplyStream implements Completion<List<byte[]>> {
    */
   static void requireFitsMessage(Entry entry, int elements) {
     if (weightBytes(entry, elements) > MAX_FORWARDED_BYTES) {
-      throw new ClusterException(ClusterException.Kind.UNAVAILABLE, StreamTarget.TOO_LONG);
+      throw new TooLongException();
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.rondo.server.command;
 
+import org.jspecify.annotations.Nullable;
+
 /** The destination of a command's reply: the connection's reply queue, or EXEC's array. */
 @FunctionalInterface
 public interface ReplyTarget {
@@ -9,6 +11,11 @@ public interface ReplyTarget {
   /** Whether the reply goes to another node, in one message. */
   default boolean isRemote() {
     return false;
+  }
+
+  /** The same target if it takes a reply in parts; otherwise null. */
+  default @Nullable StreamTarget stream() {
+    return null;
   }
 
   /** Replaces {@link #deliver} for a reply that is sent regardless of CLIENT REPLY. */

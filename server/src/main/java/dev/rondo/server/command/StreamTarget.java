@@ -8,8 +8,10 @@ import java.util.function.Consumer;
  */
 public interface StreamTarget extends ReplyTarget {
 
-  /** Why a node refuses a forwarded read whose reply must be fetched in parts. */
-  String TOO_LONG = "the reply is too long for one message";
+  @Override
+  default StreamTarget stream() {
+    return this;
+  }
 
   /**
    * Receives a part, on any thread. The first part must be empty, because earlier replies may still

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.resp.ProtocolException;
 import dev.rondo.resp.ReplyBuffer;
@@ -7,10 +8,10 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestDecoder;
 import dev.rondo.resp.RequestSink;
 import dev.rondo.server.command.CommandFlag;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.StreamTarget;
+import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
@@ -69,7 +70,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final Queue<Runnable> pushes = new ConcurrentLinkedQueue<>();
 
   /** A decoded request that must wait before it runs. */
-  private byte @Nullable [] @Nullable [] waiting;
+  private @Nullable Command waiting;
 
   /** Whether decoding stopped before the end of the received bytes. */
   private boolean stopped;
@@ -175,10 +176,11 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (session.closing()) {
       return false;
     }
-    if (mayStart(arguments)) {
-      start(arguments);
+    Command command = context.dispatcher().table().command(arguments);
+    if (mayStart(command)) {
+      start(command);
     } else {
-      waiting = arguments;
+      waiting = command;
     }
     stopped = waiting != null || !flow.mayRunMore();
     return !stopped;
@@ -193,7 +195,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       readOn(); // the requests may wait for the client by now, and the client for this node to read
       return;
     }
-    byte[][] request = waiting;
+    Command request = waiting;
     if (request != null) {
       if (!mayStart(request)) {
         return;
@@ -209,25 +211,22 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   /** Whether a request may run although earlier ones of this client are still open. */
-  private boolean mayStart(byte[][] arguments) {
-    if (replies.pending() == 0) {
-      return true;
-    }
-    CommandSpec spec = context.dispatcher().table().resolve(arguments);
-    return spec != null && flow.mayOverlap(spec) && order.mayOverlap(spec, arguments);
+  private boolean mayStart(Command command) {
+    return replies.pending() == 0 || (flow.mayOverlap(command.spec()) && order.mayOverlap(command));
   }
 
-  private void start(byte[][] arguments) {
+  private void start(Command command) {
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
     PendingReply reply = new PendingReply();
-    if (context.dispatcher().dispatch(session, arguments, reply) == Dispatcher.Verdict.HELD_BACK) {
+    if (context.dispatcher().dispatch(session, command, ConsistencyChoice.NONE, reply)
+        == Dispatcher.Verdict.HELD_BACK) {
       session.replyMode(replyMode);
-      waiting = arguments;
+      waiting = command;
       heldBack = true;
       context.pause().whenOver(() -> execute(this::resumeAfterPause));
     } else if (!reply.delivered) {
-      reserve(reply, arguments);
+      reserve(reply, command);
     }
     decoder.authenticated(!session.mustAuthenticate());
   }
@@ -237,12 +236,11 @@ final class Connection extends ChannelInboundHandlerAdapter
     resume();
   }
 
-  private void reserve(PendingReply reply, byte[][] arguments) {
-    CommandSpec spec = context.dispatcher().table().resolve(arguments);
+  private void reserve(PendingReply reply, Command command) {
     ReplyQueue.Place place = new ReplyQueue.Place();
-    reply.open = order.begin(spec, arguments);
+    reply.open = order.begin(command);
     reply.place = place;
-    awaitsExec = spec != null && spec.is(CommandFlag.ENDS_TRANSACTION);
+    awaitsExec = command.is(CommandFlag.ENDS_TRANSACTION);
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
   }
 

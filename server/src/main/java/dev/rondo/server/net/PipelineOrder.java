@@ -1,15 +1,14 @@
 package dev.rondo.server.net;
 
+import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of a client's commands may start while earlier ones have no reply yet.
@@ -41,19 +40,14 @@ public final class PipelineOrder {
     this.inCluster = inCluster;
   }
 
-  /**
-   * Whether a command may start while some are open.
-   *
-   * @param spec null if there is no such command
-   */
-  public boolean mayOverlap(@Nullable CommandSpec spec, byte[][] arguments) {
-    return spec != null
-        && barriers == 0
-        && !isBarrier(spec)
+  /** Whether a command may start while some are open. */
+  public boolean mayOverlap(Command command) {
+    return barriers == 0
+        && !isBarrier(command.spec())
         && session.transaction() == null
-        && spec.accepts(arguments.length)
-        && writesBefore(spec) == 0
-        && Collections.disjoint(keys, keysOf(spec, arguments));
+        && command.hasArity()
+        && writesBefore(command.spec()) == 0
+        && Collections.disjoint(keys, command.keys(session.database()));
   }
 
   private static boolean isBarrier(CommandSpec spec) {
@@ -77,27 +71,20 @@ public final class PipelineOrder {
     return handsOver ? writes : 0;
   }
 
-  private List<Key> keysOf(CommandSpec spec, byte[][] arguments) {
-    List<Key> named = new ArrayList<>();
-    for (int position : spec.keyPositions(arguments)) {
-      named.add(new Key(session.database(), arguments[position]));
-    }
-    return named;
-  }
-
   /** A command has started, and is not answered yet. */
-  public Open begin(@Nullable CommandSpec spec, byte[][] arguments) {
-    Open command =
-        spec == null || isBarrier(spec)
+  public Open begin(Command command) {
+    CommandSpec spec = command.spec();
+    Open open =
+        isBarrier(spec) || !command.hasArity()
             ? BARRIER
             : new Open(
-                keysOf(spec, arguments),
+                command.keys(session.database()),
                 false,
                 spec.changesData(),
                 spec.transactionRunner() != null);
-    keys.addAll(command.keys());
-    count(command, 1);
-    return command;
+    keys.addAll(open.keys());
+    count(open, 1);
+    return open;
   }
 
   /** A command is answered. */

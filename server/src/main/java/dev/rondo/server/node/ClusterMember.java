@@ -48,6 +48,7 @@ import dev.rondo.server.routing.ClusterKeyspace;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.EventBroadcast;
 import dev.rondo.server.routing.ForwardService;
+import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
@@ -83,6 +84,7 @@ final class ClusterMember implements OtherNodes {
   private final Clients clients;
   private final ClusterClock clock;
   private final RoutingSettings routing;
+  private final Peers peers;
   private final ClusterBus bus;
   private final ThreadScheduler scheduler;
   private final Node node;
@@ -122,13 +124,10 @@ final class ClusterMember implements OtherNodes {
     Replica replica = base.replica();
     ClusterState state = node.state();
     Forwarder forwarder = node.forwarder();
-    this.keyspace =
-        new ClusterKeyspace(
-            state, forwarder, scheduler, System::nanoTime, node.keyspace(), replica, routing);
-    this.settings = new ClusterWideSettings(config, node, replica, scheduler, upgrade);
-    this.libraries =
-        CatalogExchange.ofLibraries(
-            state, forwarder, scheduler, base.background(), base.data().libraries());
+    this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
+    this.keyspace = new ClusterKeyspace(peers, node.keyspace(), replica);
+    this.settings = new ClusterWideSettings(config, node, peers, replica, scheduler, upgrade);
+    this.libraries = CatalogExchange.ofLibraries(peers, base.background(), base.data().libraries());
     this.sharedUsers =
         new SharedUsers(
             clients.users().users(),
@@ -136,8 +135,7 @@ final class ClusterMember implements OtherNodes {
             replica::nextHybridTime,
             self.actor(),
             base.background());
-    this.users =
-        CatalogExchange.ofUsers(state, forwarder, scheduler, base.background(), sharedUsers);
+    this.users = CatalogExchange.ofUsers(peers, base.background(), sharedUsers);
 
     this.expiryTurns = new ClusterExpiryPublisher(state, clock);
     this.notifications =
@@ -145,18 +143,11 @@ final class ClusterMember implements OtherNodes {
             clients.subscriptions(), new EventBroadcast(state, forwarder), expiryTurns);
     this.awaited = new AwaitedKeys(scheduler, replica);
     BlockedClients blocked = clients.blocked();
-    blocked.whenAwaited(
-        new RemoteKeys(state, forwarder, scheduler, routing, blocked::isAwaited, blocked::wake)
-            ::awaited);
+    blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
     TrackedKeys tracked = clients.tracked();
     this.remoteTracking =
         new RemoteTracking(
-            state,
-            forwarder,
-            System::nanoTime,
-            config.get(ClusterSettings.REPLICAS),
-            tracked,
-            tracked::forgetAll);
+            peers, config.get(ClusterSettings.REPLICAS), tracked, tracked::forgetAll);
     this.slotMoves = new SlotMoves(clients.sessions(), this::report);
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
@@ -213,8 +204,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public CommandRouting routing() {
-    return new ClusterRouting(
-        node.state(), node.forwarder(), scheduler, System::nanoTime, base.replica(), routing);
+    return new ClusterRouting(peers, base.replica());
   }
 
   @Override
@@ -272,8 +262,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public Broadcast broadcast() {
-    return new ClusterBroadcast(
-        node.state(), node.forwarder(), scheduler, System::nanoTime, routing);
+    return new ClusterBroadcast(peers);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.Setting;
+import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.SharedEventSetting;
 import java.util.List;
 import java.util.Objects;
@@ -35,14 +36,18 @@ final class ClusterWideSettings implements SharedSettings {
   private final SharedEventSetting eventSetting;
 
   ClusterWideSettings(
-      Config config, Node node, Replica replica, Scheduler scheduler, Upgrade upgrade) {
+      Config config,
+      Node node,
+      Peers peers,
+      Replica replica,
+      Scheduler scheduler,
+      Upgrade upgrade) {
     this.config = config;
     this.node = node;
     this.scheduler = scheduler;
     this.eventSetting =
         new SharedEventSetting(
-            node.state(),
-            node.forwarder(),
+            peers,
             replica::nextHybridTime,
             text -> config.set(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name(), text));
     config.onChange(ClusterSettings.KEEP_TOGETHER, this::keepTogether);

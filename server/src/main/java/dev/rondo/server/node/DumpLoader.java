@@ -24,7 +24,6 @@ import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -135,8 +134,7 @@ final class DumpLoader implements DumpFile.Receiver {
     Session session = new Session(0, new NoClient(), reportedMillis, Account.unrestricted());
     session.database(database);
     dispatcher.run(
-        Objects.requireNonNull(dispatcher.table().resolve(command)),
-        command,
+        dispatcher.table().command(command),
         session,
         base.replica(),
         Consistency.ONE,

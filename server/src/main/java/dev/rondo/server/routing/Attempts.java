@@ -1,169 +1,163 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
-import dev.rondo.cluster.coordinator.RetryBudget;
+import dev.rondo.cluster.coordinator.MovedException;
+import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandFlag;
+import dev.rondo.server.command.ErrorReplies;
+import dev.rondo.server.command.FailureKind;
+import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.ReplyTarget;
+import dev.rondo.server.command.StreamTarget;
+import dev.rondo.server.session.ClientConnection;
 import dev.rondo.storage.Completion;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request to the responsible node, and retries until the deadline while that can help. A
- * request that certainly did not run is always retried. If its outcome is unknown, it is retried
- * only if it is idempotent, and within a shared budget. The first attempt starts at once; no thread
- * blocks between attempts.
+ * The life of a client's command in a cluster: each attempt asks the {@link Router} where the
+ * command runs, and each failure asks the {@link Repetition} whether there is another attempt. No
+ * other class runs a command again. docs/REQUESTS.md shows the whole way.
+ *
+ * <p>One attempt is open at a time. Each begins on the client's event loop, and ends on any thread.
  */
-final class Attempts {
-  private static final long NANOS_PER_MILLI = 1_000_000;
+final class Attempts implements Completion<byte[]>, ReplyTarget {
 
-  /** A request with its results. Exactly one of the last three methods is called, once. */
-  interface Task {
-    /** The request's bytes. */
-    byte[] request();
+  private final Peers peers;
+  private final Router router;
+  private final Replica local;
+  private final RoutedCall call;
+  private final ReplyTarget client;
 
-    /** Whether it may take longer than other requests. */
-    default boolean isLong() {
-      return false;
-    }
+  /** Null until the command is forwarded, which most commands on their coordinator never are. */
+  private @Nullable Repetition repetition;
 
-    /** Whether it may run twice. */
-    boolean isRepeatable();
+  /** A hybrid time before the first attempt of a write that may have run; 0 for none. */
+  private long mayHaveRunSince;
 
-    /** The earlier attempts to report to the next node; null if they are not tracked. */
-    default @Nullable EarlierAttempts earlier() {
-      return null;
-    }
+  /** Whether the last attempt went to the node that another one had named. */
+  private boolean wasRedirected;
 
-    /** Where it must run now. */
-    Route route();
-
-    /** The other node answered. */
-    void answered(byte[] reply);
-
-    /** Called when the request's route no longer leads to another node. */
-    void belongsElsewhere(Route route);
-
-    /** It failed. */
-    void failed(Throwable cause);
+  Attempts(Peers peers, Router router, Replica local, RoutedCall call, ReplyTarget client) {
+    this.peers = peers;
+    this.router = router;
+    this.local = local;
+    this.call = call;
+    this.client = client;
   }
 
-  /**
-   * The parts that all attempts use.
-   *
-   * @param repetitions limits retries to a share of the first attempts
-   */
-  record Dependencies(
-      Forwarder forwarder,
-      Scheduler scheduler,
-      LongSupplier nanoClock,
-      RoutingSettings settings,
-      RetryBudget repetitions) {
-    private static final int REPETITIONS_AT_ONCE = 1000;
-
-    Dependencies(
-        Forwarder forwarder,
-        Scheduler scheduler,
-        LongSupplier nanoClock,
-        RoutingSettings settings) {
-      this(
-          forwarder,
-          scheduler,
-          nanoClock,
-          settings,
-          new RetryBudget(settings.retryPercent(), REPETITIONS_AT_ONCE));
-    }
-
-    Dependencies with(Forwarder other) {
-      return new Dependencies(other, scheduler, nanoClock, settings, repetitions);
-    }
-  }
-
-  private final Dependencies dependencies;
-  private final Task task;
-  private final long startedNanos;
-  private final long deadlineNanos;
-  private int made;
-
-  private Attempts(Dependencies dependencies, Task task) {
-    this.dependencies = dependencies;
-    this.task = task;
-    this.startedNanos = dependencies.nanoClock().getAsLong();
-    this.deadlineNanos =
-        startedNanos + dependencies.settings().requestTimeoutMillis() * NANOS_PER_MILLI;
-  }
-
-  static void start(Dependencies dependencies, NodeId to, Task task) {
-    dependencies.repetitions().earn();
-    new Attempts(dependencies, task).attempt(to);
-  }
-
-  private void attempt(NodeId to) {
-    made++;
-    EarlierAttempts earlier = task.earlier();
-    byte[] request = earlier == null ? task.request() : earlier.request(task.request());
-    Completion<byte[]> done =
-        new Completion<>() {
-          @Override
-          public void success(byte[] reply) {
-            task.answered(reply);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            failed(cause);
-          }
-        };
-    if (task.isLong()) {
-      dependencies.forwarder().forwardLong(to, request, done);
-    } else {
-      dependencies.forwarder().forward(to, request, done);
-    }
-  }
-
-  private void failed(Throwable cause) {
-    long backoffMillis = dependencies.settings().backoffMillis(made);
-    long nextNanos = dependencies.nanoClock().getAsLong() + backoffMillis * NANOS_PER_MILLI;
-    boolean inTime = made < dependencies.settings().maxAttempts() && nextNanos - deadlineNanos < 0;
-    if (inTime && mayRepeat(cause) && isWithinBudget(cause)) {
-      EarlierAttempts earlier = task.earlier();
-      if (earlier != null && !wasNotRun(cause)) {
-        earlier.mayHaveRun((dependencies.nanoClock().getAsLong() - startedNanos) / NANOS_PER_MILLI);
-      }
-      dependencies.scheduler().schedule(backoffMillis, this::again);
-    } else {
-      task.failed(cause);
-    }
-  }
-
-  private boolean mayRepeat(Throwable cause) {
-    return cause instanceof ClusterException e
-        && switch (e.kind()) {
-          case UNAVAILABLE -> true;
-          case TIMEOUT -> task.isRepeatable();
-          case TOO_FEW_REPLICAS, OVERLOADED -> false;
-        };
-  }
-
-  /**
-   * A request that was not run did not cost the other node anything, and may be repeated without
-   * limit.
-   */
-  private boolean isWithinBudget(Throwable cause) {
-    return wasNotRun(cause) || dependencies.repetitions().tryTake();
-  }
-
-  private static boolean wasNotRun(Throwable cause) {
-    return cause instanceof ClusterException e && e.kind() == ClusterException.Kind.UNAVAILABLE;
-  }
-
-  private void again() {
-    Route route = task.route();
+  /** Makes an attempt. */
+  void next() {
+    Route route = call.route(router);
     if (route instanceof Route.Forward forward) {
-      attempt(forward.to());
+      forward(forward.to());
+    } else if (route instanceof Route.Read read) {
+      new ForwardedRead(peers, router, call, read.from(), this).start();
+    } else if (route instanceof Route.Everywhere) {
+      call.runEverywhere(peers, local, this);
+    } else if (route instanceof Route.Refuse refuse) {
+      call.refuse(new CommandException(refuse.error()), this);
+    } else if (mayHaveRunSince == 0) {
+      call.runHere(this);
     } else {
-      task.belongsElsewhere(route);
+      call.session.with(new OtherAttempt(mayHaveRunSince, false), () -> call.runHere(this));
     }
+  }
+
+  private void forward(NodeId to) {
+    repetition();
+    byte[] request =
+        mayHaveRunSince == 0
+            ? call.request()
+            : ForwardCodec.repeated(call.request(), mayHaveRunSince);
+    Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();
+    if (call.isLong()) {
+      forwarder.forwardLong(to, request, this);
+    } else {
+      forwarder.forward(to, request, this);
+    }
+  }
+
+  /** The other node has run it. */
+  @Override
+  public void success(byte[] reply) {
+    call.answer(reply, this);
+  }
+
+  /** The other node has refused it, or has not answered. */
+  @Override
+  public void failure(Throwable cause) {
+    Repetition rule = repetition();
+    boolean isUncertain = call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
+    if (isUncertain && mayHaveRunSince == 0) {
+      mayHaveRunSince = OtherAttempt.timeBefore(local.nextHybridTime(), rule.elapsedMillis());
+    }
+    ClientConnection loop = call.session.connection();
+    wasRedirected = !wasRedirected && cause instanceof MovedException moved && mayFollow(moved);
+    if (wasRedirected) {
+      loop.executeLater(() -> forward(((MovedException) cause).coordinator()));
+    } else if (!rule.schedule(cause, call.isRepeatable(), () -> loop.execute(this::next))) {
+      call.refuse(new CommandException(ErrorReplies.textOf(cause)), this);
+    }
+  }
+
+  /** The other node may know the holder of the slot's lease before this one does. */
+  private boolean mayFollow(MovedException moved) {
+    ClusterState state = peers.state();
+    return state.isLive(moved.coordinator())
+        && !moved.coordinator().equals(state.self())
+        && repetition().elapsedMillis() < peers.settings().requestTimeoutMillis();
+  }
+
+  private Repetition repetition() {
+    if (repetition == null) {
+      repetition = new Repetition(peers);
+    }
+    return repetition;
+  }
+
+  // The reply, of whichever node.
+
+  @Override
+  public void deliverFailure(Throwable cause, Reply reply) {
+    if (cause instanceof MovedException && !call.command.is(CommandFlag.NEVER_FORWARDED)) {
+      failure(cause);
+    } else if (mayHaveRunSince != 0 && FailureKind.of(cause) == FailureKind.NOT_RUN) {
+      // true of this attempt only: the client must not believe that it can repeat the command
+      CommandException uncertain =
+          new CommandException("TIMEOUT the command may have run, and could not be repeated");
+      client.deliverFailure(uncertain, out -> out.error(Bytes.of(uncertain.reply())));
+    } else {
+      client.deliverFailure(cause, reply);
+    }
+  }
+
+  @Override
+  public void deliver(Reply reply) {
+    client.deliver(reply);
+  }
+
+  @Override
+  public void deliverAlways(Reply reply) {
+    client.deliverAlways(reply);
+  }
+
+  @Override
+  public void deliverNothing(Reply reply) {
+    client.deliverNothing(reply);
+  }
+
+  @Override
+  public void deliverNothing(byte[][] again, Reply reply) {
+    client.deliverNothing(again, reply);
+  }
+
+  @Override
+  public @Nullable StreamTarget stream() {
+    return client.stream();
   }
 }

@@ -1,16 +1,13 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.server.shared.SharedCatalog;
 import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,158 +26,98 @@ public final class CatalogExchange implements Exchange {
 
   private static final byte[] NOTHING = {};
 
-  /**
-   * A kind of catalog.
-   *
-   * @param shown the request that sends a catalog
-   * @param missed the request that asks for a catalog, given the digest of the local one
-   */
-  private record Kind(
-      String name,
-      Function<byte[], ForwardRequest> shown,
-      Function<String, ForwardRequest> missed) {}
-
-  private static final Kind LIBRARIES =
-      new Kind(
-          "libraries of functions",
-          ForwardRequest.Libraries::new,
-          ForwardRequest.MissedLibraries::new);
-
-  private static final Kind USERS =
-      new Kind("users", ForwardRequest.Users::new, ForwardRequest.MissedUsers::new);
-
-  private final Kind kind;
-  private final ClusterState state;
-  private final Forwarder forwarder;
-  private final Scheduler scheduler;
+  private final String name;
+  private final Function<byte[], ForwardRequest> showing;
+  private final Function<String, ForwardRequest> asking;
+  private final Peers peers;
   private final Executor background;
   private final SharedCatalog catalog;
+
   private int turn;
 
   /**
+   * @param showing the request that sends a catalog
+   * @param asking the request that asks for a catalog, given the digest of the local one
    * @param background merges other nodes' catalogs, which writes to the disk
    */
   private CatalogExchange(
-      Kind kind,
-      ClusterState state,
-      Forwarder forwarder,
-      Scheduler scheduler,
+      String name,
+      Function<byte[], ForwardRequest> showing,
+      Function<String, ForwardRequest> asking,
+      Peers peers,
       Executor background,
       SharedCatalog catalog) {
-    this.kind = kind;
-    this.state = state;
-    this.forwarder = forwarder;
-    this.scheduler = scheduler;
+    this.name = name;
+    this.showing = showing;
+    this.asking = asking;
+    this.peers = peers;
     this.background = background;
     this.catalog = catalog;
   }
 
   /** One for the libraries of functions. */
   public static CatalogExchange ofLibraries(
-      ClusterState state,
-      Forwarder forwarder,
-      Scheduler scheduler,
-      Executor background,
-      SharedCatalog libraries) {
-    return new CatalogExchange(LIBRARIES, state, forwarder, scheduler, background, libraries);
+      Peers peers, Executor background, SharedCatalog libraries) {
+    return new CatalogExchange(
+        "libraries of functions",
+        ForwardRequest.Libraries::new,
+        ForwardRequest.MissedLibraries::new,
+        peers,
+        background,
+        libraries);
   }
 
   /** One for the users. */
-  public static CatalogExchange ofUsers(
-      ClusterState state,
-      Forwarder forwarder,
-      Scheduler scheduler,
-      Executor background,
-      SharedCatalog users) {
-    return new CatalogExchange(USERS, state, forwarder, scheduler, background, users);
+  public static CatalogExchange ofUsers(Peers peers, Executor background, SharedCatalog users) {
+    return new CatalogExchange(
+        "users",
+        ForwardRequest.Users::new,
+        ForwardRequest.MissedUsers::new,
+        peers,
+        background,
+        users);
   }
 
   /** Starts polling the other nodes for their catalogs. */
   public void start() {
-    askAfter(SHORT_PAUSE_MILLIS);
-  }
-
-  private void askAfter(long millis) {
-    Scheduler.Timer unused = scheduler.schedule(millis, this::ask);
+    peers.after(SHORT_PAUSE_MILLIS, this::ask);
   }
 
   private void ask() {
-    List<NodeId> live = state.liveOthers();
+    List<NodeId> live = peers.state().liveOthers();
     if (live.isEmpty()) {
-      askAfter(SHORT_PAUSE_MILLIS);
+      start();
       return;
     }
-    boolean firstRound = turn < live.size();
+    long pauseMillis = turn < live.size() ? SHORT_PAUSE_MILLIS : PAUSE_MILLIS;
     NodeId node = live.get(turn % live.size());
     turn = (turn + 1) & Integer.MAX_VALUE;
-    forwarder.forward(
+    Completion<byte[]> merged =
+        Completions.of(
+            nothing -> peers.after(pauseMillis, this::ask),
+            cause -> {
+              LOG.warn("the {} of node {} could not be merged", name, node, cause);
+              peers.after(PAUSE_MILLIS, this::ask);
+            });
+    peers.ask(
         node,
-        ForwardCodec.encode(kind.missed().apply(catalog.digest())),
-        new Completion<>() {
-          @Override
-          public void success(byte[] theirs) {
-            if (theirs.length == 0) {
-              askAfter(firstRound ? SHORT_PAUSE_MILLIS : PAUSE_MILLIS);
-            } else {
-              merge(theirs, done());
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            askAfter(PAUSE_MILLIS);
-          }
-
-          private Completion<byte[]> done() {
-            return new Completion<>() {
-              @Override
-              public void success(byte[] nothing) {
-                askAfter(firstRound ? SHORT_PAUSE_MILLIS : PAUSE_MILLIS);
+        asking.apply(catalog.digest()),
+        Function.identity(),
+        Completions.of(
+            theirs -> {
+              if (theirs.length == 0) {
+                merged.success(NOTHING);
+              } else {
+                merge(theirs, merged);
               }
-
-              @Override
-              public void failure(Throwable cause) {
-                LOG.warn("the {} of node {} could not be merged", kind.name(), node, cause);
-                askAfter(PAUSE_MILLIS);
-              }
-            };
-          }
-        });
+            },
+            cause -> peers.after(PAUSE_MILLIS, this::ask)));
   }
 
+  /** A node that misses it gets the catalog by polling. */
   @Override
   public void show(byte[] shown, Runnable done) {
-    List<NodeId> live = state.liveOthers();
-    if (live.isEmpty()) {
-      done.run();
-      return;
-    }
-    AtomicInteger missing = new AtomicInteger(live.size());
-    byte[] request = ForwardCodec.encode(kind.shown().apply(shown));
-    for (NodeId node : live) {
-      forwarder.forward(node, request, new Delivery(kind.name(), node, missing, done));
-    }
-  }
-
-  /** Completes the delivery to one node. After a failure, that node gets the catalog by polling. */
-  private record Delivery(String name, NodeId node, AtomicInteger missing, Runnable done)
-      implements Completion<byte[]> {
-    @Override
-    public void success(byte[] nothing) {
-      ended();
-    }
-
-    @Override
-    public void failure(Throwable cause) {
-      LOG.debug("node {} may not have received the {}", node, name, cause);
-      ended();
-    }
-
-    private void ended() {
-      if (missing.decrementAndGet() == 0) {
-        done.run();
-      }
-    }
+    peers.tell(peers.state().liveOthers(), showing.apply(shown), missed -> done.run());
   }
 
   /** Merges another node's catalog. */

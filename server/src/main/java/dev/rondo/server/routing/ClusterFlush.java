@@ -1,14 +1,16 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.ClusterException.Kind;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
+import java.util.Collection;
 import java.util.List;
-import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Empties databases on all nodes. Refused unless all can be reached.
@@ -19,30 +21,24 @@ import org.jspecify.annotations.Nullable;
  * accepted.
  */
 final class ClusterFlush {
+
   private static final String NOT_ALL_LIVE =
       "node %s cannot be reached, and the command has to run on all";
   private static final String NOT_ALL_DONE =
       "node %s may not have run the command, others have; send it again (%s)";
 
-  private final ClusterState state;
-  private final Attempts.Dependencies dependencies;
+  private final Peers peers;
   private final Replica local;
   private final List<Integer> databases;
   private final Completion<Boolean> done;
   private final List<NodeId> others;
 
-  ClusterFlush(
-      ClusterState state,
-      Attempts.Dependencies dependencies,
-      Replica local,
-      List<Integer> databases,
-      Completion<Boolean> done) {
-    this.state = state;
-    this.dependencies = dependencies;
+  ClusterFlush(Peers peers, Replica local, List<Integer> databases, Completion<Boolean> done) {
+    this.peers = peers;
     this.local = local;
     this.databases = databases;
     this.done = done;
-    this.others = Members.others(state);
+    this.others = peers.inRing();
   }
 
   /** Empties this node's copies. */
@@ -57,130 +53,55 @@ final class ClusterFlush {
 
   void start() {
     for (NodeId node : others) {
-      if (!state.isLive(node)) {
+      if (!peers.state().isLive(node)) {
         done.failure(new ClusterException(Kind.UNAVAILABLE, NOT_ALL_LIVE.formatted(node)));
         return;
       }
     }
     long now = local.nextHybridTime();
-    askAll(new ForwardRequest.Time(), Kind.UNAVAILABLE, NOT_ALL_LIVE, now, this::flushHere);
+    askAll(
+        new ForwardRequest.Time(),
+        ForwardReplyCodec::decodeNumber,
+        Kind.UNAVAILABLE,
+        NOT_ALL_LIVE,
+        times -> flush(times.stream().reduce(now, Math::max)));
   }
 
-  private void flushHere(long upTo) {
+  private void flush(long upTo) {
+    ForwardRequest request = new ForwardRequest.Flush(databases, upTo);
     here(
         local,
         databases,
         upTo,
-        new Completion<>() {
-          @Override
-          public void success(Boolean flushed) {
-            askAll(
-                new ForwardRequest.Flush(databases, upTo),
-                Kind.TIMEOUT,
-                NOT_ALL_DONE,
-                upTo,
-                all -> done.success(true));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            done.failure(cause);
-          }
-        });
+        Completions.then(
+            done,
+            flushed ->
+                askAll(
+                    request,
+                    Peers.NOTHING,
+                    Kind.TIMEOUT,
+                    NOT_ALL_DONE,
+                    all -> done.success(true))));
   }
 
   /**
-   * Sends a request to all other nodes at once and waits for all replies.
-   *
-   * @param failure the kind of failure if one node does not succeed
-   * @param message its text, with the node and the reason
-   * @param least the lower bound of the result
-   * @param next receives the highest of {@code least} and the replies
+   * @param message of the failure if a node does not succeed, with the node and the reason
    */
-  private void askAll(
-      ForwardRequest request, Kind failure, String message, long least, LongConsumer next) {
-    if (others.isEmpty()) {
-      next.accept(least);
-      return;
-    }
-    Answers answers = new Answers(failure, message, others.size(), least, next);
-    byte[] encoded = ForwardCodec.encode(request);
-    for (NodeId node : others) {
-      Attempts.start(dependencies, node, new OnNode(node, encoded, answers));
-    }
-  }
-
-  /** A request to one other node. Both kinds may be repeated without harm. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record OnNode(NodeId node, byte[] request, Answers answers) implements Attempts.Task {
-    @Override
-    public boolean isRepeatable() {
-      return true;
-    }
-
-    @Override
-    public Route route() {
-      return new Route.Forward(node);
-    }
-
-    @Override
-    public void answered(byte[] reply) {
-      long number;
-      try {
-        number = reply.length == 0 ? 0 : ForwardReplyCodec.decodeNumber(reply);
-      } catch (MalformedForwardException e) {
-        failed(e);
-        return;
-      }
-      answers.ended(number, null);
-    }
-
-    @Override
-    public void belongsElsewhere(Route route) {
-      throw new IllegalStateException("belongs to its node");
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-      answers.ended(0, answers.message.formatted(node, cause.getMessage()));
-    }
-  }
-
-  /** The answers of a round. */
-  private final class Answers {
-    private final Kind failure;
-    private final String message;
-    private final LongConsumer next;
-    private int missing;
-    private long highest;
-    private @Nullable String error;
-
-    Answers(Kind failure, String message, int missing, long least, LongConsumer next) {
-      this.failure = failure;
-      this.message = message;
-      this.missing = missing;
-      this.highest = least;
-      this.next = next;
-    }
-
-    void ended(long number, @Nullable String problem) {
-      long result;
-      String failed;
-      synchronized (this) {
-        highest = Math.max(highest, number);
-        error = error == null ? problem : error;
-        missing--;
-        if (missing > 0) {
-          return;
-        }
-        result = highest;
-        failed = error;
-      }
-      if (failed == null) {
-        next.accept(result);
-      } else {
-        done.failure(new ClusterException(failure, failed));
-      }
-    }
+  private <T> void askAll(
+      ForwardRequest request,
+      Function<byte[], T> decoder,
+      Kind failure,
+      String message,
+      Consumer<Collection<T>> next) {
+    Answers.<T>gather(
+        others,
+        (node, one) -> peers.insist(node, request, decoder, () -> true, one),
+        answers ->
+            answers.failures().entrySet().stream()
+                .findFirst()
+                .map(first -> message.formatted(first.getKey(), first.getValue().getMessage()))
+                .ifPresentOrElse(
+                    text -> done.failure(new ClusterException(failure, text)),
+                    () -> next.accept(answers.values().values())));
   }
 }

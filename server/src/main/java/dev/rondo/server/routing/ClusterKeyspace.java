@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -22,7 +22,6 @@ import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,30 +31,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterKeyspace implements Keyspace {
   private final ClusterState state;
-  private final Forwarder forwarder;
+  private final Peers peers;
   private final Keyspace coordinator;
   private final Replica local;
-  private final Attempts.Dependencies dependencies;
 
   /**
-   * @param scheduler waits between attempts
-   * @param nanoClock measures how long a request has taken
    * @param coordinator reads and writes keys
    * @param local this node's own copies
    */
-  public ClusterKeyspace(
-      ClusterState state,
-      Forwarder forwarder,
-      Scheduler scheduler,
-      LongSupplier nanoClock,
-      Keyspace coordinator,
-      Replica local,
-      RoutingSettings settings) {
-    this.state = state;
-    this.forwarder = forwarder;
+  public ClusterKeyspace(Peers peers, Keyspace coordinator, Replica local) {
+    this.state = peers.state();
+    this.peers = peers;
     this.coordinator = coordinator;
     this.local = local;
-    this.dependencies = new Attempts.Dependencies(forwarder, scheduler, nanoClock, settings);
   }
 
   @Override
@@ -106,7 +94,7 @@ public final class ClusterKeyspace implements Keyspace {
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
   @Override
   public void flush(List<Integer> databases, Completion<Boolean> done) {
-    new ClusterFlush(state, dependencies, local, databases, done).start();
+    new ClusterFlush(peers, local, databases, done).start();
   }
 
   /**
@@ -115,7 +103,7 @@ public final class ClusterKeyspace implements Keyspace {
    */
   @Override
   public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
-    if (holdsEverything()) {
+    if (peers.haveNoOtherKeys(replicas())) {
       local.scan(database, cursor, maxKeys, done);
     } else {
       int slot = (int) (cursor >>> 32);
@@ -142,27 +130,11 @@ public final class ClusterKeyspace implements Keyspace {
       ScanRun.read(local, database, cursor, maxKeys, lastSlot, done);
       return;
     }
-    forwarder.forward(
+    peers.ask(
         node,
-        ForwardCodec.encode(new ForwardRequest.Page(database, cursor, maxKeys, lastSlot)),
-        new Completion<>() {
-          @Override
-          public void success(byte[] reply) {
-            ScanPage page;
-            try {
-              page = ForwardReplyCodec.decodePage(database, reply);
-            } catch (MalformedForwardException e) {
-              failure(e);
-              return;
-            }
-            done.success(page);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            page(database, cursor, maxKeys, readers, next + 1, done);
-          }
-        });
+        new ForwardRequest.Page(database, cursor, maxKeys, lastSlot),
+        reply -> ForwardReplyCodec.decodePage(database, reply),
+        Completions.orElse(done, () -> page(database, cursor, maxKeys, readers, next + 1, done)));
   }
 
   /** The last of the consecutive slots, starting at {@code slot}, that a node replicates. */
@@ -185,10 +157,6 @@ public final class ClusterKeyspace implements Keyspace {
     coordinator.copies(key, writeCopies, version, wanted, timeoutMillis, done);
   }
 
-  private boolean holdsEverything() {
-    return Members.all(state).size() <= replicas() && state.replicas(0).contains(state.self());
-  }
-
   /**
    * The sum of the counts of all nodes that answer, extrapolated for the others, divided by the
    * number of copies of a key. Exact on a node that has all keys; otherwise an estimate, because
@@ -196,16 +164,27 @@ public final class ClusterKeyspace implements Keyspace {
    */
   @Override
   public void count(int database, Completion<Long> done) {
-    if (holdsEverything()) {
+    if (peers.haveNoOtherKeys(replicas())) {
       done.success(local.size(database));
       return;
     }
-    new ClusterKeyCount(state, forwarder, database, local.size(database), done).start();
+    List<NodeId> others = peers.inRing();
+    int copies = Math.max(1, state.replicas(0).size()); // the same for all slots
+    Answers.<Long>gather(
+        state.live(others),
+        (node, one) ->
+            peers.ask(
+                node, new ForwardRequest.Count(database), ForwardReplyCodec::decodeNumber, one),
+        answers -> {
+          double sum = answers.values().values().stream().reduce(local.size(database), Long::sum);
+          done.success(
+              Math.round(sum * (others.size() + 1) / (answers.values().size() + 1) / copies));
+        });
   }
 
   @Override
   public boolean isEmpty(int database) {
-    return holdsEverything() && local.isEmpty(database);
+    return peers.haveNoOtherKeys(replicas()) && local.isEmpty(database);
   }
 
   @Override

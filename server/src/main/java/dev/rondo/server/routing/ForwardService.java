@@ -5,6 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
@@ -234,30 +235,32 @@ public final class ForwardService implements ForwardHandler {
       long deadlineMillis,
       long lateMillis,
       Completion<byte[]> done) {
-    byte[][] arguments = command.arguments();
-    CommandSpec spec = coordinating.table().resolve(arguments);
-    if (spec == null || !isHandedOn(spec)) {
+    Command own = coordinating.table().command(command.arguments());
+    CommandSpec spec = own.spec();
+    if (!isHandedOn(spec)) {
       throw new MalformedForwardException("this command cannot be forwarded");
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(command.caller());
     session.origin(origin);
     noteOtherAttempt(
-        session, command.caller(), spec.changesData() && spec.isRepeatable(arguments), lateMillis);
-    dispatch(dispatcher, session, command, deadlineMillis, target(session, done), done);
+        session, command.caller(), spec.changesData() && own.isRepeatable(), lateMillis);
+    dispatch(
+        dispatcher, session, own, command.caller(), deadlineMillis, target(session, done), done);
   }
 
   private void longRead(
       ForwardRequest.Command command, long deadlineMillis, Completion<byte[]> done) {
-    CommandSpec spec = coordinating.table().resolve(command.arguments());
-    if (spec == null || !isHandedOn(spec) || !spec.is(CommandFlag.READONLY)) {
+    Command own = coordinating.table().command(command.arguments());
+    if (!isHandedOn(own.spec()) || !own.is(CommandFlag.READONLY)) {
       throw new MalformedForwardException("this command is no read");
     }
     Session session = session(command.caller());
     dispatch(
         coordinating,
         session,
-        command,
+        own,
+        command.caller(),
         deadlineMillis,
         longReplies.target(reply -> encode(reply, session), done),
         done);
@@ -270,20 +273,17 @@ public final class ForwardService implements ForwardHandler {
   private void dispatch(
       Dispatcher dispatcher,
       Session session,
-      ForwardRequest.Command command,
+      Command command,
+      Caller caller,
       long deadlineMillis,
       ReplyTarget target,
       Completion<byte[]> done) {
     Dispatcher.Verdict verdict =
-        dispatcher.dispatch(
-            session,
-            command.arguments(),
-            ConsistencyChoice.of(command.caller().consistency()),
-            target);
+        dispatcher.dispatch(session, command, ConsistencyChoice.of(caller.consistency()), target);
     if (verdict == Dispatcher.Verdict.HELD_BACK) {
       afterPause(
           deadlineMillis,
-          () -> dispatch(dispatcher, session, command, deadlineMillis, target, done),
+          () -> dispatch(dispatcher, session, command, caller, deadlineMillis, target, done),
           done);
     }
   }
@@ -366,13 +366,13 @@ public final class ForwardService implements ForwardHandler {
     List<Queued> commands = new ArrayList<>(request.queue().size());
     boolean writes = false;
     for (byte[][] arguments : request.queue()) {
-      CommandSpec spec = coordinating.table().resolve(arguments);
-      if (spec == null || !mayBeQueued(spec, arguments)) {
+      Queued queued = new Queued(coordinating.table().command(arguments), null);
+      if (!mayBeQueued(queued)) {
         throw new MalformedForwardException(
             "this command cannot be part of a forwarded transaction");
       }
-      writes |= spec.mayWrite(arguments);
-      commands.add(new Queued(spec, arguments));
+      writes |= queued.command().mayWrite();
+      commands.add(queued);
     }
     for (Key key : request.watched().keys()) {
       checkDatabase(key.database());
@@ -385,9 +385,9 @@ public final class ForwardService implements ForwardHandler {
     run(transaction, writes, session, request.caller(), deadlineMillis, done);
   }
 
-  private static boolean mayBeQueued(CommandSpec spec, byte[][] arguments) {
-    Queued queued = new Queued(spec, arguments);
-    return spec.accepts(arguments.length)
+  private static boolean mayBeQueued(Queued queued) {
+    CommandSpec spec = queued.spec();
+    return queued.command().hasArity()
         && !spec.is(CommandFlag.NO_MULTI)
         && !spec.is(CommandFlag.CONTROLS_TRANSACTION)
         && !spec.is(CommandFlag.ONE_NODE_ONLY)
@@ -485,7 +485,8 @@ public final class ForwardService implements ForwardHandler {
     if (caller.repeatedSince() != 0) {
       session.otherAttempt(new OtherAttempt(caller.repeatedSince(), false));
     } else if (isRepeatable) {
-      session.otherAttempt(new OtherAttempt(EarlierAttempts.timeBefore(replica, lateMillis), true));
+      session.otherAttempt(
+          new OtherAttempt(OtherAttempt.timeBefore(replica.nextHybridTime(), lateMillis), true));
     }
   }
 

@@ -2,98 +2,102 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.coordinator.TooLongException;
+import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.command.StreamTarget;
 import dev.rondo.storage.Completion;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A read that the coordinator of its slot answers. If that node fails, or takes longer than usual,
- * this node answers from the replicas instead: a read may run twice. A node without a copy would
- * have to fetch a whole collection, so it first forwards such a read to another replica.
+ * An attempt of a read on another node. If that node fails, or takes longer than usual, a second
+ * source is asked beside it, and the first answer counts. The last source is this node, which reads
+ * from the replicas.
  */
 final class ForwardedRead implements Completion<byte[]> {
-  private final RoutedCall call;
-  private final AtomicBoolean isAnswered = new AtomicBoolean();
 
-  private final AtomicBoolean isRepeated = new AtomicBoolean();
+  private final Peers peers;
   private final Router router;
-  private final Forwarder forwarder;
-  private final NodeId to;
-  private final byte[] request;
+  private final RoutedCall call;
+  private final NodeId first;
+  private final ReplyTarget target;
 
-  private ForwardedRead(
-      RoutedCall call, Router router, Forwarder forwarder, NodeId to, byte[] request) {
-    this.call = call;
+  // Guarded by this.
+  private boolean isAnswered;
+  private boolean hasSecondSource;
+
+  ForwardedRead(Peers peers, Router router, RoutedCall call, NodeId first, ReplyTarget target) {
+    this.peers = peers;
     this.router = router;
-    this.forwarder = forwarder;
-    this.to = to;
-    this.request = request;
+    this.call = call;
+    this.first = first;
+    this.target = target;
   }
 
-  static void start(
-      RoutedCall call,
-      Router router,
-      Attempts.Dependencies dependencies,
-      NodeId to,
-      byte[] request) {
-    dependencies.repetitions().earn();
-    ForwardedRead read = new ForwardedRead(call, router, dependencies.forwarder(), to, request);
-    read.forwarder.forwardRead(
-        to,
-        request,
-        () -> {
-          if (router.hasOtherSource(call.spec(), call.arguments(), call.consistency().read(), to)
-              && dependencies.repetitions().tryTake()) {
-            read.repeat();
-          }
-        },
-        read);
+  void start() {
+    peers.budget().earn();
+    peers.forwarder().forwardRead(first, call.request(), this::isSlow, this);
+  }
+
+  private void isSlow() {
+    Route other = router.insteadOf(first, call);
+    if (other != null && peers.budget().tryTake()) {
+      askSecond(other);
+    }
   }
 
   @Override
   public void success(byte[] reply) {
-    if (isAnswered.compareAndSet(false, true)) {
-      call.answer(reply);
+    if (takeAnswer()) {
+      call.answer(reply, target);
     }
   }
 
   @Override
   public void failure(Throwable cause) {
-    failed(to, cause, this::repeat);
+    failed(first, cause, () -> askSecond(router.insteadOf(first, call)));
   }
 
+  /** A node without a copy fetches a long reply in parts, and not the whole collection. */
   private void failed(NodeId node, Throwable cause, Runnable otherwise) {
-    if (StreamTarget.TOO_LONG.equals(cause.getMessage())
-        && call.target() instanceof StreamTarget stream
-        && router.fetchesLongReply(call.spec(), call.arguments())) {
-      if (isAnswered.compareAndSet(false, true)) {
-        new LongForwardedRead(call, stream, forwarder, node).start();
-      }
-    } else {
+    StreamTarget stream = target.stream();
+    if (!(cause instanceof TooLongException)
+        || stream == null
+        || router.isReplica(call.keys().get(0).slot())) {
       otherwise.run();
+    } else if (takeAnswer()) {
+      new LongForwardedRead(call, stream, peers.forwarder(), node).start();
     }
   }
 
-  private void repeat() {
-    if (isRepeated.compareAndSet(false, true)) {
-      NodeId other =
-          router.otherReader(call.spec(), call.arguments(), call.consistency().read(), to);
-      if (other == null) {
-        runHere();
-      } else {
-        forwarder.forwardRead(
-            other,
-            request,
-            () -> {},
-            Completions.of(this::success, cause -> failed(other, cause, this::runHere)));
+  private void askSecond(@Nullable Route route) {
+    synchronized (this) {
+      if (hasSecondSource) {
+        return;
       }
+      hasSecondSource = true;
+    }
+    if (route instanceof Route.Read read) {
+      peers
+          .forwarder()
+          .forwardRead(
+              read.from(),
+              call.request(),
+              () -> {},
+              Completions.of(this::success, cause -> failed(read.from(), cause, this::runHere)));
+    } else {
+      runHere();
     }
   }
 
   private void runHere() {
-    if (isAnswered.compareAndSet(false, true)) {
-      call.runHere(null);
+    if (takeAnswer()) {
+      call.session.connection().execute(() -> call.runHere(target));
     }
+  }
+
+  private synchronized boolean takeAnswer() {
+    boolean isFirst = !isAnswered;
+    isAnswered = true;
+    return isFirst;
   }
 }

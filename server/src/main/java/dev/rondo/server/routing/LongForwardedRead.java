@@ -3,7 +3,6 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.Forwarder;
-import dev.rondo.server.command.ErrorReplies;
 import dev.rondo.server.command.StreamTarget;
 import dev.rondo.storage.Completion;
 
@@ -26,7 +25,8 @@ final class LongForwardedRead implements Completion<byte[]> {
   void start() {
     deliver(
         new byte[0],
-        new ForwardRequest.LongRead(new ForwardRequest.Command(call.caller(), call.arguments())));
+        new ForwardRequest.LongRead(
+            new ForwardRequest.Command(call.caller(), call.command.arguments())));
   }
 
   private void deliver(byte[] part, ForwardRequest next) {
@@ -67,7 +67,7 @@ final class LongForwardedRead implements Completion<byte[]> {
     if (isBegun) {
       target.abort(cause);
     } else {
-      call.refuse(ErrorReplies.textOf(cause));
+      call.refuse(cause, target);
     }
   }
 }

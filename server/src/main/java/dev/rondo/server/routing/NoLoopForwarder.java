@@ -3,7 +3,6 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.Session;
@@ -20,9 +19,18 @@ import java.util.function.Consumer;
 record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) implements Forwarder {
   private static final int MIN_CHANGE_BYTES = 9;
 
-  /** Whether a client needs it, and all nodes know its request: a command may be passed on. */
-  static boolean isFor(Session session, ClusterState state) {
-    return session.origin() != 0 && Members.others(state).stream().allMatch(state::isUpgraded);
+  /**
+   * The forwarder for a write: the usual one unless its client needs this, and all nodes know it.
+   */
+  static Forwarder of(RoutedCall call, Peers peers) {
+    boolean isNeeded =
+        call.session.origin() != 0
+            && peers.inRing().stream()
+                .allMatch(
+                    peers.state()::isUpgraded);
+    return isNeeded
+        ? new NoLoopForwarder(peers.forwarder(), call.session, call.keys())
+        : peers.forwarder();
   }
 
   @Override

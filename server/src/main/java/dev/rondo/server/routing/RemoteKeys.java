@@ -1,13 +1,11 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.blocking.AwaitedKeys;
 import dev.rondo.server.blocking.WaitTarget;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,8 +29,7 @@ public final class RemoteKeys {
   private static final long SHORT_PAUSE_MILLIS = 5;
 
   private final ClusterState state;
-  private final Forwarder forwarder;
-  private final Scheduler scheduler;
+  private final Peers peers;
   private final int awaitMillis;
   private final Predicate<WaitTarget> isAwaited;
   private final Consumer<WaitTarget> wake;
@@ -42,17 +39,11 @@ public final class RemoteKeys {
    * @param isAwaited whether a client waits for a target
    * @param wake makes a blocked client retry its command
    */
-  public RemoteKeys(
-      ClusterState state,
-      Forwarder forwarder,
-      Scheduler scheduler,
-      RoutingSettings settings,
-      Predicate<WaitTarget> isAwaited,
-      Consumer<WaitTarget> wake) {
-    this.state = state;
-    this.forwarder = forwarder;
-    this.scheduler = scheduler;
-    this.awaitMillis = (int) Math.min(MAX_AWAIT_MILLIS, settings.requestTimeoutMillis() / 2);
+  public RemoteKeys(Peers peers, Predicate<WaitTarget> isAwaited, Consumer<WaitTarget> wake) {
+    this.state = peers.state();
+    this.peers = peers;
+    this.awaitMillis =
+        (int) Math.min(MAX_AWAIT_MILLIS, peers.settings().requestTimeoutMillis() / 2);
     this.isAwaited = isAwaited;
     this.wake = wake;
   }
@@ -85,30 +76,16 @@ public final class RemoteKeys {
       askAfter(PAUSE_MILLIS, waitTarget);
       return;
     }
-    forwarder.forward(
+    peers.ask(
         node,
-        ForwardCodec.encode(new ForwardRequest.Await(waitTarget, seen, awaitMillis)),
-        new Completion<>() {
-          @Override
-          public void success(byte[] reply) {
-            answered(waitTarget, reply);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            askAfter(PAUSE_MILLIS, waitTarget);
-          }
-        });
+        new ForwardRequest.Await(waitTarget, seen, awaitMillis),
+        ForwardReplyCodec::decodeNumber,
+        Completions.of(
+            something -> answered(waitTarget, something),
+            cause -> askAfter(PAUSE_MILLIS, waitTarget)));
   }
 
-  private void answered(WaitTarget waitTarget, byte[] reply) {
-    long something;
-    try {
-      something = ForwardReplyCodec.decodeNumber(reply);
-    } catch (MalformedForwardException e) {
-      askAfter(PAUSE_MILLIS, waitTarget);
-      return;
-    }
+  private void answered(WaitTarget waitTarget, long something) {
     if (something == AwaitedKeys.NOTHING) {
       ask(waitTarget);
     } else {
@@ -123,6 +100,6 @@ public final class RemoteKeys {
   }
 
   private void askAfter(long millis, WaitTarget waitTarget) {
-    Scheduler.Timer unused = scheduler.schedule(millis, () -> ask(waitTarget));
+    peers.after(millis, () -> ask(waitTarget));
   }
 }

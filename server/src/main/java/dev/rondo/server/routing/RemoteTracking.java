@@ -1,11 +1,11 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Answers;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.session.OwnChange;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.HashSet;
@@ -16,9 +16,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +35,7 @@ public final class RemoteTracking implements PutListener {
       new Outbox.Format<>(ForwardRequest.Changed::new, key -> KEY_BYTES + key.length);
 
   private final ClusterState state;
-  private final Forwarder forwarder;
-  private final LongSupplier nanoClock;
+  private final Peers peers;
   private final int replicas;
   private final PutListener clientsHere;
   private final Runnable forgetAll;
@@ -63,16 +60,9 @@ public final class RemoteTracking implements PutListener {
    * @param clientsHere receives changes that other nodes report; enabled while clients cache
    * @param forgetAll invalidates everything that clients of this node have read
    */
-  public RemoteTracking(
-      ClusterState state,
-      Forwarder forwarder,
-      LongSupplier nanoClock,
-      int replicas,
-      PutListener clientsHere,
-      Runnable forgetAll) {
-    this.state = state;
-    this.forwarder = forwarder;
-    this.nanoClock = nanoClock;
+  public RemoteTracking(Peers peers, int replicas, PutListener clientsHere, Runnable forgetAll) {
+    this.state = peers.state();
+    this.peers = peers;
     this.replicas = replicas;
     this.clientsHere = clientsHere;
     this.forgetAll = forgetAll;
@@ -85,13 +75,14 @@ public final class RemoteTracking implements PutListener {
    * registration.
    */
   boolean watched(NodeId node) {
-    long now = nanoClock.getAsLong();
+    long now = peers.nanoTime();
     Watcher before = watchers.get(node);
     if (before != null && before.untilNanos() - now > 0) {
       watchers.put(node, new Watcher(now + LEASE_NANOS, before.outbox()));
       return true;
     }
-    Outbox<byte[]> outbox = new Outbox<>(node, forwarder, FORMAT, () -> watchers.remove(node));
+    Outbox<byte[]> outbox =
+        new Outbox<>(node, peers.forwarder(), FORMAT, () -> watchers.remove(node));
     watchers.put(node, new Watcher(now + LEASE_NANOS, outbox));
     return false;
   }
@@ -140,7 +131,7 @@ public final class RemoteTracking implements PutListener {
       return;
     }
     List<NodeId> holders = state.replicas(key.slot());
-    long now = nanoClock.getAsLong();
+    long now = peers.nanoTime();
     watchers.forEach(
         (node, watcher) -> {
           if (watcher.untilNanos() - now <= 0) {
@@ -164,48 +155,27 @@ public final class RemoteTracking implements PutListener {
    * @param done runs when this node is registered with all live nodes
    */
   public void begin(Runnable done) {
-    List<NodeId> others = holdsEverything() ? List.of() : liveOthers();
-    if (others.isEmpty()) {
-      done.run();
-      return;
-    }
-    AtomicInteger missing = new AtomicInteger(others.size());
-    for (NodeId node : others) {
-      watch(
-          node,
-          () -> {
-            if (missing.decrementAndGet() == 0) {
-              done.run();
-            }
-          });
-    }
+    watch(peers.haveNoOtherKeys(replicas) ? List.of() : state.live(peers.inRing()), done);
   }
 
-  private boolean holdsEverything() {
-    return Members.all(state).size() <= replicas && state.replicas(0).contains(state.self());
-  }
-
-  private List<NodeId> liveOthers() {
-    return Members.others(state).stream().filter(state::isLive).toList();
-  }
-
-  private void watch(NodeId node, Runnable done) {
-    forwarder.forward(
-        node,
-        ForwardCodec.encode(new ForwardRequest.Watch(state.self())),
-        new Completion<>() {
-          @Override
-          public void success(byte[] reply) {
-            answered(node, ForwardReplyCodec.decodeNumber(reply) == 1);
-            done.run();
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            answered(node, false);
-            done.run();
-          }
-        });
+  private void watch(List<NodeId> nodes, Runnable done) {
+    Answers.<Long>gather(
+        nodes,
+        (node, one) ->
+            peers.ask(
+                node,
+                new ForwardRequest.Watch(state.self()),
+                ForwardReplyCodec::decodeNumber,
+                Completions.of(
+                    continues -> {
+                      answered(node, continues == 1);
+                      one.success(continues);
+                    },
+                    cause -> {
+                      answered(node, false);
+                      one.failure(cause);
+                    })),
+        answers -> done.run());
   }
 
   private void answered(NodeId node, boolean continues) {
@@ -229,8 +199,8 @@ public final class RemoteTracking implements PutListener {
       }
       return;
     }
-    boolean watches = !holdsEverything();
-    List<NodeId> live = watches ? liveOthers() : List.of();
+    boolean watches = !peers.haveNoOtherKeys(replicas);
+    List<NodeId> live = watches ? state.live(peers.inRing()) : List.of();
     boolean missed;
     boolean renews;
     synchronized (this) {
@@ -240,7 +210,7 @@ public final class RemoteTracking implements PutListener {
       missed = (wasCatchingUp && !isCatchingUp) || (isNewRing && epoch >= 0) || lostNotifier;
       wasCatchingUp = isCatchingUp;
       epoch = state.epoch();
-      long now = nanoClock.getAsLong();
+      long now = peers.nanoTime();
       renews = watches && (now - renewedNanos > RENEW_NANOS || !notifiers.containsAll(live));
       if (renews) {
         renewedNanos = now;
@@ -250,7 +220,7 @@ public final class RemoteTracking implements PutListener {
       forgetAll.run();
     }
     if (renews) {
-      live.forEach(node -> watch(node, () -> {}));
+      watch(live, () -> {});
     }
   }
 }

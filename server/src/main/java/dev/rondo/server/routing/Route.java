@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.NodeId;
 
 /** Where a command runs. */
-public sealed interface Route {
+sealed interface Route {
   /** On this node, by its coordinator if it names keys. */
   Route HERE = new Here();
 
@@ -18,6 +18,9 @@ public sealed interface Route {
 
   /** On another node, the coordinator of its keys. */
   record Forward(NodeId to) implements Route {}
+
+  /** On another node, unless that is slow or fails; see {@link ForwardedRead}. */
+  record Read(NodeId from) implements Route {}
 
   /**
    * The command is refused.

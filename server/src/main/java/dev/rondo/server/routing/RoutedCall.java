@@ -1,53 +1,134 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.linearizability.Command;
+import dev.rondo.resp.ReplyBuffer;
+import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandFlag;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.session.Session;
+import dev.rondo.storage.key.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client's command that the routing took over. */
-@SuppressWarnings("ArrayRecordComponent") // never compared
-record RoutedCall(
-    Dispatcher dispatcher,
-    CommandSpec spec,
-    byte[][] arguments,
-    Session session,
-    Consistency consistency,
-    ReplyTarget target) {
+/** A client's command with what its {@link Attempts} need to run it on any node. */
+sealed class RoutedCall permits RoutedTransaction {
+
   private static final String END_OF_LINE = "\r\n";
 
-  ForwardRequest.Caller caller() {
-    return ForwardRequest.Caller.of(session, consistency);
+  final Dispatcher dispatcher;
+  final Command command;
+  final Session session;
+  final Consistency consistency;
+
+  private byte @Nullable [] request;
+
+  RoutedCall(Dispatcher dispatcher, Command command, Session session, Consistency consistency) {
+    this.dispatcher = dispatcher;
+    this.command = command;
+    this.session = session;
+    this.consistency = consistency;
   }
 
-  /** The caller with its permissions, because a script's commands are checked where they run. */
-  ForwardRequest.Caller callerOfScripts() {
-    return ForwardRequest.Caller.withUser(session, consistency);
+  /** Where it has to run now. */
+  Route route(Router router) {
+    return router.route(this);
   }
 
-  /** Delivers a reply that another node encoded. */
-  void answer(byte[] encoded) {
-    Reply reply =
+  /** The keys that it names. */
+  List<Key> keys() {
+    return command.keys(session.database());
+  }
+
+  boolean writes() {
+    return command.spec().changesData();
+  }
+
+  boolean isRepeatable() {
+    return command.isRepeatable();
+  }
+
+  /** Whether it may take longer than the timeout of requests. */
+  boolean isLong() {
+    return runsScripts()
+        || command.is(CommandFlag.MAY_TAKE_LONG)
+        || command.is(CommandFlag.NEVER_FORWARDED);
+  }
+
+  boolean runsScripts() {
+    return command.spec().transactionRunner() != null;
+  }
+
+  /** A script's commands are checked where they run, so it takes its user's permissions along. */
+  final ForwardRequest.Caller caller() {
+    return runsScripts()
+        ? ForwardRequest.Caller.withUser(session, consistency)
+        : ForwardRequest.Caller.of(session, consistency);
+  }
+
+  /** What another node receives. */
+  ForwardRequest forwarded() {
+    return new ForwardRequest.Command(caller(), command.spec().forwarded(command.arguments()));
+  }
+
+  /** The same, encoded once for all attempts. */
+  final byte[] request() {
+    if (request == null) {
+      request = ForwardCodec.encode(forwarded());
+    }
+    return request;
+  }
+
+  void runHere(ReplyTarget target) {
+    dispatcher.runHere(command, session, consistency, target);
+  }
+
+  /** Runs it here and, if that succeeds, on the other live nodes. The reply is this node's. */
+  final void runEverywhere(Peers peers, Keyspace local, ReplyTarget target) {
+    dispatcher.run(
+        command,
+        session,
+        local,
+        consistency,
+        reply -> {
+          ReplyBuffer buffer = ReplyBuffer.pooled();
+          reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
+          byte[] encoded = buffer.takeBytes();
+          buffer.release();
+          Answers.<Boolean>gather(
+              isError(encoded) ? List.of() : peers.state().liveOthers(),
+              (node, done) -> peers.insist(node, forwarded(), Peers.NOTHING, () -> true, done),
+              answers -> deliver(encoded, out -> out.encoded(encoded), target));
+        });
+  }
+
+  /**
+   * Delivers the reply that another node has encoded; an empty one means that nothing was found.
+   */
+  void answer(byte[] encoded, ReplyTarget target) {
+    deliver(
+        encoded,
         out -> {
           if (encoded.length == 0) {
             out.nilArray();
           } else {
             out.encoded(encoded);
           }
-          if (!spec.is(CommandFlag.EVERYWHERE)) {
-            dispatcher.ranElsewhere(spec, arguments, session, encoded);
-          }
-        };
+          dispatcher.ranElsewhere(command, session, encoded);
+        },
+        target);
+  }
+
+  private static void deliver(byte[] encoded, Reply reply, ReplyTarget target) {
     if (encoded.length == 0) {
       target.deliverNothing(reply);
-    } else if (encoded[0] == '-') {
+    } else if (isError(encoded)) {
       String line = Bytes.text(encoded);
       target.deliverFailure(
           new CommandException(line.substring(1, line.length() - END_OF_LINE.length())), reply);
@@ -56,26 +137,11 @@ record RoutedCall(
     }
   }
 
-  /** Delivers the reply of a forwarded EXEC. */
-  void answerExec(Reply reply) {
-    dispatcher.ranElsewhere(spec, arguments, session, new byte[0]);
-    target.deliver(reply);
+  private static boolean isError(byte[] encoded) {
+    return encoded.length > 0 && encoded[0] == '-';
   }
 
-  void refuse(String error) {
-    dispatcher.refuse(spec, error, target);
-  }
-
-  /**
-   * Runs it here after all, on the event loop of its client.
-   *
-   * @param otherAttempt see {@link Session#otherAttempt}
-   */
-  void runHere(@Nullable OtherAttempt otherAttempt) {
-    session.connection().execute(() -> session.with(otherAttempt, this::run));
-  }
-
-  private void run() {
-    dispatcher.run(spec, arguments, session, dispatcher.keyspace(), consistency, target);
+  final void refuse(Throwable cause, ReplyTarget target) {
+    dispatcher.refuse(command, cause, target);
   }
 }

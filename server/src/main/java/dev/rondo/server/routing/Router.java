@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.ClaimService;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -10,7 +11,7 @@ import dev.rondo.server.command.ErrorReplies;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Decides where a command runs, from the present view of the cluster and the command's flags.
  * Stateless and thread-safe.
  */
-public final class Router {
+final class Router {
   static final String NO_REPLICA = "CLUSTERDOWN no replica of the key can be reached";
 
   private static final int NO_SLOT = -1;
@@ -28,29 +29,8 @@ public final class Router {
 
   private final ClusterState state;
 
-  public Router(ClusterState state) {
+  Router(ClusterState state) {
     this.state = state;
-  }
-
-  /** Whether a call of a command needs no other node; cheap. */
-  static boolean runsHere(CommandSpec spec, byte[][] arguments, Level read) {
-    return !spec.changesData()
-        && !spec.is(CommandFlag.EVERYWHERE)
-        && !readsCollection(spec)
-        && (!spec.is(CommandFlag.READONLY)
-            || ((read == Level.Named.ONE || read == Level.Named.LOCAL_ONE)
-                && !readsSeveral(spec, arguments)));
-  }
-
-  private static boolean readsSeveral(CommandSpec spec, byte[][] arguments) {
-    return arguments.length > 2 && spec.readsSnapshot() && spec.keyPositions(arguments).size() > 1;
-  }
-
-  /** Whether a read has to run on the coordinator of its keys, which sees them at one moment. */
-  boolean isSnapshot(CommandSpec spec, byte[][] arguments, Consistency consistency) {
-    int slot =
-        readsSeveral(spec, arguments) ? slotOf(spec.keyPositions(arguments), arguments) : NO_SLOT;
-    return slot >= 0 && state.readsSnapshots(slot, consistency);
   }
 
   /** Whether calls of a command may run on another node. */
@@ -68,14 +48,12 @@ public final class Router {
   }
 
   /**
-   * Where a command outside of transactions runs. A read that needs several replicas runs on the
-   * coordinator of its slot. Other reads run here, because any node can read from the replicas; but
-   * those of a collection run on the nearest replica, which need not send all of it. A write runs
-   * on the coordinator of its slot at its level; for LOCAL levels that is a node of this data
-   * centre. A read of several keys with one coordinator runs there. A move runs on the coordinator
-   * of its source, and any other write of several slots here; they claim their keys.
+   * Where a command outside of transactions runs. A write runs on the coordinator of its slot at
+   * its level; for LOCAL levels that is a node of this data centre. So does a read of several keys
+   * with one coordinator, which sees them at one moment.
    */
-  public Route route(CommandSpec spec, byte[][] arguments, Consistency consistency) {
+  Route route(RoutedCall call) {
+    CommandSpec spec = call.command.spec();
     if (spec.is(CommandFlag.ONE_NODE_ONLY)) {
       return new Route.Refuse("ERR " + oneNodeOnly(spec));
     }
@@ -85,82 +63,79 @@ public final class Router {
     if (!mayRunElsewhere(spec)) {
       return Route.HERE;
     }
-    int slot = slotOf(spec.keyPositions(arguments), arguments);
-    if (spec.changesData()
-        && spec.transactionRunner() == null
-        && (slot == SEVERAL_SLOTS || spec.is(CommandFlag.NEVER_FORWARDED))) {
-      return toClaimant(spec, arguments, consistency.write());
-    }
-    if (spec.transactionRunner() != null && state.keepsTogether()) {
+    Consistency consistency = call.consistency;
+    List<Key> keys = call.keys();
+    int slot = slotOf(keys);
+    if (call.runsScripts() && state.keepsTogether()) {
       // a script may use other keys than it names
       return toCoordinator(Math.max(slot, 0), consistency.write());
+    }
+    if (call.writes() && !call.runsScripts() && (slot == SEVERAL_SLOTS || staysHere(call))) {
+      return toClaimant(spec, keys, consistency.write());
     }
     if (slot < 0) {
       return Route.HERE;
     }
-    return spec.changesData() || isSnapshot(spec, arguments, consistency)
+    boolean isSnapshot =
+        keys.size() > 1 && spec.readsSnapshot() && state.readsSnapshots(slot, consistency);
+    return call.writes() || isSnapshot
         ? toCoordinator(slot, consistency.write())
         : toReader(spec, slot, consistency.read());
   }
 
+  /** A large RESTORE would use up the buffer for all requests to its coordinator. */
+  private static boolean staysHere(RoutedCall call) {
+    return call.command.is(CommandFlag.NEVER_FORWARDED)
+        || (call.command.spec().hasLargePayload(call.command.arguments())
+            && call.dispatcher.keyspace().worksInSteps(call.consistency));
+  }
+
   /**
-   * Where a write runs that may claim its keys. A node of the previous release knows no claims, so
-   * it gets the whole command while it coordinates one of the keys.
+   * Where a write runs that claims its keys: a move on the coordinator of its source, others here.
+   * A node of the previous release knows no claims, so it gets the whole command while it
+   * coordinates one of the keys.
    */
-  Route toClaimant(CommandSpec spec, byte[][] arguments, Level level) {
-    List<Integer> keys = spec.keyPositions(arguments);
-    for (int position : keys) {
-      NodeId coordinator = state.writeCoordinator(Slots.of(arguments[position]), level);
+  private Route toClaimant(CommandSpec spec, List<Key> keys, Level level) {
+    for (Key key : keys) {
+      NodeId coordinator = state.writeCoordinator(key.slot(), level);
       if (coordinator != null && !state.isUpgraded(coordinator)) {
         return new Route.Forward(coordinator);
       }
     }
-    return spec.is(CommandFlag.MOVES)
-        ? toCoordinator(Slots.of(arguments[keys.get(0)]), level)
+    return spec.is(CommandFlag.MOVES) ? toCoordinator(keys.get(0).slot(), level) : Route.HERE;
+  }
+
+  /**
+   * A read that needs several replicas runs on the coordinator of its slot. Other reads run here,
+   * because any node can read from the replicas; but those of a collection run on the nearest
+   * replica, which need not send all of it.
+   */
+  private Route toReader(CommandSpec spec, int slot, Level level) {
+    // a client that waits, as in XREAD, is woken by the replica that it reads from
+    NodeId reader = spec.waiting() == null ? state.readCoordinator(slot, level) : null;
+    if (reader == null && readsCollection(spec) && !isReplica(slot)) {
+      reader = state.nearest(slot, level);
+    }
+    return reader == null || reader.equals(state.self()) ? Route.HERE : new Route.Read(reader);
+  }
+
+  /** Where a read runs instead of on a node that is slow; null if no other replica is live. */
+  @Nullable Route insteadOf(NodeId slow, RoutedCall read) {
+    int slot = slotOf(read.keys());
+    List<NodeId> others =
+        state.readers(state.replicasOfLevel(read.consistency.read(), state.replicas(slot)));
+    others.remove(slow);
+    if (others.isEmpty()) {
+      return null;
+    }
+    return readsCollection(read.command.spec()) && !isReplica(slot)
+        ? new Route.Read(others.get(0))
         : Route.HERE;
   }
 
-  private Route toReader(CommandSpec spec, int slot, Level level) {
-    // a client that waits, as in XREAD, is woken by the replica that it reads from
-    NodeId coordinator = spec.waiting() == null ? state.readCoordinator(slot, level) : null;
-    if (coordinator != null) {
-      return coordinator.equals(state.self()) ? Route.HERE : new Route.Forward(coordinator);
-    }
-    return readsCollection(spec) ? toReplica(slot, level) : Route.HERE;
-  }
-
-  /** The replica that runs a read of a collection instead of a slow one; null to run it here. */
-  @Nullable NodeId otherReader(CommandSpec spec, byte[][] arguments, Level level, NodeId slow) {
-    int slot = slotOf(spec.keyPositions(arguments), arguments);
-    if (!readsCollection(spec) || slot < 0 || state.replicas(slot).contains(state.self())) {
-      return null;
-    }
-    return otherReplicas(slot, level, slow).stream().findFirst().orElse(null);
-  }
-
-  /** Whether any replica but a slow one could answer a read. */
-  boolean hasOtherSource(CommandSpec spec, byte[][] arguments, Level level, NodeId slow) {
-    int slot = slotOf(spec.keyPositions(arguments), arguments);
-    return slot < 0 || !otherReplicas(slot, level, slow).isEmpty();
-  }
-
-  private List<NodeId> otherReplicas(int slot, Level level, NodeId slow) {
-    return state.readers(state.replicasOfLevel(level, state.replicas(slot))).stream()
-        .filter(node -> !node.equals(slow))
-        .toList();
-  }
-
-  /** Whether a long reply is fetched from a node in parts, because this one has no copy to read. */
-  boolean fetchesLongReply(CommandSpec spec, byte[][] arguments) {
-    int slot = slotOf(spec.keyPositions(arguments), arguments);
-    return slot >= 0 && !state.replicas(slot).contains(state.self());
-  }
-
-  /** Runs a read here if this node has a copy, or no better node can be reached. */
-  private Route toReplica(int slot, Level level) {
-    NodeId nearest =
-        state.replicas(slot).contains(state.self()) ? null : state.nearest(slot, level);
-    return nearest == null ? Route.HERE : new Route.Forward(nearest);
+  /** Whether this node has a copy of a slot. */
+  boolean isReplica(int slot) {
+    return state.replicas(slot).contains(state.self());
   }
 
   /**
@@ -168,7 +143,7 @@ public final class Router {
    * one node coordinates all slots, keys of several slots are refused, and so are commands that use
    * more than their keys, because no node can lock all keys then.
    */
-  public Route route(QueuedTransaction transaction, Consistency consistency) {
+  Route route(QueuedTransaction transaction, Consistency consistency) {
     boolean mayUseAnyKey = false;
     for (Queued queued : transaction.commands()) {
       CommandSpec spec = queued.spec();
@@ -181,13 +156,9 @@ public final class Router {
       }
     }
 
-    int slot = state.keepsTogether() && mayUseAnyKey ? 0 : NO_SLOT;
-    for (Key key : transaction.keys()) {
-      if (slot == NO_SLOT) {
-        slot = key.slot();
-      } else if (slot != key.slot() && !state.keepsTogether()) {
-        return new Route.Refuse(ErrorReplies.CROSS_SLOT);
-      }
+    int slot = state.keepsTogether() && mayUseAnyKey ? 0 : slotOf(transaction.keys());
+    if (slot == SEVERAL_SLOTS) {
+      return new Route.Refuse(ErrorReplies.CROSS_SLOT);
     }
     return slot == NO_SLOT ? Route.HERE : toCoordinator(slot, consistency.write());
   }
@@ -208,14 +179,14 @@ public final class Router {
   }
 
   /** The slot of some keys; that of the first if a single node coordinates all slots. */
-  private int slotOf(List<Integer> keyPositions, byte[][] arguments) {
+  private int slotOf(Collection<Key> keys) {
     int slot = NO_SLOT;
-    for (int position : keyPositions) {
-      int next = Slots.of(arguments[position]);
-      if (slot != NO_SLOT && slot != next && !state.keepsTogether()) {
+    for (Key key : keys) {
+      if (slot == NO_SLOT) {
+        slot = key.slot();
+      } else if (slot != key.slot() && !state.keepsTogether()) {
         return SEVERAL_SLOTS;
       }
-      slot = slot == NO_SLOT ? next : slot;
     }
     return slot;
   }

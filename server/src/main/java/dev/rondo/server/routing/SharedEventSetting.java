@@ -1,17 +1,12 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
-import dev.rondo.storage.Completion;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The setting {@code notify-keyspace-events}, which must be equal on all nodes: a client sets it on
@@ -20,10 +15,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class SharedEventSetting {
-  private static final Logger LOG = LoggerFactory.getLogger(SharedEventSetting.class);
 
-  private final ClusterState state;
-  private final Forwarder forwarder;
+  private final Peers peers;
   private final LongSupplier nextTime;
   private final Consumer<String> apply;
   private String setting = "";
@@ -34,10 +27,8 @@ public final class SharedEventSetting {
    * @param nextTime a hybrid time later than all that this node knows of
    * @param apply changes this node's own setting
    */
-  public SharedEventSetting(
-      ClusterState state, Forwarder forwarder, LongSupplier nextTime, Consumer<String> apply) {
-    this.state = state;
-    this.forwarder = forwarder;
+  public SharedEventSetting(Peers peers, LongSupplier nextTime, Consumer<String> apply) {
+    this.peers = peers;
     this.nextTime = nextTime;
     this.apply = apply;
   }
@@ -48,20 +39,8 @@ public final class SharedEventSetting {
    * @param done runs when all live nodes have received it, or failed
    */
   public void set(String text, Runnable done) {
-    List<NodeId> others = state.liveOthers();
-    long time = note(text, others);
-    if (others.isEmpty()) {
-      done.run();
-      return;
-    }
-    AtomicInteger missing = new AtomicInteger(others.size());
-    Runnable heard =
-        () -> {
-          if (missing.decrementAndGet() == 0) {
-            done.run();
-          }
-        };
-    others.forEach(node -> send(node, text, time, heard));
+    List<NodeId> others = peers.state().liveOthers();
+    send(others, text, note(text, others), done);
   }
 
   /** Records and returns the time of the change, which is later than that of any received one. */
@@ -72,27 +51,18 @@ public final class SharedEventSetting {
     return setAt;
   }
 
-  private void send(NodeId node, String text, long time, Runnable heard) {
-    forwarder.forward(
-        node,
-        ForwardCodec.encode(new ForwardRequest.EventSetting(text, time)),
-        new Completion<>() {
-          @Override
-          public void success(byte[] nothing) {
-            heard.run();
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.debug("node {} may have missed which events are wanted", node, cause);
-            forget(node);
-            heard.run();
-          }
+  private void send(Collection<NodeId> nodes, String text, long time, Runnable done) {
+    peers.tell(
+        nodes,
+        new ForwardRequest.EventSetting(text, time),
+        missed -> {
+          forget(missed);
+          done.run();
         });
   }
 
-  private synchronized void forget(NodeId node) {
-    notified.remove(node);
+  private synchronized void forget(Set<NodeId> nodes) {
+    notified.removeAll(nodes);
   }
 
   /** Another node sends its setting. */
@@ -109,7 +79,7 @@ public final class SharedEventSetting {
 
   /** Sends the setting to nodes that are live again; called several times a second. */
   public void tick() {
-    Set<NodeId> live = new HashSet<>(state.liveOthers());
+    Set<NodeId> live = new HashSet<>(peers.state().liveOthers());
     Set<NodeId> fresh;
     String text;
     long time;
@@ -123,6 +93,6 @@ public final class SharedEventSetting {
       text = setting;
       time = setAt;
     }
-    fresh.forEach(node -> send(node, text, time, () -> {}));
+    send(fresh, text, time, () -> {});
   }
 }

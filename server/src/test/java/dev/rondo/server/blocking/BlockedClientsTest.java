@@ -22,8 +22,10 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.DataLimit;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.ReplyTarget;
+import dev.rondo.server.command.keys.Timer;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.sortedsets.SortedSetCommands;
+import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
@@ -378,7 +380,8 @@ final class BlockedClientsTest {
     Client send(String line) {
       dispatcher.dispatch(
           session,
-          InlineArguments.split(Bytes.of(line)),
+          dispatcher.table().command(InlineArguments.split(Bytes.of(line))),
+          ConsistencyChoice.NONE,
           reply -> {
             ReplyBuffer buffer = ReplyBuffer.pooled();
             reply.writeTo(new ReplyWriter(buffer, session.respVersion()));

@@ -10,6 +10,7 @@ import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
@@ -159,7 +160,8 @@ public final class CommandHarness implements AutoCloseable {
     Dispatcher.Verdict verdict =
         dispatcher.dispatch(
             client,
-            arguments,
+            dispatcher.table().command(arguments),
+            ConsistencyChoice.NONE,
             reply -> assertThat(answer.complete(reply)).as("first reply").isTrue());
     assertThat(verdict).isEqualTo(Dispatcher.Verdict.ACCEPTED);
     return encode(await(answer), client);
@@ -169,7 +171,10 @@ public final class CommandHarness implements AutoCloseable {
   public void start(Consumer<String> onReply, String... arguments) {
     byte[][] bytes = Arrays.stream(arguments).map(Bytes::of).toArray(byte[][]::new);
     dispatcher.dispatch(
-        session, bytes, reply -> onReply.accept(Bytes.text(encode(reply, session))));
+        session,
+        dispatcher.table().command(bytes),
+        ConsistencyChoice.NONE,
+        reply -> onReply.accept(Bytes.text(encode(reply, session))));
   }
 
   /** What a key of the session's database holds, null for nothing. */

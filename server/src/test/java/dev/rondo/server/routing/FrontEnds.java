@@ -48,6 +48,7 @@ import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.transactions.TransactionCommands;
+import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.functions.MemoryCatalogStore;
@@ -188,6 +189,7 @@ final class FrontEnds implements AutoCloseable {
     final List<String> completed = new CopyOnWriteArrayList<>();
     final Subscriptions subscriptions = new Subscriptions();
     final Session session;
+    final Peers peers = new Peers(this, this, this, nanos::get, RoutingSettings.DEFAULT);
     private final NodeAddress address;
     private final RocksStore store;
     private final Replica replica;
@@ -218,12 +220,9 @@ final class FrontEnds implements AutoCloseable {
               (target, key, row) -> true,
               CoordinatorSettings.DEFAULT,
               replicas);
-      ClusterKeyspace keyspace =
-          new ClusterKeyspace(
-              this, this, this, nanos::get, coordinator, replica, RoutingSettings.DEFAULT);
+      ClusterKeyspace keyspace = new ClusterKeyspace(peers, coordinator, replica);
       CommandTable table = new CommandTable(rows());
-      ClusterRouting routing =
-          new ClusterRouting(this, this, this, nanos::get, replica, RoutingSettings.DEFAULT);
+      ClusterRouting routing = new ClusterRouting(peers, replica);
       CommandObserver observer = observer();
       replicaService =
           new ReplicaService(
@@ -261,10 +260,10 @@ final class FrontEnds implements AutoCloseable {
               pause,
               subscriptions,
               new AwaitedKeys(this, replica),
-              new SharedEventSetting(this, this, replica::nextHybridTime, setting -> {}),
-              new RemoteTracking(this, this, nanos::get, 3, PutListener.NONE, () -> {}),
-              CatalogExchange.ofLibraries(this, this, this, Runnable::run, libraries),
-              CatalogExchange.ofUsers(this, this, this, Runnable::run, sharedUsers),
+              new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
+              new RemoteTracking(peers, 3, PutListener.NONE, () -> {}),
+              CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
+              CatalogExchange.ofUsers(peers, Runnable::run, sharedUsers),
               clock,
               DATABASES,
               () -> RequestLimits.DEFAULT,
@@ -302,10 +301,7 @@ final class FrontEnds implements AutoCloseable {
       rows.addAll(new ListCommands().rows());
       rows.addAll(new ConsistencyCommands().rows());
       rows.addAll(
-          new PubSubCommands(
-                  subscriptions,
-                  new ClusterBroadcast(this, this, this, nanos::get, RoutingSettings.DEFAULT),
-                  () -> countsAllNodes)
+          new PubSubCommands(subscriptions, new ClusterBroadcast(peers), () -> countsAllNodes)
               .rows());
       rows.addAll(
           new ConnectionCommands(
@@ -356,7 +352,8 @@ final class FrontEnds implements AutoCloseable {
       CompletableFuture<Reply> answer = new CompletableFuture<>();
       dispatcher.dispatch(
           client,
-          InlineArguments.split(Bytes.of(line)),
+          table().command(InlineArguments.split(Bytes.of(line))),
+          ConsistencyChoice.NONE,
           reply -> {
             if (!answer.complete(reply)) {
               throw new IllegalStateException("answered twice: " + line);

@@ -47,7 +47,15 @@ final class RemoteTrackingTest {
     nodes.put(
         node,
         new RemoteTracking(
-            new View(node), new Wire(), () -> nanos, 1, clients, () -> told.add("all")));
+            new Peers(
+                new View(node),
+                new Wire(),
+                (millis, task) -> () -> {},
+                () -> nanos,
+                RoutingSettings.DEFAULT),
+            1,
+            clients,
+            () -> told.add("all")));
   }
 
   private RemoteTracking node(NodeId id) {

@@ -19,8 +19,13 @@ final class SharedEventSettingTest {
       List<ForwardRequest> told = new ArrayList<>();
       SharedEventSetting setting =
           new SharedEventSetting(
-              cluster.node(0),
-              (to, command, done) -> told.add(ForwardCodec.decode(command, RequestLimits.DEFAULT)),
+              new Peers(
+                  cluster.node(0),
+                  (to, command, done) ->
+                      told.add(ForwardCodec.decode(command, RequestLimits.DEFAULT)),
+                  cluster.node(0),
+                  () -> 0,
+                  RoutingSettings.DEFAULT),
               () -> 5,
               text -> {});
       setting.heard("KEA", 1000);

@@ -1,10 +1,10 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.ReplyTarget;
@@ -39,14 +39,12 @@ final class SimConnection implements ClientConnection {
   private final List<Request> open = new ArrayList<>();
 
   private final class Request implements ReplyTarget {
-    final byte[][] arguments;
-    final @Nullable CommandSpec spec;
+    final Command command;
     final Consumer<Answer> answered;
     PipelineOrder.@Nullable Open place;
 
     Request(String line, Consumer<Answer> answered) {
-      this.arguments = InlineArguments.split(SimCommand.bytes(line));
-      this.spec = dispatcher.table().resolve(arguments);
+      this.command = dispatcher.table().command(InlineArguments.split(SimCommand.bytes(line)));
       this.answered = answered;
     }
 
@@ -102,12 +100,11 @@ final class SimConnection implements ClientConnection {
     execute(
         () -> {
           while (!unsent.isEmpty()
-              && (open.isEmpty()
-                  || order.mayOverlap(unsent.element().spec, unsent.element().arguments))) {
+              && (open.isEmpty() || order.mayOverlap(unsent.element().command))) {
             Request next = unsent.remove();
             open.add(next);
-            next.place = order.begin(next.spec, next.arguments);
-            dispatcher.dispatch(session, next.arguments, levels, next);
+            next.place = order.begin(next.command);
+            dispatcher.dispatch(session, next.command, levels, next);
           }
         });
   }

@@ -3,7 +3,6 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.ForwardHandler;
-import dev.rondo.cluster.coordinator.Forwarder;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.node.Node;
@@ -39,6 +38,7 @@ import dev.rondo.server.routing.CatalogExchange;
 import dev.rondo.server.routing.ClusterKeyspace;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.ForwardService;
+import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
@@ -67,7 +67,7 @@ final class SimFrontEnd implements ForwardHandler {
   private final Node node;
   private final Replica replica;
   private final Scheduler scheduler;
-  private final LongSupplier nanoClock;
+  private final Peers peers;
   private final InstantSource clock;
   private final Witnesses witnesses;
   private final Dispatcher dispatcher;
@@ -78,25 +78,16 @@ final class SimFrontEnd implements ForwardHandler {
     this.node = node;
     this.replica = replica;
     this.scheduler = machine.scheduler();
-    this.nanoClock = machine.nanoClock();
+    LongSupplier nanoClock = machine.nanoClock();
     this.clock = clock;
     this.witnesses = witnesses;
     ClusterState state = node.state();
-    Forwarder forwarder = node.forwarder();
-    RoutingSettings settings = RoutingSettings.DEFAULT;
+    this.peers = new Peers(state, node.forwarder(), scheduler, nanoClock, RoutingSettings.DEFAULT);
     Keyspace keyspace =
         new ClusterKeyspace(
-            state,
-            forwarder,
-            scheduler,
-            nanoClock,
-            new WitnessedKeyspace(node.keyspace(), state.self(), witnesses),
-            replica,
-            settings);
+            peers, new WitnessedKeyspace(node.keyspace(), state.self(), witnesses), replica);
     BlockedClients blocked = new BlockedClients(scheduler, nanoClock, RECHECK_MILLIS);
-    blocked.whenAwaited(
-        new RemoteKeys(state, forwarder, scheduler, settings, blocked::isAwaited, blocked::wake)
-            ::awaited);
+    blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
     AwaitedKeys awaited = new AwaitedKeys(scheduler, replica);
     replica.listener(PutListener.both(blocked, awaited));
     ClientPause pause = new ClientPause(clock);
@@ -111,7 +102,7 @@ final class SimFrontEnd implements ForwardHandler {
             clock,
             nanoClock,
             () -> policy,
-            new ClusterRouting(state, forwarder, scheduler, nanoClock, replica, settings),
+            new ClusterRouting(peers, replica),
             blocked,
             DataLimit.NONE,
             new AccessControl(new AccessLog(clock, () -> 0), session -> ""));
@@ -146,7 +137,7 @@ final class SimFrontEnd implements ForwardHandler {
 
   private ForwardService forwardService(ClientPause pause, AwaitedKeys awaited) {
     ClusterState state = node.state();
-    Forwarder forwarder = node.forwarder();
+
     long self = state.self().actor();
     Libraries libraries = new Libraries(new MemoryCatalogStore(), replica::nextHybridTime, self);
     SharedUsers users =
@@ -163,11 +154,10 @@ final class SimFrontEnd implements ForwardHandler {
         pause,
         new Subscriptions(),
         awaited,
-        new SharedEventSetting(state, forwarder, replica::nextHybridTime, setting -> {}),
-        new RemoteTracking(
-            state, forwarder, nanoClock, SimCluster.REPLICAS, PutListener.NONE, () -> {}),
-        CatalogExchange.ofLibraries(state, forwarder, scheduler, Runnable::run, libraries),
-        CatalogExchange.ofUsers(state, forwarder, scheduler, Runnable::run, users),
+        new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
+        new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {}),
+        CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
+        CatalogExchange.ofUsers(peers, Runnable::run, users),
         clock,
         DATABASES,
         () -> RequestLimits.DEFAULT,

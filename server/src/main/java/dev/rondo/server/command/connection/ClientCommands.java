@@ -1,5 +1,6 @@
 package dev.rondo.server.command.connection;
 
+import static dev.rondo.server.command.CommandFlag.ABOUT_CONNECTIONS;
 import static dev.rondo.server.command.CommandFlag.ADMIN;
 import static dev.rondo.server.command.CommandFlag.KEEPS_CACHING_FLAG;
 import static dev.rondo.server.command.CommandFlag.LOADING;
@@ -106,7 +107,7 @@ final class ClientCommands {
           .summary("Explains the subcommands."),
       of("id", 2, ClientSettings::id).since("5.0.0").summary("Shows the connection's ID."),
       of("info", 2, list::info)
-          .flags(WHOLE_KEYSPACE)
+          .flags(WHOLE_KEYSPACE, ABOUT_CONNECTIONS)
           .tips("nondeterministic_output")
           .since("6.2.0")
           .summary("Shows the connection as CLIENT LIST does."),
@@ -135,7 +136,7 @@ final class ClientCommands {
           .complexity(EACH_CLIENT)
           .summary("Closes connections."),
       of("list", -2, list::list)
-          .flags(ADMIN, WHOLE_KEYSPACE)
+          .flags(ADMIN, WHOLE_KEYSPACE, ABOUT_CONNECTIONS)
           .tips("nondeterministic_output")
           .since("2.4.0")
           .complexity(EACH_CLIENT)

@@ -21,6 +21,7 @@ import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.server.tracking.TrackedKeys;
 import java.time.InstantSource;
 import java.util.List;
@@ -117,6 +118,7 @@ public final class ConnectionCommands {
         // Inside MULTI it changes the database of later commands, so EXEC locks all keys.
         CommandSpec.named("select", 2, CONNECTION, this::select)
             .flags(LOADING, STALE, FAST, WHOLE_KEYSPACE)
+            .afterForwarding(ConnectionCommands::selectedElsewhere)
             .summary("Changes the database of the connection."),
         client.row().with(moreOfClient));
   }
@@ -163,5 +165,12 @@ public final class ConnectionCommands {
   private void select(Invocation call) {
     call.session().database(DatabaseIndex.parse(call.argument(1), databases));
     call.replyOk();
+  }
+
+  /** Follows a SELECT in a forwarded transaction, unless its reply is an error. */
+  private static void selectedElsewhere(byte[][] arguments, Session session, byte[] reply) {
+    if (reply.length > 0 && reply[0] == '+') {
+      session.database((int) Numbers.parseLong(arguments[1]));
+    }
   }
 }

@@ -1,9 +1,10 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.LastWrite;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.time.InstantSource;
@@ -67,10 +68,27 @@ final class ReplicaWait {
     long patienceMillis = Math.max(1, Math.min(ROUND_MILLIS, endMillis - clock.millis()));
     int enough =
         wanted == 0 ? Integer.MAX_VALUE : (int) Math.min(wanted, Integer.MAX_VALUE - 1) + 1;
-    Round round = new Round(keys.size());
+    // the key with the fewest copies decides; one that fails keeps its count
+    AllOf<Boolean> round =
+        new AllOf<>(
+            keys.size(),
+            true,
+            Completions.always(() -> asked(Arrays.stream(copies).min().orElseThrow())));
     for (int i = 0; i < keys.size(); i++) {
+      int key = i;
       call.keyspace()
-          .copies(keys.get(i), write.level(), versions[i], enough, patienceMillis, round.answer(i));
+          .copies(
+              keys.get(i),
+              write.level(),
+              versions[i],
+              enough,
+              patienceMillis,
+              Completions.map(
+                  round,
+                  answer -> {
+                    note(key, answer);
+                    return true;
+                  }));
     }
   }
 
@@ -88,41 +106,12 @@ final class ReplicaWait {
     }
   }
 
-  /** The answers for all keys; the key with the fewest copies decides. */
-  private final class Round {
-    private int missing;
-
-    Round(int keys) {
-      missing = keys;
-    }
-
-    Completion<Copies> answer(int key) {
-      return new Completion<>() {
-        @Override
-        public void success(Copies answer) {
-          ended(key, answer);
-        }
-
-        @Override
-        public void failure(Throwable cause) {
-          ended(key, Copies.UNKNOWN);
-        }
-      };
-    }
-
-    private void ended(int key, Copies answer) {
-      int fewest;
-      synchronized (copies) {
-        copies[key] = Math.max(copies[key], answer.count());
-        if (answer.count() > 0) {
-          versions[key] = answer.version();
-        }
-        if (--missing > 0) {
-          return;
-        }
-        fewest = Arrays.stream(copies).min().orElseThrow();
+  private void note(int key, Copies answer) {
+    synchronized (copies) {
+      copies[key] = Math.max(copies[key], answer.count());
+      if (answer.count() > 0) {
+        versions[key] = answer.version();
       }
-      asked(fewest);
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.rondo.server.script.Script;
 import dev.rondo.server.script.ScriptCache;
 import dev.rondo.server.script.ScriptThread;
 import dev.rondo.server.script.ScriptThreads;
+import dev.rondo.server.session.Session;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -130,7 +131,7 @@ final class EvalCommand {
   }
 
   /** Caches the script of an EVAL that another node ran, unless it was refused there. */
-  void ranElsewhere(byte[][] arguments, byte[] reply) {
+  void ranElsewhere(byte[][] arguments, Session session, byte[] reply) {
     boolean isError = reply.length > 0 && reply[0] == '-';
     if (isError && Bytes.text(reply).startsWith("-" + NOT_COMPILED)) {
       return;

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting;
 
+import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
@@ -102,14 +103,15 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
 
   @Override
   public LuaData call(byte[][] arguments) {
-    CommandSpec spec = call.dispatcher().table().ofScripts().resolve(arguments);
-    if (spec == null || !call.dispatcher().table().offers(spec)) {
+    Command command = call.dispatcher().table().ofScripts().command(arguments);
+    CommandSpec spec = command.spec();
+    if (!command.isKnown() || !call.dispatcher().table().offers(spec)) {
       throw refused(null, "ERR Unknown Redis command called from script");
     }
-    check(spec, arguments);
+    check(command);
     hasWritten |= spec.is(CommandFlag.WRITE);
     boolean publishes = spec.is(CommandFlag.PUBSUB) && spec.is(CommandFlag.MAY_REPLICATE);
-    return publishes ? publishLater(spec, arguments) : run(spec, arguments);
+    return publishes ? publishLater(command) : run(command);
   }
 
   private LuaFailure refused(@Nullable CommandSpec spec, String error) {
@@ -117,14 +119,16 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     return LuaFailure.ofCommand(error);
   }
 
-  private void check(CommandSpec spec, byte[][] arguments) {
-    if (!spec.accepts(arguments.length)) {
+  private void check(Command command) {
+    CommandSpec spec = command.spec();
+    byte[][] arguments = command.arguments();
+    if (!command.hasArity()) {
       throw refused(spec, "ERR Wrong number of args calling Redis command from script");
     }
     if (spec.is(CommandFlag.NOSCRIPT)) {
       throw refused(spec, NOT_ALLOWED);
     }
-    Denial denial = AccessControl.denial(session.account(), spec, arguments);
+    Denial denial = AccessControl.denial(session.account(), command);
     if (denial != null) {
       call.dispatcher().access().refused(call.session(), denial, Context.LUA);
       throw refused(spec, denial.replyToScript());
@@ -136,10 +140,10 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
           "ERR %s command is not allowed with BLOCK option from scripts"
               .formatted(Bytes.text(arguments[0])));
     }
-    if (rights.readOnly() && spec.mayWrite(arguments)) {
+    if (rights.readOnly() && command.mayWrite()) {
       throw refused(spec, READ_ONLY);
     }
-    if (!hasWritten && call.dispatcher().minReplicas().refuses(spec, arguments)) {
+    if (!hasWritten && call.dispatcher().minReplicas().refuses(command, session.database())) {
       throw refused(spec, MinReplicas.REFUSAL);
     }
     if (rights.refusesData() && !hasWritten && spec.is(CommandFlag.DENYOOM)) {
@@ -152,7 +156,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       if (spec.is(CommandFlag.WHOLE_KEYSPACE)) {
         throw refused(spec, ErrorReplies.crossSlot(spec));
       }
-      for (Key key : spec.keysOf(session.database(), arguments)) {
+      for (Key key : command.keys(session.database())) {
         if (rights.declared().isEmpty() || key.slot() != rights.declared().get(0).slot()) {
           throw refused(spec, NOT_LOCAL);
         }
@@ -160,10 +164,10 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     }
   }
 
-  private LuaData run(CommandSpec spec, byte[][] arguments) {
+  private LuaData run(Command command) {
     writer.version(session.respVersion());
     try {
-      call.dispatcher().run(spec, arguments, session, keyspace, call.consistency(), toWriter);
+      call.dispatcher().run(command, session, keyspace, call.consistency(), toWriter);
       if (replies.isEmpty()) {
         throw LuaFailure.reply(NOT_ALLOWED);
       }
@@ -182,29 +186,28 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
   }
 
   /** Nothing is published yet, because the script may still fail or run again. */
-  private LuaData publishLater(CommandSpec spec, byte[][] arguments) {
+  private LuaData publishLater(Command command) {
     execution.afterCommit(
         () ->
             call.dispatcher()
                 .run(
-                    spec,
-                    arguments,
+                    command,
                     session,
                     call.dispatcher().keyspace(),
                     call.consistency(),
                     reply -> {}));
     SubscriptionKind kind =
-        spec.hasKeys() ? SubscriptionKind.SHARD_CHANNEL : SubscriptionKind.CHANNEL;
-    return LuaData.of(subscriptions.receivers(kind, arguments[1]));
+        command.spec().hasKeys() ? SubscriptionKind.SHARD_CHANNEL : SubscriptionKind.CHANNEL;
+    return LuaData.of(subscriptions.receivers(kind, command.arguments()[1]));
   }
 
   @Override
   public boolean mayRun(byte[][] arguments) {
-    CommandSpec spec = call.dispatcher().table().ofScripts().resolve(arguments);
-    if (spec == null) {
+    Command command = call.dispatcher().table().ofScripts().command(arguments);
+    if (!command.isKnown()) {
       throw LuaFailure.reply("ERR Invalid command passed to redis.acl_check_cmd()");
     }
-    return AccessControl.denial(session.account(), spec, arguments) == null;
+    return AccessControl.denial(session.account(), command) == null;
   }
 
   @Override

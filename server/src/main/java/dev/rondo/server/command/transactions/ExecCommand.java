@@ -1,7 +1,5 @@
 package dev.rondo.server.command.transactions;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.coordinator.MovedException;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
@@ -31,10 +29,7 @@ final class ExecCommand {
         session,
         call.keyspace(),
         call.consistency(),
-        Completions.orElseOn(
-            MovedException.class,
-            call.answering(ExecCommand::answer),
-            moved -> call.routeAgain(moved, () -> session.resume(state, transaction.watched()))));
+        call.answering(ExecCommand::answer));
   }
 
   private static void answer(Optional<QueuedTransaction.Replies> replies, ReplyWriter out) {

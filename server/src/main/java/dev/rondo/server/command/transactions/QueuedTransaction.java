@@ -3,10 +3,12 @@ package dev.rondo.server.command.transactions;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.AccessControl;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
@@ -18,6 +20,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -38,27 +41,26 @@ public final class QueuedTransaction {
    * @param denial why the user may no longer run it; null if it is allowed. The client's own node
    *     replies to a denied command, as if it had no keys
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Queued(CommandSpec spec, byte[][] arguments, @Nullable Denial denial) {
-    /** A command that is allowed. */
-    public Queued(CommandSpec spec, byte[][] arguments) {
-      this(spec, arguments, null);
+  public record Queued(Command command, @Nullable Denial denial) {
+    public CommandSpec spec() {
+      return command.spec();
     }
 
     /** Whether this call uses named keys or the whole keyspace, not just client or node state. */
     public boolean usesData() {
       return denial == null
-          && (!spec.keyPositions(arguments).isEmpty()
-              || (spec.is(CommandFlag.WHOLE_KEYSPACE) && !spec.name().startsWith("client|")));
+          && (!spec().keyPositions(command.arguments()).isEmpty()
+              || (command.is(CommandFlag.WHOLE_KEYSPACE)
+                  && !command.is(CommandFlag.ABOUT_CONNECTIONS)));
     }
 
     /** Whether it runs a script or function, which may use keys that it does not name. */
     public boolean isProgram() {
-      return denial == null && spec.hasKeys() && spec.transactionRunner() != null;
+      return denial == null && spec().hasKeys() && spec().transactionRunner() != null;
     }
 
     private List<Key> keys(int database) {
-      return denial == null ? spec.keysOf(database, arguments) : List.of();
+      return denial == null ? command.usedKeys(database) : List.of();
     }
   }
 
@@ -68,7 +70,17 @@ public final class QueuedTransaction {
    * @param buffer to be released by the receiver
    * @param lengths the length of each in bytes
    */
-  public record Replies(ReplyBuffer buffer, List<Long> lengths) {}
+  public record Replies(ReplyBuffer buffer, List<Long> lengths) {
+
+    /** Takes the replies out of the buffer. */
+    public List<byte[]> split() {
+      ByteBuffer all = ByteBuffer.wrap(buffer.takeBytes());
+      List<byte[]> each =
+          lengths.stream().map(length -> new byte[Math.toIntExact(length)]).toList();
+      each.forEach(all::get);
+      return each;
+    }
+  }
 
   private final int database;
   private final List<Queued> commands;
@@ -94,25 +106,13 @@ public final class QueuedTransaction {
   }
 
   /** What a session has queued and watches. */
-  static QueuedTransaction of(CommandTable table, Session session, List<byte[][]> queue) {
+  public static QueuedTransaction of(CommandTable table, Session session, List<byte[][]> queue) {
     List<Queued> commands = new ArrayList<>(queue.size());
     for (byte[][] arguments : queue) {
-      CommandSpec spec = table.resolve(arguments);
-      if (spec == null) {
-        throw new IllegalStateException("a queued command has left the table");
-      }
-      Denial denial = AccessControl.denial(session.account(), spec, arguments);
-      commands.add(new Queued(spec, arguments, denial));
+      Command command = table.command(arguments);
+      commands.add(new Queued(command, AccessControl.denial(session.account(), command)));
     }
     return new QueuedTransaction(session.database(), commands, session.watched());
-  }
-
-  /** What EXEC would run for a session; null when it would only answer an error. */
-  public static @Nullable QueuedTransaction pending(CommandTable table, Session session) {
-    var transaction = session.transaction();
-    return transaction == null || transaction.isAborted()
-        ? null
-        : of(table, session, transaction.queue());
   }
 
   /** Ends a session's MULTI, and forgets what it watches. */
@@ -137,7 +137,7 @@ public final class QueuedTransaction {
   private long bytes() {
     long bytes = 0;
     for (Queued queued : commands) {
-      for (byte[] argument : queued.arguments()) {
+      for (byte[] argument : queued.command().arguments()) {
         bytes += argument.length;
       }
     }
@@ -179,21 +179,10 @@ public final class QueuedTransaction {
     return List.copyOf(writtenKeys);
   }
 
-  /** Some of the commands, with all watched keys. */
-  public QueuedTransaction with(Predicate<Queued> chosen) {
-    List<Queued> using = those(chosen);
-    return using.size() == commands.size() ? this : new QueuedTransaction(database, using, watched);
-  }
-
-  /** The commands that {@link #with} leaves out. */
+  /** The other commands, without watched keys. */
   public QueuedTransaction without(Predicate<Queued> chosen) {
-    return new QueuedTransaction(database, those(chosen.negate()), WatchedKeys.NONE);
-  }
-
-  private List<Queued> those(Predicate<Queued> condition) {
-    List<Queued> chosen = new ArrayList<>(commands);
-    chosen.removeIf(condition.negate());
-    return chosen;
+    return new QueuedTransaction(
+        database, commands.stream().filter(chosen.negate()).toList(), WatchedKeys.NONE);
   }
 
   /**
@@ -202,7 +191,7 @@ public final class QueuedTransaction {
    */
   public boolean isRepeatable() {
     return watched.size() == 0
-        && commands.stream().allMatch(queued -> queued.spec().isRepeatable(queued.arguments()))
+        && commands.stream().allMatch(queued -> queued.command().isRepeatable())
         && (writtenKeys.isEmpty()
             || commands.stream()
                 .noneMatch(queued -> queued.usesData() && !queued.spec().changesData()));
@@ -282,10 +271,10 @@ public final class QueuedTransaction {
         ReplyTarget target = reply -> reply.writeTo(writer);
         Denial denial = queued.denial();
         if (denial == null) {
-          dispatcher.run(queued.spec(), queued.arguments(), session, keyspace, consistency, target);
+          dispatcher.run(queued.command(), session, keyspace, consistency, target);
         } else {
           dispatcher.access().refused(session, denial, Context.MULTI);
-          dispatcher.refuse(queued.spec(), denial.replyInExec(), target);
+          dispatcher.refuse(queued.command(), new CommandException(denial.replyInExec()), target);
         }
         lengths.add(buffer.readableBytes() - before);
       }

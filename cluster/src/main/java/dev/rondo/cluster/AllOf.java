@@ -1,13 +1,15 @@
-package dev.rondo.cluster.coordinator;
+package dev.rondo.cluster;
 
 import dev.rondo.storage.Completion;
+import java.util.Collection;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Completes with a result once a number of parts have completed. The receiver of the result sees
  * everything that the parts did before.
  */
-final class AllOf<T extends @Nullable Object> implements Completion<Boolean> {
+public final class AllOf<T extends @Nullable Object> implements Completion<Boolean> {
   private final T result;
   private final Completion<T> done;
   private int missing;
@@ -16,13 +18,22 @@ final class AllOf<T extends @Nullable Object> implements Completion<Boolean> {
   /**
    * @param parts the number of parts; without any it completes at once
    */
-  AllOf(int parts, T result, Completion<T> done) {
+  public AllOf(int parts, T result, Completion<T> done) {
     this.result = result;
     this.done = done;
     this.missing = parts;
     if (parts == 0) {
       done.success(result);
     }
+  }
+
+  /**
+   * Starts a part for each item at once. The failure is the first one, after all parts have ended.
+   */
+  public static <I> void each(
+      Collection<I> items, BiConsumer<I, Completion<Boolean>> part, Completion<Boolean> done) {
+    AllOf<Boolean> all = new AllOf<>(items.size(), true, done);
+    items.forEach(item -> part.accept(item, all));
   }
 
   @Override

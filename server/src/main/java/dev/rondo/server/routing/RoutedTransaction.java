@@ -1,0 +1,164 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.linearizability.Command;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.ReplyTarget;
+import dev.rondo.server.command.transactions.QueuedTransaction;
+import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
+import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
+import dev.rondo.server.session.TransactionState;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator. Those
+ * about the connection or this node (PING, CLIENT, TIME) run here afterwards. The replies are
+ * combined in the order of the queue.
+ */
+final class RoutedTransaction extends RoutedCall {
+
+  private final TransactionState queue;
+  private final QueuedTransaction transaction;
+  private final Predicate<Queued> isForwarded;
+
+  /**
+   * @param queue the session's open MULTI
+   * @param isForwarded chooses the commands that run on the coordinator
+   */
+  RoutedTransaction(RoutedCall exec, TransactionState queue, Predicate<Queued> isForwarded) {
+    super(exec.dispatcher, exec.command, exec.session, exec.consistency);
+    this.queue = queue;
+    this.transaction = QueuedTransaction.of(dispatcher.table(), session, queue.queue());
+    this.isForwarded = isForwarded;
+  }
+
+  List<Key> writtenKeys() {
+    return transaction.writtenKeys();
+  }
+
+  /** MULTI ends here, unless the handler of EXEC is about to end it. */
+  @Override
+  Route route(Router router) {
+    Route route = router.route(transaction, consistency);
+    if (!route.equals(Route.HERE)) {
+      QueuedTransaction.end(session);
+    }
+    return route;
+  }
+
+  @Override
+  List<Key> keys() {
+    return List.copyOf(transaction.keys());
+  }
+
+  @Override
+  boolean writes() {
+    return transaction.commands().stream().anyMatch(queued -> queued.spec().changesData());
+  }
+
+  @Override
+  boolean isRepeatable() {
+    return transaction.isRepeatable();
+  }
+
+  @Override
+  boolean isLong() {
+    return true;
+  }
+
+  @Override
+  boolean runsScripts() {
+    return transaction.runsScripts();
+  }
+
+  @Override
+  ForwardRequest forwarded() {
+    List<byte[][]> commands =
+        remote().map(each -> each.spec().forwarded(each.arguments())).toList();
+    return new ForwardRequest.Transaction(caller(), commands, transaction.watched());
+  }
+
+  private Stream<Command> remote() {
+    return transaction.commands().stream().filter(isForwarded).map(Queued::command);
+  }
+
+  @Override
+  void runHere(ReplyTarget target) {
+    if (session.transaction() != null || session.resume(queue, transaction.watched())) {
+      super.runHere(target);
+    } else {
+      refuse(new CommandException("BUSY node-memory has no room for the transaction"), target);
+    }
+  }
+
+  @Override
+  void answer(byte[] encoded, ReplyTarget target) {
+    TransactionReply reply;
+    try {
+      reply = ForwardReplyCodec.decodeTransaction(encoded);
+    } catch (MalformedForwardException e) {
+      reply =
+          new TransactionReply.Failed(
+              "TIMEOUT the reply of another node cannot be decoded: " + e.getMessage());
+    }
+    if (reply instanceof TransactionReply.Done done) {
+      complete(done.replies(), target);
+    } else if (reply instanceof TransactionReply.Failed failed) {
+      refuse(new CommandException(failed.error()), target);
+    } else {
+      deliver(ReplyWriter::nilArray, target);
+    }
+  }
+
+  private void complete(List<byte[]> replies, ReplyTarget target) {
+    List<Command> commands = remote().toList();
+    if (replies.size() != commands.size()) {
+      refuse(new CommandException("TIMEOUT another node answered for other commands"), target);
+      return;
+    }
+    for (int i = 0; i < commands.size(); i++) {
+      dispatcher.ranElsewhere(commands.get(i), session, replies.get(i));
+    }
+    if (replies.size() == transaction.commands().size()) {
+      deliver(List.of(), replies, target);
+      return;
+    }
+    Completion<Optional<Replies>> done =
+        Completions.of(
+            local -> deliver(local.orElseThrow().split(), replies, target),
+            cause -> refuse(cause, target));
+    session
+        .connection()
+        .execute(
+            () ->
+                transaction
+                    .without(isForwarded)
+                    .run(dispatcher, session, dispatcher.keyspace(), consistency, done));
+  }
+
+  private void deliver(List<byte[]> local, List<byte[]> remote, ReplyTarget target) {
+    deliver(
+        out -> {
+          Iterator<byte[]> here = local.iterator();
+          Iterator<byte[]> there = remote.iterator();
+          out.array(transaction.commands().size());
+          transaction
+              .commands()
+              .forEach(queued -> out.encoded((isForwarded.test(queued) ? there : here).next()));
+        },
+        target);
+  }
+
+  private void deliver(Reply reply, ReplyTarget target) {
+    dispatcher.ranElsewhere(command, session, new byte[0]);
+    target.deliver(reply);
+  }
+}
