@@ -29,4 +29,19 @@ public class ClusterException extends RuntimeException {
   public Kind kind() {
     return kind;
   }
+
+  /** A failure of kind {@link Kind#UNAVAILABLE}. */
+  public static ClusterException unavailable(String message) {
+    return new ClusterException(Kind.UNAVAILABLE, message);
+  }
+
+  /** A failure of kind {@link Kind#OVERLOADED}. */
+  public static ClusterException overloaded(String message) {
+    return new ClusterException(Kind.OVERLOADED, message);
+  }
+
+  /** A failure of kind {@link Kind#TIMEOUT}. */
+  public static ClusterException timeout(String message) {
+    return new ClusterException(Kind.TIMEOUT, message);
+  }
 }

@@ -2,6 +2,7 @@ package dev.rondo.cluster.clock;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.clock.ClockVote.PeerClock;
+import dev.rondo.cluster.coordinator.Expected;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MembershipView;
@@ -215,19 +216,10 @@ public final class ClockComparison {
         ConnectionClass.GOSSIP,
         requests.deadlineIn(TIMEOUT_MILLIS),
         Message.Clock::new,
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            if (reply instanceof Message.ClockReply reported) {
-              heard(member.id(), reported, sentNanos);
-            }
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            LOG.trace("node {} did not return its time: {}", member.id(), failure);
-          }
-        });
+        new Expected<>(
+            Message.ClockReply.class,
+            reply -> heard(member.id(), reply, sentNanos),
+            () -> LOG.debug("node {} did not report its time", member.id())));
   }
 
   private void heard(NodeId node, Message.ClockReply reply, long sentNanos) {

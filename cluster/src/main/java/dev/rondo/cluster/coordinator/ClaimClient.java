@@ -8,7 +8,6 @@ import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
@@ -147,7 +146,7 @@ final class ClaimClient {
 
   /** A claim that is neither renewed nor released ends by itself, so a failure needs no answer. */
   private void tell(NodeId node, ClaimRequest request) {
-    ask(node, request, Completions.of(reply -> {}, cause -> {}));
+    ask(node, request, Completions.always(() -> {}));
   }
 
   private void ask(NodeId node, ClaimRequest request, Completion<ClaimReply> done) {
@@ -156,23 +155,12 @@ final class ClaimClient {
       return;
     }
     byte[] bytes = ClaimCodec.encode(request);
-    Completion<byte[]> decoding = Completions.then(done, reply -> decode(reply, done));
+    Completion<byte[]> decoding = Completions.attempt(done, ClaimCodec::decodeReply);
     if (bytes.length > LONG_BYTES) {
       forwarder.forwardLong(node, bytes, decoding);
     } else {
       forwarder.forward(node, bytes, decoding);
     }
-  }
-
-  private static void decode(byte[] bytes, Completion<ClaimReply> done) {
-    ClaimReply reply;
-    try {
-      reply = ClaimCodec.decodeReply(bytes);
-    } catch (StoreException malformed) {
-      done.failure(malformed);
-      return;
-    }
-    done.success(reply);
   }
 
   /** Renews claims; called every few milliseconds, by one thread. */

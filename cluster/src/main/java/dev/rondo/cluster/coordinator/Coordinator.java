@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.OtherAttempt;
@@ -311,8 +312,8 @@ public final class Coordinator implements Keyspace {
   }
 
   @Override
-  public boolean worksInSteps(Consistency consistency) {
-    return consistency.write() != Level.Named.SERIAL;
+  public LargeValues largeValues(Consistency consistency) {
+    return consistency.write() == Level.Named.SERIAL ? LargeValues.NEVER : LargeValues.CLUSTER;
   }
 
   @Override

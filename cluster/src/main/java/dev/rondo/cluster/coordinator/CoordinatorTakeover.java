@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -100,8 +101,7 @@ final class CoordinatorTakeover {
 
   private void bringUpToDate(
       Writes.Request request, Key key, Level level, Completion<Boolean> done) {
-    Runnable next = () -> done.success(true);
-    Runnable again = () -> bringUpToDate(request, key, level, done);
+
     local.stored(
         key,
         false,
@@ -110,25 +110,15 @@ final class CoordinatorTakeover {
             mine -> {
               List<NodeId> others = others(request, level);
               if (mine == null || mine.elements().weightBytes() < LARGE_BYTES || others.isEmpty()) {
-                merge(request, key, level, next, done);
+                merge(request, key, level, done);
               } else {
-                fetchMissed(
-                    request,
-                    key,
+                // fetching the missed changes costs less than the whole entries
+                AllOf.each(
                     others,
-                    next,
-                    () -> mergeOnce(request, key, level, next, again, done));
+                    (node, one) -> client.fetchMissed(node, key, request.deadlineNanos(), one),
+                    Completions.orElse(done, () -> mergeOnce(request, key, level, done)));
               }
             }));
-  }
-
-  /** Fetches the changes that this node misses, which costs less than the whole entries. */
-  private void fetchMissed(
-      Writes.Request request, Key key, List<NodeId> others, Runnable next, Runnable otherwise) {
-    AllOf<Boolean> all =
-        new AllOf<>(
-            others.size(), true, Completions.of(fetched -> next.run(), cause -> otherwise.run()));
-    others.forEach(node -> client.fetchMissed(node, key, request.deadlineNanos(), all));
   }
 
   /**
@@ -147,13 +137,7 @@ final class CoordinatorTakeover {
    * Merges the copies, unless another write of the key does so. It then compares versions again
    * afterwards: ten writes need the contents only once.
    */
-  private void mergeOnce(
-      Writes.Request request,
-      Key key,
-      Level level,
-      Runnable next,
-      Runnable again,
-      Completion<?> done) {
+  private void mergeOnce(Writes.Request request, Key key, Level level, Completion<Boolean> done) {
     boolean[] isFirst = {false};
     merging.compute(
         key,
@@ -162,34 +146,12 @@ final class CoordinatorTakeover {
             isFirst[0] = true;
             return new ArrayList<>();
           }
-          waiting.add(again);
+          waiting.add(() -> bringUpToDate(request, key, level, done));
           return waiting;
         });
-    if (!isFirst[0]) {
-      return;
+    if (isFirst[0]) {
+      merge(request, key, level, Completions.after(() -> mergeEnded(key), done));
     }
-    Runnable merged =
-        () -> {
-          mergeEnded(key);
-          next.run();
-        };
-    merge(
-        request,
-        key,
-        level,
-        merged,
-        new Completion<Boolean>() {
-          @Override
-          public void success(Boolean unused) {
-            throw new IllegalStateException("only failures are passed on");
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            mergeEnded(key);
-            done.failure(cause);
-          }
-        });
   }
 
   private void mergeEnded(Key key) {
@@ -199,21 +161,16 @@ final class CoordinatorTakeover {
     }
   }
 
-  private void merge(
-      Writes.Request request, Key key, Level level, Runnable next, Completion<?> done) {
+  private void merge(Writes.Request request, Key key, Level level, Completion<Boolean> done) {
     reader.read(
         new Reads.Request(key, true, level, request.deadlineNanos()),
         Completions.<@Nullable Entry>then(
             done,
             stored -> {
               if (stored == null) {
-                next.run();
+                done.success(true);
               } else {
-                client.mergeHere(
-                    key,
-                    stored,
-                    request.deadlineNanos(),
-                    Completions.then(done, changed -> next.run()));
+                client.mergeHere(key, stored, request.deadlineNanos(), done);
               }
             }));
   }

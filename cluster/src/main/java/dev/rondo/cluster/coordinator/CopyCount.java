@@ -1,5 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.transport.Message.ReadKind;
@@ -33,7 +35,7 @@ final class CopyCount {
   private final Completion<Copies> done;
   private final Map<NodeId, Optional<Entry>> answers = new HashMap<>();
   private @Nullable VectorClock version;
-  private int outstanding;
+
   private boolean finished;
 
   /**
@@ -65,42 +67,36 @@ final class CopyCount {
   }
 
   void start(ReplicaClient client, long deadlineNanos) {
-    List<NodeId> live = state.live(replicas);
+    AllOf.each(
+        state.live(replicas),
+        (node, ended) ->
+            client.read(
+                node,
+                key,
+                ReadKind.VERSION,
+                deadlineNanos,
+                Completions.map(
+                    ended,
+                    stored -> {
+                      answered(node, stored);
+                      return true;
+                    })),
+        Completions.always(() -> finish(0)));
+  }
+
+  private void answered(NodeId node, Optional<Entry> stored) {
     synchronized (this) {
-      outstanding = live.size() + 1; // and this method, so that it also ends if no replica is live
+      answers.put(node, stored);
     }
-    for (NodeId node : live) {
-      client.read(node, key, ReadKind.VERSION, deadlineNanos, outcomeOf(node));
-    }
-    ended(null, Optional.empty());
+    finish(wanted);
   }
 
-  private ReplicaClient.ReadOutcome outcomeOf(NodeId node) {
-    return new ReplicaClient.ReadOutcome() {
-      @Override
-      public void answered(@Nullable Entry stored) {
-        ended(node, Optional.ofNullable(stored));
-      }
-
-      @Override
-      public void failed() {
-        ended(null, Optional.empty());
-      }
-
-      @Override
-      public void slow() {}
-    };
-  }
-
-  private void ended(@Nullable NodeId answered, Optional<Entry> stored) {
+  /** Ends the count, once, if it has reached a number. */
+  private void finish(int least) {
     Copies copies;
     synchronized (this) {
-      outstanding--;
-      if (answered != null) {
-        answers.put(answered, stored);
-      }
       copies = count();
-      if (finished || (outstanding > 0 && copies.count() < wanted)) {
+      if (finished || copies.count() < least) {
         return;
       }
       finished = true;

@@ -147,17 +147,15 @@ public final class CopyDelivery {
       Set<NodeId> nodes = new LinkedHashSet<>(state.live(placement.replicas()));
       nodes.addAll(state.live(placement.others()));
       offered.put(offer.number(), copy);
-      AllOf<Boolean> all =
-          new AllOf<>(
-              nodes.size(),
-              true,
-              Completions.of(
-                  answered -> end(quorum.isReached()),
-                  cause -> {
-                    LOG.warn("a replica could not fetch the copy for {}", key, cause);
-                    end(false);
-                  }));
-      nodes.forEach(node -> offerTo(node, 1, all));
+      AllOf.each(
+          nodes,
+          (node, ended) -> offerTo(node, 1, ended),
+          Completions.of(
+              answered -> end(quorum.isReached()),
+              cause -> {
+                LOG.warn("a replica could not fetch the copy for {}", key, cause);
+                end(false);
+              }));
     }
 
     private void offerTo(NodeId node, int attempt, Completion<Boolean> ended) {

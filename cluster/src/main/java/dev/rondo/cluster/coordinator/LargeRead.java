@@ -50,14 +50,11 @@ final class LargeRead {
   }
 
   private void fetch(@Nullable Entry mine) {
-    List<NodeId> ahead = those(theirs -> !clockOf(mine).covers(theirs));
-    AllOf<Boolean> all =
-        new AllOf<>(
-            ahead.size(),
-            true,
-            Completions.then(
-                done, fetched -> local.hold(key, Completions.then(done, this::repair))));
-    ahead.forEach(node -> client.fetchMissed(node, key, deadlineNanos, all));
+    List<NodeId> ahead = those(theirs -> !Entry.clockOf(mine).covers(theirs));
+    AllOf.each(
+        ahead,
+        (node, fetched) -> client.fetchMissed(node, key, deadlineNanos, fetched),
+        Completions.then(done, all -> local.hold(key, Completions.then(done, this::repair))));
   }
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
@@ -73,17 +70,19 @@ final class LargeRead {
               held.close();
               done.failure(cause);
             });
-    List<NodeId> stale = those(theirs -> !theirs.covers(clockOf(held.entry())));
+    List<NodeId> stale = those(theirs -> !theirs.covers(Entry.clockOf(held.entry())));
     // the reader may need pages from the disk
-    AllOf<Boolean> all =
-        new AllOf<>(
-            stale.size(),
-            true,
-            Completions.then(answer, repaired -> local.store().execute(() -> true, answer)));
-    for (NodeId node : stale) {
-      client.writeOwn(
-          node, key, null, Message.Write.NO_CLIENT, deadlineNanos, RowWriter.Outcome.of(all));
-    }
+    AllOf.each(
+        stale,
+        (node, written) ->
+            client.writeOwn(
+                node,
+                key,
+                null,
+                Message.Write.NO_CLIENT,
+                deadlineNanos,
+                RowWriter.Outcome.of(written)),
+        Completions.then(answer, repaired -> local.store().execute(() -> true, answer)));
   }
 
   private List<NodeId> those(Predicate<VectorClock> condition) {
@@ -91,9 +90,5 @@ final class LargeRead {
         .filter(other -> condition.test(other.getValue()))
         .map(Map.Entry::getKey)
         .toList();
-  }
-
-  private static VectorClock clockOf(@Nullable Entry entry) {
-    return entry == null ? VectorClock.EMPTY : entry.clock();
   }
 }

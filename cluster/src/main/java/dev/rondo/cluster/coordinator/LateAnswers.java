@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.entry.Entry;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Uses answers of replicas that arrive after a read was answered. A stale replica receives the
  * reader's result. If a replica has a newer entry, the replicas that answered before receive it. No
- * client waits for this, and nothing is repeated.
+ * client waits for this, and nothing is repeated: the next read that finds a difference repairs it.
  */
 final class LateAnswers {
   private final ReplicaClient client;
@@ -46,7 +47,12 @@ final class LateAnswers {
     } else if (stored != null && stored.isLoaded()) {
       spread(node, stored);
     } else {
-      client.read(node, key, ReadKind.FULL_OR_OFFER, deadlineNanos, new Fetched(node));
+      client.read(
+          node,
+          key,
+          ReadKind.FULL_OR_OFFER,
+          deadlineNanos,
+          Completions.of(fetched -> fetched.ifPresent(entry -> spread(node, entry)), cause -> {}));
     }
   }
 
@@ -62,37 +68,12 @@ final class LateAnswers {
   }
 
   private void write(NodeId node, Entry entry) {
-    client.write(node, key, client.encode(entry), null, deadlineNanos, IGNORED);
-  }
-
-  private static final RowWriter.Outcome IGNORED =
-      new RowWriter.Outcome() {
-        @Override
-        public void written() {}
-
-        @Override
-        public void failed() {} // the next read that finds the difference repairs it
-      };
-
-  /** Receives the contents of a newer copy. */
-  private final class Fetched implements ReplicaClient.ReadOutcome {
-    private final NodeId node;
-
-    Fetched(NodeId node) {
-      this.node = node;
-    }
-
-    @Override
-    public void answered(@Nullable Entry stored) {
-      if (stored != null) {
-        spread(node, stored);
-      }
-    }
-
-    @Override
-    public void failed() {} // the next read that finds the difference repairs it
-
-    @Override
-    public void slow() {}
+    client.write(
+        node,
+        key,
+        client.encode(entry),
+        null,
+        deadlineNanos,
+        RowWriter.Outcome.of(Completions.always(() -> {})));
   }
 }

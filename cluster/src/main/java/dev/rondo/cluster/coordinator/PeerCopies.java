@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.OtherCopies;
@@ -10,9 +11,9 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the copies of all other replicas of a key. Thread-safe. */
 public final class PeerCopies implements OtherCopies {
@@ -52,93 +53,42 @@ public final class PeerCopies implements OtherCopies {
       done.failure(unavailable());
       return;
     }
-    Gathering gathering = new Gathering(others.size(), done);
     long deadlineNanos = requests.deadlineIn(timeoutMillis);
+    Answers.<Optional<Entry>>gather(
+        others,
+        (node, one) -> client.read(node, key, ReadKind.FULL_OR_OFFER, deadlineNanos, one),
+        answers -> merge(key, answers, done));
+  }
 
-    others.forEach(
-        node ->
-            client.read(
-                node,
-                key,
-                ReadKind.FULL_OR_OFFER,
-                deadlineNanos,
-                gathering.of(client.copy(node, key))));
+  /** A replica whose row is damaged as well recovers it from the others. */
+  private void merge(Key key, Answers<Optional<Entry>> answers, Completion<Found> done) {
+    if (answers.values().isEmpty()
+        || !answers.failures().values().stream()
+            .allMatch(ReplicaClient.UnreadableException.class::isInstance)) {
+      done.failure(unavailable());
+      return;
+    }
+    List<RangeSource> large = new ArrayList<>();
+    answers
+        .values()
+        .forEach(
+            (node, stored) ->
+                stored
+                    .filter(entry -> !entry.isLoaded())
+                    .ifPresent(offer -> large.add(client.copy(node, key))));
+    Collection<Optional<Entry>> copies = answers.values().values();
+    Entry merged =
+        copies.stream()
+            .flatMap(Optional::stream)
+            .filter(Entry::isLoaded)
+            .reduce(Entry::merge)
+            .orElse(null);
+    done.success(new Found(merged, large, copies.stream().allMatch(Optional::isPresent)));
   }
 
   private static ClusterException unavailable() {
     return new ClusterException(
         ClusterException.Kind.UNAVAILABLE,
         "this node's copy of the key is damaged, and not all other replicas answer");
-  }
-
-  /** Merges the copies. */
-  private static final class Gathering {
-    private final List<RangeSource> large = new ArrayList<>();
-    private final Completion<Found> done;
-    private int missing;
-    private @Nullable Entry merged;
-    private boolean everywhere = true;
-    private boolean anyReadable;
-    private boolean failed;
-
-    Gathering(int asked, Completion<Found> done) {
-      this.missing = asked;
-      this.done = done;
-    }
-
-    ReplicaClient.ReadOutcome of(RangeSource copy) {
-      return new ReplicaClient.ReadOutcome() {
-        @Override
-        public void answered(@Nullable Entry stored) {
-          add(stored, copy);
-          ended();
-        }
-
-        /** That replica's row is damaged as well; it recovers it from the others. */
-        @Override
-        public void unreadable() {
-          ended();
-        }
-
-        @Override
-        public void failed() {
-          synchronized (Gathering.this) {
-            failed = true;
-          }
-          ended();
-        }
-
-        @Override
-        public void slow() {
-          // no other node can answer
-        }
-      };
-    }
-
-    private synchronized void add(@Nullable Entry stored, RangeSource copy) {
-      anyReadable = true;
-      if (stored == null) {
-        everywhere = false;
-      } else if (stored.isLoaded()) {
-        merged = merged == null ? stored : merged.merge(stored);
-      } else {
-        large.add(copy);
-      }
-    }
-
-    private void ended() {
-      Found found;
-      synchronized (this) {
-        if (--missing > 0) {
-          return;
-        }
-        found = failed || !anyReadable ? null : new Found(merged, large, everywhere);
-      }
-      if (found == null) {
-        done.failure(unavailable());
-      } else {
-        done.success(found);
-      }
-    }
   }
 }

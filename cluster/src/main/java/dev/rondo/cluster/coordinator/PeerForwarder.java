@@ -230,7 +230,10 @@ public final class PeerForwarder implements Forwarder {
       case FAILED -> mayBeApplied(reason.isEmpty() ? "node " + node + " failed" : reason);
       case OVERLOADED -> overloaded(reason.isEmpty() ? "node " + node + " is overloaded" : reason);
       case OK, NOT_MINE, NOT_READY, NEEDS_ENTRY, UNREADABLE, SUPERSEDED, OK_LEASED, OK_HOLDER ->
-          notApplied(reason.isEmpty() ? "node " + node + " refused: " + reply.status() : reason);
+          reason.equals(new TooLongException().getMessage())
+              ? new TooLongException()
+              : notApplied(
+                  reason.isEmpty() ? "node " + node + " refused: " + reply.status() : reason);
     };
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
@@ -70,7 +71,7 @@ final class ReadOperation {
   private ReadKind firstKind;
   private int nextSpare;
   private int outstanding;
-  private int fetching;
+
   private boolean resolved;
   private boolean finished;
 
@@ -152,35 +153,29 @@ final class ReadOperation {
         key,
         kind,
         deadlineNanos,
-        new ReplicaClient.ReadOutcome() {
-          @Override
-          public void answered(@Nullable Entry stored) {
-            noteSize(stored, kind);
-            LateAnswers tooLate;
-            synchronized (ReadOperation.this) {
-              if (!resolved) {
-                answers.put(node, Answer.of(stored));
-                quorum.answered(node, state.dataCentreOf(node));
-              }
-              tooLate = answers.containsKey(node) ? null : late;
-            }
-            if (tooLate != null) {
-              tooLate.answered(node, stored);
-            }
-            ended();
-          }
+        () -> askAnother(kind, extraReads.hedges()),
+        Completions.of(
+            stored -> answered(node, kind, stored.orElse(null)),
+            cause -> {
+              askAnother(kind, extraReads.retries());
+              ended();
+            }));
+  }
 
-          @Override
-          public void failed() {
-            askAnother(kind, extraReads.retries());
-            ended();
-          }
-
-          @Override
-          public void slow() {
-            askAnother(kind, extraReads.hedges());
-          }
-        });
+  private void answered(NodeId node, ReadKind kind, @Nullable Entry stored) {
+    noteSize(stored, kind);
+    LateAnswers tooLate;
+    synchronized (this) {
+      if (!resolved) {
+        answers.put(node, Answer.of(stored));
+        quorum.answered(node, state.dataCentreOf(node));
+      }
+      tooLate = answers.containsKey(node) ? null : late;
+    }
+    if (tooLate != null) {
+      tooLate.answered(node, stored);
+    }
+    ended();
   }
 
   private void noteSize(@Nullable Entry stored, ReadKind asked) {
@@ -252,7 +247,6 @@ final class ReadOperation {
             unread.add(each.getKey());
           }
         }
-        fetching = unread.size();
       }
     }
     if (isHere && (equal || done.mayRepeat())) {
@@ -262,7 +256,7 @@ final class ReadOperation {
     } else if (unread.isEmpty() && merged != null) {
       repair(merged);
     } else {
-      unread.forEach(this::fetch);
+      AllOf.each(unread, this::fetch, orUnavailable(this::resolve));
     }
   }
 
@@ -359,38 +353,28 @@ final class ReadOperation {
     return merged != null && merged.clock().covers(clock);
   }
 
-  /** Fetches the contents from a replica whose version is newer. */
-  private void fetch(NodeId node) {
+  /** Fetches the contents from a replica whose version is newer; only it has what is missing. */
+  private void fetch(NodeId node, Completion<Boolean> fetched) {
     client.read(
         node,
         key,
         contents,
         deadlineNanos,
-        new ReplicaClient.ReadOutcome() {
-          @Override
-          public void answered(@Nullable Entry stored) {
-            noteSize(stored, contents);
-            Answer answer = Answer.of(stored == null || isLarge ? stored : stored.inMemory());
-            boolean all;
-            synchronized (ReadOperation.this) {
-              answers.put(node, answer);
-              all = --fetching == 0;
-            }
-            if (all) {
-              resolve();
-            }
-          }
+        Completions.map(
+            fetched,
+            found -> {
+              Entry stored = found.orElse(null);
+              noteSize(stored, contents);
+              Answer answer = Answer.of(stored == null || isLarge ? stored : stored.inMemory());
+              synchronized (this) {
+                answers.put(node, answer);
+              }
+              return true;
+            }));
+  }
 
-          @Override
-          public void failed() {
-            fail(unavailable(1));
-          }
-
-          @Override
-          public void slow() {
-            // until the deadline: only this replica has what is missing
-          }
-        });
+  private Completion<Boolean> orUnavailable(Runnable next) {
+    return Completions.of(all -> next.run(), cause -> fail(unavailable(1)));
   }
 
   /** Sends the merged entry to the replicas that miss something, then returns it. */
@@ -402,38 +386,17 @@ final class ReadOperation {
           stale.add(each.getKey());
         }
       }
-      fetching = stale.size();
     }
     if (stale.isEmpty()) {
       succeed(merged);
       return;
     }
     EncodedEntry encoded = client.encode(merged);
-    for (NodeId node : stale) {
-      client.write(
-          node,
-          key,
-          encoded,
-          null,
-          deadlineNanos,
-          new RowWriter.Outcome() {
-            @Override
-            public void written() {
-              boolean all;
-              synchronized (ReadOperation.this) {
-                all = --fetching == 0;
-              }
-              if (all) {
-                succeed(merged);
-              }
-            }
-
-            @Override
-            public void failed() {
-              fail(unavailable(1));
-            }
-          });
-    }
+    AllOf.each(
+        stale,
+        (node, written) ->
+            client.write(node, key, encoded, null, deadlineNanos, RowWriter.Outcome.of(written)),
+        orUnavailable(() -> succeed(merged)));
   }
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments

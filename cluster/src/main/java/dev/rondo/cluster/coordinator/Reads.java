@@ -126,27 +126,16 @@ final class Reads {
         request.key(),
         ReadKind.VERSION,
         request.deadlineNanos(),
-        new ReplicaClient.ReadOutcome() {
-          @Override
-          public void answered(@Nullable Entry latest) {
-            boolean hasTime = requests.deadlineIn(0) - request.deadlineNanos() < 0;
-            if (latest != null && !expired.covers(latest.clock()) && hasTime) {
-              requests.later(1, () -> readLive(request, done));
-            } else {
-              done.success(null);
-            }
-          }
-
-          @Override
-          public void failed() {
-            done.success(null);
-          }
-
-          @Override
-          public void slow() {
-            // only this node can know of such a write
-          }
-        });
+        Completions.of(
+            latest -> {
+              boolean hasTime = requests.deadlineIn(0) - request.deadlineNanos() < 0;
+              if (latest.isPresent() && !expired.covers(latest.get().clock()) && hasTime) {
+                requests.later(1, () -> readLive(request, done));
+              } else {
+                done.success(null);
+              }
+            },
+            cause -> done.success(null)));
   }
 
   /** A request with its attempts, one at a time. */

@@ -1,19 +1,18 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.RangeSource;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Another node's copy of a key, read in ranges from its {@link RangeService}. */
@@ -89,7 +88,7 @@ public final class RemoteCopy implements RangeSource {
   @Override
   public void close() {
     if (snapshot != Message.ReadRanges.OPEN) {
-      send(NO_RANGES, TIMEOUT_MILLIS, reply -> {}, failure -> {});
+      send(NO_RANGES, TIMEOUT_MILLIS, Completions.always(() -> {}));
       snapshot = Message.ReadRanges.OPEN;
     }
   }
@@ -99,63 +98,34 @@ public final class RemoteCopy implements RangeSource {
     send(
         ranges,
         attempt * TIMEOUT_MILLIS,
-        reply -> {
-          if (reply instanceof Message.RangesReply answer && answer.status() == Message.Status.OK) {
-            snapshot = answer.snapshot();
-            pace.after(
-                (long) ranges.length + answer.contents().length,
-                () -> decode(answer.contents(), decoder, done));
-          } else {
-            done.failure(unavailable("refused"));
-          }
-        },
-        failure -> {
-          if (attempt < ATTEMPTS && state.isLive(node)) {
-            ask(ranges, attempt + 1, decoder, done);
-          } else {
-            done.failure(unavailable(failure.toString()));
-          }
-        });
+        Completions.of(
+            answer -> {
+              if (answer.status() == Message.Status.OK) {
+                snapshot = answer.snapshot();
+                pace.after(
+                    (long) ranges.length + answer.contents().length,
+                    () -> Completions.attempt(done, decoder).success(answer.contents()));
+              } else {
+                done.failure(unavailable("refused"));
+              }
+            },
+            cause -> {
+              if (attempt < ATTEMPTS && state.isLive(node)) {
+                ask(ranges, attempt + 1, decoder, done);
+              } else {
+                done.failure(unavailable(String.valueOf(cause.getMessage())));
+              }
+            }));
   }
 
-  private static <T> void decode(byte[] bytes, Function<byte[], T> decoder, Completion<T> done) {
-    T decoded;
-    try {
-      decoded = decoder.apply(bytes);
-    } catch (StoreException malformed) {
-      done.failure(malformed);
-      return;
-    }
-    done.success(decoded);
-  }
-
-  private void send(
-      byte[] ranges,
-      long timeoutMillis,
-      Consumer<Message.Reply> replied,
-      Consumer<Requests.Failure> failed) {
+  private void send(byte[] ranges, long timeoutMillis, Completion<Message.RangesReply> done) {
     requests.send(
         node,
         state.addressOf(node),
         ConnectionClass.BULK,
         requests.deadlineIn(timeoutMillis),
         id -> new Message.ReadRanges(id, snapshot, key, ranges),
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            replied.accept(reply);
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            failed.accept(failure);
-          }
-
-          @Override
-          public boolean retriesUntilDeadline() {
-            return state.isLive(node);
-          }
-        });
+        new Expected<>(Message.RangesReply.class, done, () -> state.isLive(node), () -> {}));
   }
 
   private ClusterException unavailable(String reason) {

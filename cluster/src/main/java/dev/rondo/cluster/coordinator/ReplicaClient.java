@@ -62,20 +62,13 @@ final class ReplicaClient implements RowWriter {
     return EncodedEntry.whole(entry, local);
   }
 
-  /** The result of reading one copy; exactly one of the first three methods is called, once. */
-  interface ReadOutcome {
-    /** The stored entry; only its version if no more was requested. */
-    void answered(@Nullable Entry stored);
+  /** A replica cannot read its row, and does not know whether it has an entry. */
+  static final class UnreadableException extends ClusterException {
+    private static final long serialVersionUID = 1L;
 
-    void failed();
-
-    /** The replica cannot read its row, and does not know whether it has an entry. */
-    default void unreadable() {
-      failed();
+    UnreadableException() {
+      super(Kind.UNAVAILABLE, "a replica cannot read its row");
     }
-
-    /** The reply takes long. */
-    void slow();
   }
 
   /** Reads this node's copy now; the entry may be used until the call returns. */
@@ -83,76 +76,53 @@ final class ReplicaClient implements RowWriter {
     local.stored(key, true, done);
   }
 
-  void read(NodeId node, Key key, ReadKind kind, long deadlineNanos, ReadOutcome outcome) {
+  /** Reads a copy: the stored entry, or only its version if no more is requested. */
+  void read(
+      NodeId node, Key key, ReadKind kind, long deadlineNanos, Completion<Optional<Entry>> done) {
+    read(node, key, kind, deadlineNanos, () -> {}, done);
+  }
+
+  /**
+   * As the other method.
+   *
+   * @param slow runs if the reply takes long
+   */
+  void read(
+      NodeId node,
+      Key key,
+      ReadKind kind,
+      long deadlineNanos,
+      Runnable slow,
+      Completion<Optional<Entry>> done) {
     if (node.equals(state.self())) {
-      readHere(key, kind, outcome);
+      local.stored(
+          key,
+          kind != ReadKind.VERSION,
+          Completions.<@Nullable Entry, Optional<Entry>>map(done, Optional::ofNullable));
       return;
     }
+    Completion<Message.ReadReply> decoding =
+        Completions.attempt(done, reply -> decode(reply, kind));
     requests.send(
         node,
         state.addressOf(node),
         ConnectionClass.DATA,
         deadlineNanos,
         id -> new Message.Read(id, state.epoch(), key, kind),
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            readReplied(reply, kind, outcome);
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            outcome.failed();
-          }
-
-          @Override
-          public void slow() {
-            outcome.slow();
-          }
-        });
+        new Expected<>(Message.ReadReply.class, decoding, () -> false, slow));
   }
 
-  private void readHere(Key key, ReadKind kind, ReadOutcome outcome) {
-    local.stored(
-        key,
-        kind != ReadKind.VERSION,
-        new Completion<>() {
-          @Override
-          @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
-          public void success(@Nullable Entry stored) {
-            outcome.answered(stored);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            outcome.failed();
-          }
-        });
-  }
-
-  private static void readReplied(Message.Reply reply, ReadKind kind, ReadOutcome outcome) {
-    if (reply instanceof Message.ReadReply lost && lost.status() == Status.UNREADABLE) {
-      outcome.unreadable();
-      return;
+  private static Optional<Entry> decode(Message.ReadReply reply, ReadKind kind) {
+    if (reply.status() == Status.UNREADABLE) {
+      throw new UnreadableException();
     }
-    if (!(reply instanceof Message.ReadReply read) || read.status() != Status.OK) {
-      outcome.failed();
-      return;
-    }
-    Entry entry;
-    try {
-      entry = read.row() == null ? null : decode(read.row(), kind);
-    } catch (StoreException corrupt) {
-      outcome.failed();
-      return;
-    }
-    outcome.answered(entry);
-  }
-
-  private static Entry decode(byte[] row, ReadKind kind) {
-    return kind == ReadKind.VERSION
-        ? EntryCodec.decodeVersion(ByteBuffer.wrap(row)).entry()
-        : EntryCodec.decodeRowOrOffer(row);
+    Expected.requireOk(reply.status());
+    return Optional.ofNullable(reply.row())
+        .map(
+            row ->
+                kind == ReadKind.VERSION
+                    ? EntryCodec.decodeVersion(ByteBuffer.wrap(row)).entry()
+                    : EntryCodec.decodeRowOrOffer(row));
   }
 
   /** Writes something that no client waits for. */
@@ -239,20 +209,8 @@ final class ReplicaClient implements RowWriter {
         key,
         ReadKind.VERSION,
         deadlineNanos,
-        new ReadOutcome() {
-          @Override
-          public void answered(@Nullable Entry stored) {
-            missed.since(key, Entry.clockOf(stored), done);
-          }
-
-          @Override
-          public void failed() {
-            done.failure(unavailable());
-          }
-
-          @Override
-          public void slow() {}
-        });
+        Completions.then(
+            done, stored -> missed.since(key, Entry.clockOf(stored.orElse(null)), done)));
   }
 
   /**
@@ -303,21 +261,17 @@ final class ReplicaClient implements RowWriter {
         ConnectionClass.DATA,
         deadlineNanos,
         id -> new Message.ReadChanges(id, state.epoch(), key, version),
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            if (reply instanceof Message.ReadReply read && read.status() == Status.OK) {
-              merge(node, key, read.row(), done);
-            } else {
-              done.failure(unavailable());
-            }
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            done.failure(unavailable());
-          }
-        });
+        new Expected<>(
+            Message.ReadReply.class,
+            Completions.then(
+                done,
+                read -> {
+                  if (read.status() == Status.OK) {
+                    merge(node, key, read.row(), done);
+                  } else {
+                    done.failure(unavailable());
+                  }
+                })));
   }
 
   private void merge(NodeId node, Key key, byte @Nullable [] bytes, Completion<Boolean> done) {
@@ -368,21 +322,12 @@ final class ReplicaClient implements RowWriter {
         node,
         key,
         deadlineNanos,
-        new Completion<>() {
-          @Override
-          public void success(Optional<byte[]> row) {
-            if (row.isEmpty()) {
-              outcome.written();
-            } else {
-              send(node, key, row.get(), null, lease, deadlineNanos, false, outcome);
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            outcome.failed();
-          }
-        });
+        Completions.of(
+            row ->
+                row.ifPresentOrElse(
+                    missed -> send(node, key, missed, null, lease, deadlineNanos, false, outcome),
+                    outcome::written),
+            cause -> outcome.failed()));
   }
 
   private void writeWhole(
@@ -395,19 +340,12 @@ final class ReplicaClient implements RowWriter {
     local.encoded(
         key,
         hintFor == null,
-        new Completion<>() {
-          @Override
-          public void success(Optional<byte[]> row) {
-            row.ifPresentOrElse(
-                found -> send(node, key, found, hintFor, lease, deadlineNanos, false, outcome),
-                outcome::failed);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            outcome.failed();
-          }
-        });
+        Completions.of(
+            row ->
+                row.ifPresentOrElse(
+                    found -> send(node, key, found, hintFor, lease, deadlineNanos, false, outcome),
+                    outcome::failed),
+            cause -> outcome.failed()));
   }
 
   /**

@@ -86,7 +86,7 @@ final class Replication {
             done,
             open,
             delivery)
-        .start(state.self());
+        .start();
   }
 
   /** See {@link Coordinator#isDeliveredBefore}. */

@@ -123,25 +123,19 @@ final class WriteOperation {
     this.delivery = delivery;
   }
 
-  /**
-   * Starts.
-   *
-   * @param alreadyAt a replica that has the version: this node, if it made it
-   */
-  void start(@Nullable NodeId alreadyAt) {
+  /** Starts; this node has made the version, and has it. */
+  void start() {
     synchronized (this) {
       outstanding =
           1; // this method itself, so that the operation does not end before all are asked
-      if (alreadyAt != null) {
-        hasIt(alreadyAt);
-      }
+      hasIt(state.self());
     }
     for (NodeId node : placement.replicas()) {
-      bringTo(node, alreadyAt);
+      bringTo(node);
     }
     for (NodeId node : placement.others()) {
       if (!placement.replicas().contains(node)) {
-        bringTo(node, alreadyAt);
+        bringTo(node);
       }
     }
     ended();
@@ -154,8 +148,8 @@ final class WriteOperation {
     }
   }
 
-  private void bringTo(NodeId node, @Nullable NodeId alreadyAt) {
-    if (node.equals(alreadyAt)) {
+  private void bringTo(NodeId node) {
+    if (node.equals(state.self())) {
       return;
     }
     if (state.isLive(node)) {

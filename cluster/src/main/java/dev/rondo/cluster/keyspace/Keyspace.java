@@ -76,9 +76,16 @@ public interface Keyspace {
   <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done);
 
-  /** Whether {@link #newCollection} and {@link #transactInSteps} may be used. */
-  default boolean worksInSteps(Consistency consistency) {
-    return false;
+  /** For which values {@link #newCollection} and {@link #transactInSteps} are used. */
+  default LargeValues largeValues(Consistency consistency) {
+    return LargeValues.NEVER;
+  }
+
+  /**
+   * A claim for a clone that the command builds itself: other writes to its keys wait meanwhile.
+   */
+  default Claims.Claim openClaim() {
+    throw new UnsupportedOperationException("commands build no clones in this keyspace");
   }
 
   /** Begins to build a large collection that a key will adopt; may wait for the disk. */

@@ -1,7 +1,9 @@
 package dev.rondo.cluster.lease;
 
+import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.coordinator.Expected;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
@@ -11,11 +13,12 @@ import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.MerkleStore;
 import dev.rondo.storage.store.SlotLeaves;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out for which slots this node's copy has every acknowledged write: those whose Merkle
@@ -89,8 +92,6 @@ public final class CopyComparison {
     private final int last;
     private final List<NodeId> replicas;
     private final long gaps;
-    private final int[] equal;
-    private int outstanding;
 
     /**
      * @param gaps how often this node had lost leases when it began
@@ -100,7 +101,6 @@ public final class CopyComparison {
       this.last = last;
       this.replicas = replicas;
       this.gaps = gaps;
-      this.equal = new int[last - first + 1];
     }
 
     void begin() {
@@ -111,11 +111,7 @@ public final class CopyComparison {
     public void success(List<SlotLeaves> mine) {
       List<NodeId> others = state.live(replicas);
       others.remove(state.self());
-      synchronized (this) {
-        outstanding = others.size() + 1;
-      }
-      others.forEach(node -> ask(node, mine));
-      answered(null, mine);
+      Answers.gather(others, this::ask, answers -> compare(mine, answers.values().values()));
     }
 
     @Override
@@ -123,45 +119,32 @@ public final class CopyComparison {
       underWay.decrementAndGet(); // the store has logged it
     }
 
-    private void ask(NodeId node, List<SlotLeaves> mine) {
+    private void ask(NodeId node, Completion<Message.HashesReply> done) {
       requests.send(
           node,
           state.addressOf(node),
           ConnectionClass.BULK,
           requests.deadlineIn(TIMEOUT_MILLIS),
           id -> new Message.Hashes(id, state.epoch(), false, first, last),
-          new Requests.Outcome() {
-            @Override
-            public void replied(Message.Reply reply) {
-              boolean isOk =
-                  reply instanceof Message.HashesReply hashes && hashes.status() == Status.OK;
-              answered(isOk ? ((Message.HashesReply) reply).hashes() : null, mine);
-            }
-
-            @Override
-            public void failed(Requests.Failure failure) {
-              answered(null, mine);
-            }
-          });
+          new Expected<>(Message.HashesReply.class, done));
     }
 
-    private void answered(byte @Nullable [] theirs, List<SlotLeaves> mine) {
-      synchronized (this) {
-        if (theirs != null && theirs.length == equal.length * Long.BYTES) {
-          ByteBuffer roots = ByteBuffer.wrap(theirs);
-          for (int i = 0; i < equal.length; i++) {
-            equal[i] += roots.getLong() == mine.get(i).root() ? 1 : 0;
-          }
-        }
-        if (--outstanding > 0) {
-          return;
-        }
-      }
+    private void compare(List<SlotLeaves> mine, Collection<Message.HashesReply> replies) {
+      int slots = last - first + 1;
+      List<LongBuffer> roots =
+          replies.stream()
+              .filter(
+                  reply ->
+                      reply.status() == Status.OK && reply.hashes().length == slots * Long.BYTES)
+              .map(reply -> ByteBuffer.wrap(reply.hashes()).asLongBuffer())
+              .toList();
       BitSet same = new BitSet(Slots.COUNT);
-      for (int i = 0; i < equal.length; i++) {
-        if (1 + equal[i] > replicas.size() / 2) {
-          same.set(first + i);
+      for (int i = 0; i < slots; i++) {
+        int equal = 1;
+        for (LongBuffer theirs : roots) {
+          equal += theirs.get(i) == mine.get(i).root() ? 1 : 0;
         }
+        same.set(first + i, equal > replicas.size() / 2);
       }
       leases.settle(same, gaps);
       underWay.decrementAndGet();

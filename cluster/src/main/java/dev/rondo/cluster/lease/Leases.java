@@ -3,6 +3,7 @@ package dev.rondo.cluster.lease;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.coordinator.Expected;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.coordinator.SlotLeases;
 import dev.rondo.cluster.coordinator.SlotLeases.Lease;
@@ -340,6 +341,7 @@ public final class Leases implements SlotLeases {
     return encoded;
   }
 
+  /** After a failure the next round asks again. */
   private void request(NodeId node, byte[] runs, HeldLeases.Round round, long answered) {
     long number = round.lease().number();
     requests.send(
@@ -348,19 +350,7 @@ public final class Leases implements SlotLeases {
         ConnectionClass.GOSSIP, // as heartbeats: clients' requests must not delay it
         requests.deadlineIn(Terms.HELD_MILLIS),
         id -> new Message.LeaseRequest(id, incarnation.getAsLong(), number, answered, runs),
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            if (reply instanceof Message.LeaseReply granting) {
-              answered(node, round, granting);
-            }
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            // the next round asks again
-          }
-        });
+        new Expected<>(Message.LeaseReply.class, reply -> answered(node, round, reply), () -> {}));
   }
 
   private void answered(NodeId node, HeldLeases.Round round, Message.LeaseReply reply) {

@@ -3,6 +3,7 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.Expected;
 import dev.rondo.cluster.coordinator.RemoteCopy;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.replica.Merges;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -194,42 +194,27 @@ final class SlotFetch {
                 part.run().lastSlot(),
                 part.cursor(),
                 PAGE_BYTES),
-        reply -> {
-          if (!(reply instanceof Message.FetchRowsReply page)) {
-            again(part);
-          } else if (page.status() == Status.OK) {
-            merge(part, page);
-          } else {
-            withoutSender(part);
-          }
-        },
-        () -> again(part));
+        new Expected<>(
+            Message.FetchRowsReply.class,
+            page -> {
+              if (page.status() == Status.OK) {
+                merge(part, page);
+              } else {
+                withoutSender(part);
+              }
+            },
+            () -> again(part)));
   }
 
-  private void ask(
-      NodeId sender,
-      LongFunction<Message.Request> message,
-      Consumer<Message.Reply> replied,
-      Runnable unanswered) {
-    dependencies
-        .requests()
-        .send(
-            sender,
-            dependencies.state().addressOf(sender),
-            ConnectionClass.BULK,
-            dependencies.requests().deadlineIn(TIMEOUT_MILLIS),
-            message,
-            new Requests.Outcome() {
-              @Override
-              public void replied(Message.Reply reply) {
-                replied.accept(reply);
-              }
-
-              @Override
-              public void failed(Requests.Failure failure) {
-                unanswered.run();
-              }
-            });
+  private void ask(NodeId sender, LongFunction<Message.Request> message, Expected<?> reply) {
+    Requests requests = dependencies.requests();
+    requests.send(
+        sender,
+        dependencies.state().addressOf(sender),
+        ConnectionClass.BULK,
+        requests.deadlineIn(TIMEOUT_MILLIS),
+        message,
+        reply);
   }
 
   /** A node that cannot read all its rows of this run is skipped, if others have them. */
@@ -298,31 +283,25 @@ final class SlotFetch {
   }
 
   private void fetchRow(NodeId sender, Key key, Completion<Boolean> merged) {
+    Completion<Optional<Entry>> fetched =
+        Completions.then(
+            merged,
+            row ->
+                row.ifPresentOrElse(
+                    entry -> mergeEntry(sender, key, entry, merged), () -> merged.success(false)));
     ask(
         sender,
         id -> new Message.Read(id, dependencies.state().epoch(), key, ReadKind.FULL_OR_OFFER),
-        reply -> {
-          if (!(reply instanceof Message.ReadReply read) || read.status() != Status.OK) {
-            merged.failure(new IllegalStateException("node " + sender + " does not send " + key));
-          } else if (read.row() == null) {
-            merged.success(false);
-          } else {
-            mergeRow(sender, key, read.row(), merged);
-          }
-        },
-        () -> merged.failure(new IllegalStateException("node " + sender + " does not answer")));
-  }
-
-  private void mergeRow(NodeId sender, Key key, byte[] row, Completion<Boolean> merged) {
-    Entry entry;
-    try {
-      entry = EntryCodec.decodeRowOrOffer(row);
-    } catch (StoreException malformed) {
-      merged.failure(malformed);
-      return;
-    }
-    count(row.length, 1);
-    mergeEntry(sender, key, entry, merged);
+        new Expected<>(
+            Message.ReadReply.class,
+            Completions.attempt(
+                fetched,
+                read -> {
+                  Expected.requireOk(read.status());
+                  byte[] row = read.row();
+                  count(row == null ? 0 : row.length, row == null ? 0 : 1);
+                  return Optional.ofNullable(row).map(EntryCodec::decodeRowOrOffer);
+                })));
   }
 
   private void mergeEntry(NodeId sender, Key key, Entry entry, Completion<Boolean> merged) {

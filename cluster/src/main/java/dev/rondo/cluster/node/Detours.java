@@ -1,6 +1,7 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.Expected;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MembershipView;
@@ -187,17 +188,10 @@ final class Detours {
         ConnectionClass.GOSSIP,
         requests.deadlineIn(PROBE_MILLIS),
         id -> paths.wrap(node.id(), ConnectionClass.GOSSIP, new Message.Clock(id), PROBE_MILLIS),
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            probed(node.id(), hop.id(), true);
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            probed(node.id(), hop.id(), false);
-          }
-        });
+        new Expected<>(
+            Message.Reply.class,
+            reply -> probed(node.id(), hop.id(), true),
+            () -> probed(node.id(), hop.id(), false)));
   }
 
   private synchronized void probed(NodeId node, NodeId path, boolean isAnswered) {

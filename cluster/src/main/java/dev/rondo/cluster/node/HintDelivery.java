@@ -1,5 +1,6 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
@@ -15,11 +16,13 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.hint.Hint;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Key;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,23 +101,19 @@ final class HintDelivery {
         0,
         PAGE_HINTS,
         PAGE_BYTES,
-        new Completion<>() {
-          @Override
-          public void success(List<Hint> page) {
-            if (page.isEmpty()) {
+        Completions.of(
+            page -> {
+              if (page.isEmpty()) {
+                underWay.remove(target);
+              } else {
+                deliver(target, page);
+              }
+            },
+            cause -> {
+              LOG.warn("hints for node {} cannot be read", target, cause);
+              refused(target, ALL);
               underWay.remove(target);
-            } else {
-              deliver(target, page);
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.warn("hints for node {} cannot be read", target, cause);
-            refused(target, ALL);
-            underWay.remove(target);
-          }
-        });
+            }));
   }
 
   /** A page ended at a hint that failed although the target is live. */
@@ -132,37 +131,56 @@ final class HintDelivery {
   }
 
   private void deliver(NodeId target, List<Hint> page) {
-    Page under = new Page(target, page);
-    for (Hint hint : page) {
-      byte[] row = hint.row();
-      if (row != null) {
-        under.send(hint, row);
-      } else {
-        Completion<Optional<byte[]>> done =
-            new Completion<>() {
-              @Override
-              public void success(Optional<byte[]> missed) {
-                if (missed.isEmpty()) {
-                  under.ended(hint, Outcome.ARRIVED);
-                } else {
-                  under.send(hint, missed.get());
-                }
-              }
+    Map<Long, Outcome> failures = new ConcurrentHashMap<>();
+    AllOf.each(
+        page,
+        (hint, ended) ->
+            deliver(
+                target,
+                hint,
+                outcome -> {
+                  if (outcome != Outcome.ARRIVED) {
+                    failures.put(hint.sequence(), outcome);
+                  }
+                  ended.success(true);
+                }),
+        Completions.always(() -> delivered(target, page, failures)));
+  }
 
-              @Override
-              public void failure(Throwable cause) {
-                LOG.warn("the row of a hint for node {} cannot be read", target, cause);
-                under.ended(hint, Outcome.REFUSED);
-              }
-            };
-        // after a refusal the whole row is sent
-        if (local.recent().has(hint.key()) && !refusals.containsKey(target)) {
-          copies.missing(
-              target, hint.key(), Completions.orElse(done, () -> local.encoded(hint.key(), done)));
-        } else {
-          local.encoded(hint.key(), done);
-        }
-      }
+  /**
+   * @param failures by the sequence numbers of their hints
+   */
+  private void delivered(NodeId target, List<Hint> page, Map<Long, Outcome> failures) {
+    if (failures.isEmpty()) {
+      hints.remove(target.actor(), page.get(page.size() - 1).sequence());
+      page(target);
+      return;
+    }
+    long firstFailed = Collections.min(failures.keySet());
+    hints.remove(target.actor(), firstFailed - 1);
+    if (failures.get(firstFailed) == Outcome.REFUSED) {
+      refused(target, firstFailed);
+    }
+    underWay.remove(target);
+  }
+
+  private void deliver(NodeId target, Hint hint, Consumer<Outcome> ended) {
+    Key key = hint.key();
+    Completion<Optional<byte[]>> done =
+        Completions.of(
+            missed ->
+                missed.ifPresentOrElse(
+                    row -> send(target, key, row, ended), () -> ended.accept(Outcome.ARRIVED)),
+            cause -> {
+              LOG.warn("the row of a hint for node {} cannot be read", target, cause);
+              ended.accept(Outcome.REFUSED);
+            });
+    if (hint.row() != null) {
+      done.success(Optional.of(hint.row()));
+    } else if (local.recent().has(key) && !refusals.containsKey(target)) {
+      copies.missing(target, key, Completions.orElse(done, () -> local.encoded(key, done)));
+    } else {
+      local.encoded(key, done); // also after a refusal
     }
   }
 
@@ -176,91 +194,48 @@ final class HintDelivery {
     UNREACHED
   }
 
-  /** Hints that are being delivered. */
-  private final class Page {
-    private final NodeId target;
-    private final long lastSequence;
-    private int missing;
+  private void send(NodeId target, Key key, byte[] row, Consumer<Outcome> ended) {
+    requests.send(
+        target,
+        state.addressOf(target),
+        ConnectionClass.BULK,
+        requests.deadlineIn(timeoutMillis),
+        id -> new Message.Write(id, state.epoch(), key, row, null),
+        new Requests.Outcome() {
+          @Override
+          public void replied(Message.Reply reply) {
+            Status status =
+                reply instanceof Message.WriteReply write ? write.status() : Status.FAILED;
+            ended.accept(
+                switch (status) {
+                  case OK -> Outcome.ARRIVED;
+                  case NOT_MINE -> redirected(target, key, row);
+                  case NOT_READY -> Outcome.LATE;
+                  case OVERLOADED, FAILED, NEEDS_ENTRY, UNREADABLE -> Outcome.REFUSED;
+                  // only to clients' writes
+                  case SUPERSEDED, OK_LEASED, OK_HOLDER -> Outcome.REFUSED;
+                });
+          }
 
-    /** The first hint that failed, and why. */
-    private long firstFailed = ALL;
+          @Override
+          public void failed(Requests.Failure why) {
+            // a slow target is no reason to drop a hint
+            ended.accept(why == Requests.Failure.LATE ? Outcome.LATE : Outcome.UNREACHED);
+          }
+        });
+  }
 
-    private Outcome failure = Outcome.ARRIVED;
-
-    Page(NodeId target, List<Hint> hints) {
-      this.target = target;
-      this.missing = hints.size();
-      this.lastSequence = hints.get(hints.size() - 1).sequence();
+  /** The target is no longer a replica of the key: the present replicas may miss the write, too. */
+  private Outcome redirected(NodeId target, Key key, byte[] row) {
+    Placement placement = state.placement(key.slot());
+    if (placement.contains(target)) {
+      return Outcome.LATE; // the target has a newer ring, which this node will receive
     }
-
-    void send(Hint hint, byte[] row) {
-      requests.send(
-          target,
-          state.addressOf(target),
-          ConnectionClass.BULK,
-          requests.deadlineIn(timeoutMillis),
-          id -> new Message.Write(id, state.epoch(), hint.key(), row, null),
-          new Requests.Outcome() {
-            @Override
-            public void replied(Message.Reply reply) {
-              Status status =
-                  reply instanceof Message.WriteReply write ? write.status() : Status.FAILED;
-              ended(
-                  hint,
-                  switch (status) {
-                    case OK -> Outcome.ARRIVED;
-                    case NOT_MINE -> redirected(hint.key(), row);
-                    case NOT_READY -> Outcome.LATE;
-                    case OVERLOADED, FAILED, NEEDS_ENTRY, UNREADABLE -> Outcome.REFUSED;
-                    // only to clients' writes
-                    case SUPERSEDED, OK_LEASED, OK_HOLDER -> Outcome.REFUSED;
-                  });
-            }
-
-            @Override
-            public void failed(Requests.Failure why) {
-              // a slow target is no reason to drop a hint
-              ended(hint, why == Requests.Failure.LATE ? Outcome.LATE : Outcome.UNREACHED);
-            }
-          });
-    }
-
-    /**
-     * The target is no longer a replica of the key: the present replicas may miss the write, too.
-     */
-    private Outcome redirected(Key key, byte[] row) {
-      Placement placement = state.placement(key.slot());
-      if (placement.contains(target)) {
-        return Outcome.LATE; // the target has a newer ring, which this node will receive
-      }
-      boolean isHere = placement.contains(state.self()) || EntryCodec.isOffer(row);
-      Stream.concat(placement.replicas().stream(), placement.others().stream())
-          .distinct()
-          .filter(node -> !node.equals(state.self()))
-          .forEach(node -> hints.add(node.actor(), key, isHere ? null : row));
-      return Outcome.ARRIVED;
-    }
-
-    void ended(Hint hint, Outcome outcome) {
-      synchronized (this) {
-        if (outcome != Outcome.ARRIVED && hint.sequence() < firstFailed) {
-          firstFailed = hint.sequence();
-          failure = outcome;
-        }
-        if (--missing > 0) {
-          return;
-        }
-      }
-      if (failure == Outcome.ARRIVED) {
-        hints.remove(target.actor(), lastSequence);
-        page(target);
-        return;
-      }
-      hints.remove(target.actor(), firstFailed - 1);
-      if (failure == Outcome.REFUSED) {
-        refused(target, firstFailed);
-      }
-      underWay.remove(target);
-    }
+    boolean isHere = placement.contains(state.self()) || EntryCodec.isOffer(row);
+    Stream.concat(placement.replicas().stream(), placement.others().stream())
+        .distinct()
+        .filter(node -> !node.equals(state.self()))
+        .forEach(node -> hints.add(node.actor(), key, isHere ? null : row));
+    return Outcome.ARRIVED;
   }
 }

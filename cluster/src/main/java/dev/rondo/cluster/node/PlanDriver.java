@@ -1,6 +1,7 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.Expected;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.coordinator.SlotLeases;
 import dev.rondo.cluster.membership.Member;
@@ -204,22 +205,11 @@ final class PlanDriver {
         ConnectionClass.BULK,
         requests.deadlineIn(TIMEOUT_MILLIS),
         id -> new Message.TopologyUpdate(id, bytes),
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            answered(
-                node,
-                topology,
-                reply instanceof Message.TopologyReply adopted
-                    && adopted.epoch() == topology.epoch()
-                    && adopted.ready());
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            answered(node, topology, false);
-          }
-        });
+        new Expected<>(
+            Message.TopologyReply.class,
+            adopted ->
+                answered(node, topology, adopted.epoch() == topology.epoch() && adopted.ready()),
+            () -> answered(node, topology, false)));
   }
 
   private void answered(NodeId node, Topology topology, boolean isReady) {

@@ -1,14 +1,15 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.coordinator.Expected;
 import dev.rondo.cluster.coordinator.RemoteCopy;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
@@ -18,6 +19,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -60,16 +62,14 @@ final class RepairClient {
     ask(
         peer,
         id -> new Message.Hashes(id, state.epoch(), leaves, firstSlot, lastSlot),
-        new Answer(done) {
-          @Override
-          void reply(Message.Reply reply) {
-            if (reply instanceof Message.HashesReply hashes && isOk(hashes.status())) {
-              long[] values = new long[hashes.hashes().length / Long.BYTES];
-              ByteBuffer.wrap(hashes.hashes()).asLongBuffer().get(values);
-              done.success(values);
-            }
-          }
-        });
+        Message.HashesReply.class,
+        reply -> {
+          Expected.requireOk(reply.status());
+          long[] values = new long[reply.hashes().length / Long.BYTES];
+          ByteBuffer.wrap(reply.hashes()).asLongBuffer().get(values);
+          return values;
+        },
+        done);
   }
 
   /** Requests keys and versions in a leaf, starting at a cursor. */
@@ -77,21 +77,12 @@ final class RepairClient {
     ask(
         peer,
         id -> new Message.Versions(id, state.epoch(), slot, leaf, cursor),
-        new Answer(done) {
-          @Override
-          void reply(Message.Reply reply) {
-            if (reply instanceof Message.VersionsReply page && isOk(page.status())) {
-              List<ScanPage.Row> rows;
-              try {
-                rows = RowList.decode(page.rows());
-              } catch (StoreException malformed) {
-                done.failure(malformed);
-                return;
-              }
-              done.success(new Versions(rows, page.nextCursor(), page.settledUpTo()));
-            }
-          }
-        });
+        Message.VersionsReply.class,
+        page -> {
+          Expected.requireOk(page.status());
+          return new Versions(RowList.decode(page.rows()), page.nextCursor(), page.settledUpTo());
+        },
+        done);
   }
 
   /** Requests an entry with its contents, or the offer of a large one; null when there is none. */
@@ -100,22 +91,13 @@ final class RepairClient {
     ask(
         peer,
         id -> new Message.Read(id, state.epoch(), key, Message.ReadKind.FULL_OR_OFFER),
-        new Answer(done) {
-          @Override
-          void reply(Message.Reply reply) {
-            if (reply instanceof Message.ReadReply read && isOk(read.status())) {
-              Entry entry;
-              try {
-                byte[] row = read.row();
-                entry = row == null ? null : EntryCodec.decodeRowOrOffer(row);
-              } catch (StoreException malformed) {
-                done.failure(malformed);
-                return;
-              }
-              done.success(entry);
-            }
-          }
-        });
+        Message.ReadReply.class,
+        read -> {
+          Expected.requireOk(read.status());
+          byte[] row = read.row();
+          return row == null ? null : EntryCodec.decodeRowOrOffer(row);
+        },
+        done);
   }
 
   /** Merges an entry or an offer of another node into this node's copy. */
@@ -160,17 +142,28 @@ final class RepairClient {
     ask(
         peer,
         message,
-        new Answer(done) {
-          @Override
-          void reply(Message.Reply reply) {
-            if (reply instanceof Message.WriteReply write && isOk(write.status())) {
-              done.success(true);
-            }
-          }
-        });
+        Message.WriteReply.class,
+        write -> {
+          Expected.requireOk(write.status());
+          return true;
+        },
+        done);
   }
 
-  private void ask(NodeId peer, LongFunction<Message.Request> message, Answer answer) {
+  /** No other node can answer, so a request that cannot be sent waits. */
+  private <R extends Message.Reply, T extends @Nullable Object> void ask(
+      NodeId peer,
+      LongFunction<Message.Request> message,
+      Class<R> type,
+      Function<R, T> decoder,
+      Completion<T> done) {
+    Completion<R> decoding =
+        Completions.attempt(
+            done,
+            reply -> {
+              bandwidth.spend(bytesOf(reply));
+              return decoder.apply(reply);
+            });
     bandwidth.whenFree(
         () ->
             requests.send(
@@ -179,7 +172,7 @@ final class RepairClient {
                 ConnectionClass.BULK,
                 requests.deadlineIn(timeoutMillis),
                 id -> counted(message.apply(id)),
-                answer));
+                new Expected<>(type, decoding, () -> true, () -> {})));
   }
 
   private Message.Request counted(Message.Request message) {
@@ -190,45 +183,5 @@ final class RepairClient {
   private static long bytesOf(Message message) {
     var frame = MessageCodec.frame(message);
     return (long) FRAME_BYTES + frame.headBytes() + frame.tail().length;
-  }
-
-  /** Handles a reply. */
-  private abstract class Answer implements Requests.Outcome {
-    private final Completion<?> done;
-
-    Answer(Completion<?> done) {
-      this.done = done;
-    }
-
-    /** Handles a reply; if {@link #isOk} returned false, nothing more is to be done. */
-    abstract void reply(Message.Reply reply);
-
-    boolean isOk(Status status) {
-      if (status != Status.OK) {
-        done.failure(unavailable("another replica answered " + status));
-      }
-      return status == Status.OK;
-    }
-
-    @Override
-    public void replied(Message.Reply reply) {
-      bandwidth.spend(bytesOf(reply));
-      reply(reply);
-    }
-
-    /** No other node can answer. */
-    @Override
-    public boolean retriesUntilDeadline() {
-      return true;
-    }
-
-    @Override
-    public void failed(Requests.Failure failure) {
-      done.failure(unavailable("another replica did not answer: " + failure));
-    }
-  }
-
-  private static ClusterException unavailable(String message) {
-    return new ClusterException(ClusterException.Kind.UNAVAILABLE, message);
   }
 }

@@ -8,6 +8,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.OtherAttempt;
@@ -162,8 +163,13 @@ public final class Replica implements Keyspace {
   }
 
   @Override
-  public boolean worksInSteps(Consistency consistency) {
-    return isSingle();
+  public LargeValues largeValues(Consistency consistency) {
+    return isSingle() ? LargeValues.ONE_NODE : LargeValues.NEVER;
+  }
+
+  @Override
+  public Claims.Claim openClaim() {
+    return claims.open();
   }
 
   @Override

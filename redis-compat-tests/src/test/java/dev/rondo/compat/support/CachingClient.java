@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -109,10 +111,7 @@ public interface CachingClient extends AutoCloseable {
       client.setOptions(ClientOptions.builder().protocolVersion(ProtocolVersion.RESP3).build());
       connection = client.connect();
       frontend =
-          ClientSideCaching.enable(
-              CacheAccessor.forMap(new ConcurrentHashMap<>()),
-              connection,
-              TrackingArgs.Builder.enabled());
+          ClientSideCaching.enable(new MarkingCache(), connection, TrackingArgs.Builder.enabled());
     }
 
     @Override
@@ -130,6 +129,31 @@ public interface CachingClient extends AutoCloseable {
     @Override
     public String toString() {
       return "lettuce on " + address;
+    }
+  }
+
+  /**
+   * Lettuce stores a reply on the caller's thread, possibly after the invalidation that followed
+   * it. So a key is marked while it is read, and its value is stored only if the mark is still
+   * there.
+   */
+  final class MarkingCache implements CacheAccessor<String, String> {
+
+    private final Map<String, Optional<String>> values = new ConcurrentHashMap<>();
+
+    @Override
+    public @Nullable String get(String key) {
+      return values.computeIfAbsent(key, missing -> Optional.empty()).orElse(null);
+    }
+
+    @Override
+    public void put(String key, String value) {
+      values.replace(key, Optional.of(value));
+    }
+
+    @Override
+    public void evict(String key) {
+      values.remove(key);
     }
   }
 }

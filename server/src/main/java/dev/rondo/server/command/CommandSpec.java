@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.DataType;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -63,7 +65,7 @@ public final class CommandSpec {
   private @Nullable Function<byte[][], KeySpec> actualKeys;
   private ToIntFunction<byte[][]> otherDatabase = arguments -> OWN_DATABASE_ONLY;
   private Predicate<byte[][]> repeatable = arguments -> false;
-  private Predicate<byte[][]> largePayload = arguments -> false;
+  private BiPredicate<byte[][], LargeValues> largePayload = (arguments, limits) -> false;
   private Predicate<byte[][]> mayWrite = arguments -> true;
   private @Nullable Deprecation deprecation;
   private @Nullable TransactionRunner transactionRunner;
@@ -544,12 +546,12 @@ public final class CommandSpec {
   }
 
   /** Marks the calls that carry a large collection, which is sent to the replicas in steps. */
-  public CommandSpec largePayloadWhen(Predicate<byte[][]> condition) {
+  public CommandSpec largePayloadWhen(BiPredicate<byte[][], LargeValues> condition) {
     largePayload = condition;
     return this;
   }
 
-  public boolean hasLargePayload(byte[][] arguments) {
-    return largePayload.test(arguments);
+  public boolean hasLargePayload(byte[][] arguments, LargeValues limits) {
+    return largePayload.test(arguments, limits);
   }
 }

@@ -190,6 +190,11 @@ public final class Dispatcher {
     return nanoClock.getAsLong();
   }
 
+  /** Dispatches a request that specifies no consistency. */
+  public Verdict dispatch(Session session, Command command, ReplyTarget target) {
+    return dispatch(session, command, ConsistencyChoice.NONE, target);
+  }
+
   /**
    * Checks a request, and runs or queues it.
    *

@@ -3,6 +3,7 @@ package dev.rondo.server.command;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
@@ -82,6 +83,11 @@ public final class Invocation {
 
   public Consistency consistency() {
     return consistency;
+  }
+
+  /** From which sizes this call works in steps. */
+  public LargeValues largeValues() {
+    return keyspace.largeValues(consistency);
   }
 
   /** Whether the reply may be deferred. False inside EXEC, which needs all replies when it ends. */

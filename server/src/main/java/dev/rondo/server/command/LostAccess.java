@@ -55,7 +55,7 @@ public final class LostAccess implements Users.Listener {
 
   private boolean mayMonitor(Account account) {
     CommandSpec monitor = table.resolve(MONITOR);
-    return monitor == null || AccessControl.denial(account, monitor, MONITOR) == null;
+    return monitor == null || AccessControl.denial(account, new Command(monitor, MONITOR)) == null;
   }
 
   private static boolean mayListen(Session session, SubscriptionKind kind) {

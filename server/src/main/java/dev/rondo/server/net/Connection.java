@@ -1,17 +1,16 @@
 package dev.rondo.server.net;
 
-import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.resp.ProtocolException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestDecoder;
 import dev.rondo.resp.RequestSink;
+import dev.rondo.server.command.Command;
 import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.StreamTarget;
-import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
@@ -219,8 +218,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
     PendingReply reply = new PendingReply();
-    if (context.dispatcher().dispatch(session, command, ConsistencyChoice.NONE, reply)
-        == Dispatcher.Verdict.HELD_BACK) {
+    if (context.dispatcher().dispatch(session, command, reply) == Dispatcher.Verdict.HELD_BACK) {
       session.replyMode(replyMode);
       waiting = command;
       heldBack = true;

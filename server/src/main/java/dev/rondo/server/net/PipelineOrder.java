@@ -1,6 +1,6 @@
 package dev.rondo.server.net;
 
-import dev.rondo.cluster.linearizability.Command;
+import dev.rondo.server.command.Command;
 import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.session.Session;

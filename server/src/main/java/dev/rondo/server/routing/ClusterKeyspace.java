@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -71,8 +72,8 @@ public final class ClusterKeyspace implements Keyspace {
   }
 
   @Override
-  public boolean worksInSteps(Consistency consistency) {
-    return coordinator.worksInSteps(consistency);
+  public LargeValues largeValues(Consistency consistency) {
+    return coordinator.largeValues(consistency);
   }
 
   @Override

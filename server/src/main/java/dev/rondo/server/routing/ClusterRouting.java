@@ -2,8 +2,8 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.command.Command;
 import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandRouting;
 import dev.rondo.server.command.Dispatcher;

@@ -41,7 +41,7 @@ final class LongForwardedRead implements Completion<byte[]> {
             forwarder.forward(
                 from,
                 ForwardCodec.encode(new ForwardRequest.NextPart(-open.number())),
-                Completions.of(ended -> {}, cause -> {}));
+                Completions.always(() -> {}));
           }
         });
   }

@@ -24,10 +24,7 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
    */
   static Forwarder of(RoutedCall call, Peers peers) {
     boolean isNeeded =
-        call.session.origin() != 0
-            && peers.inRing().stream()
-                .allMatch(
-                    peers.state()::isUpgraded);
+        call.session.origin() != 0 && peers.inRing().stream().allMatch(peers.state()::isUpgraded);
     return isNeeded
         ? new NoLoopForwarder(peers.forwarder(), call.session, call.keys())
         : peers.forwarder();

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.Command;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.ReplyTarget;

@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClaimService;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -86,8 +85,10 @@ final class Router {
   /** A large RESTORE would use up the buffer for all requests to its coordinator. */
   private static boolean staysHere(RoutedCall call) {
     return call.command.is(CommandFlag.NEVER_FORWARDED)
-        || (call.command.spec().hasLargePayload(call.command.arguments())
-            && call.dispatcher.keyspace().worksInSteps(call.consistency));
+        || call.command
+            .spec()
+            .hasLargePayload(
+                call.command.arguments(), call.dispatcher.keyspace().largeValues(call.consistency));
   }
 
   /**

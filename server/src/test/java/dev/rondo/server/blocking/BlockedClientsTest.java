@@ -25,7 +25,6 @@ import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.command.keys.Timer;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.sortedsets.SortedSetCommands;
-import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
@@ -93,11 +92,12 @@ final class BlockedClientsTest {
     List<CommandSpec> rows = new ArrayList<>(new ListCommands().rows());
     rows.addAll(new SortedSetCommands(new Random(1)).rows());
     CommandRouting routing =
-        (by, spec, arguments, session, consistency, target) -> {
-          if (elsewhere && spec.waiting() != null) {
+        (by, command, session, consistency, target) -> {
+          if (elsewhere && command.spec().waiting() != null) {
             away.add(target);
+          } else {
+            by.runHere(command, session, consistency, target);
           }
-          return elsewhere && spec.waiting() != null;
         };
     dispatcher =
         new Dispatcher(
@@ -381,7 +381,6 @@ final class BlockedClientsTest {
       dispatcher.dispatch(
           session,
           dispatcher.table().command(InlineArguments.split(Bytes.of(line))),
-          ConsistencyChoice.NONE,
           reply -> {
             ReplyBuffer buffer = ReplyBuffer.pooled();
             reply.writeTo(new ReplyWriter(buffer, session.respVersion()));

@@ -11,7 +11,6 @@ import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.connection.ClientLine;
-import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
@@ -124,7 +123,6 @@ public final class Clients {
           dispatcher.dispatch(
               session,
               dispatcher.table().command(InlineArguments.split(Bytes.of(line))),
-              ConsistencyChoice.NONE,
               reply -> {
                 String text = encode(reply);
                 if (session.replyMode() == ReplyMode.ON) {

@@ -10,7 +10,6 @@ import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.Account;
-import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
@@ -161,7 +160,6 @@ public final class CommandHarness implements AutoCloseable {
         dispatcher.dispatch(
             client,
             dispatcher.table().command(arguments),
-            ConsistencyChoice.NONE,
             reply -> assertThat(answer.complete(reply)).as("first reply").isTrue());
     assertThat(verdict).isEqualTo(Dispatcher.Verdict.ACCEPTED);
     return encode(await(answer), client);
@@ -173,7 +171,6 @@ public final class CommandHarness implements AutoCloseable {
     dispatcher.dispatch(
         session,
         dispatcher.table().command(bytes),
-        ConsistencyChoice.NONE,
         reply -> onReply.accept(Bytes.text(encode(reply, session))));
   }
 

@@ -48,7 +48,6 @@ import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.transactions.TransactionCommands;
-import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.functions.MemoryCatalogStore;
@@ -353,7 +352,6 @@ final class FrontEnds implements AutoCloseable {
       dispatcher.dispatch(
           client,
           table().command(InlineArguments.split(Bytes.of(line))),
-          ConsistencyChoice.NONE,
           reply -> {
             if (!answer.complete(reply)) {
               throw new IllegalStateException("answered twice: " + line);

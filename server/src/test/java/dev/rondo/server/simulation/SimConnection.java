@@ -1,10 +1,10 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.Command;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.ReplyTarget;

@@ -247,7 +247,7 @@ public final class AclCommands {
     if (!spec.accepts(command.length)) {
       throw CommandException.wrongArity(spec.name());
     }
-    Denial denial = AccessControl.denial(account, spec, command);
+    Denial denial = AccessControl.denial(account, call.dispatcher().table().command(command));
     if (denial == null) {
       call.replyOk();
     } else {

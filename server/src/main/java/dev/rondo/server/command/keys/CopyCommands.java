@@ -8,7 +8,7 @@ import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
@@ -107,19 +107,20 @@ final class CopyCommands {
 
   private void transfer(Invocation call, KeyTransfer transfer, Function<Boolean, Reply> reply) {
     Completion<Boolean> answer = call.answering((done, out) -> reply.apply(done).writeTo(out));
-    if (!Steps.arePossible(call)) {
+    LargeValues limits = call.largeValues();
+    if (limits.equals(LargeValues.NEVER)) {
       call.transact(transfer.keys(), view -> transfer.run(view, null), answer);
       return;
     }
     Supplier<Reply> inSteps =
         () ->
             reply.apply(
-                call.keyspace() instanceof Replica single
-                    ? new LargeCopy(call, single, transfer).run()
-                    : Steps.adopt(call, transfer.keys(), transfer::runOnSnapshots));
+                limits.needsOtherNodes()
+                    ? Steps.adopt(call, transfer.keys(), transfer::runOnSnapshots)
+                    : new LargeCopy(call, transfer).run());
     call.transact(
         transfer.keys(),
-        call.keyspace() instanceof Replica ? transfer::runIfQuick : transfer::runIfQuickInCluster,
+        view -> transfer.runIfQuick(view, limits),
         Completions.<Optional<Boolean>>then(
             answer,
             done ->

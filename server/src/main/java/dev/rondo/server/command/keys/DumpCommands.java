@@ -10,8 +10,8 @@ import static dev.rondo.server.command.CommandGroup.SERVER;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
@@ -38,11 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Declares DUMP and RESTORE, which carry one key's value from server to server. */
 final class DumpCommands {
-  /** Restoring more under the key's lock would delay other clients. */
-  private static final int LARGE_PAYLOAD_BYTES = 128 << 10;
-
-  /** Higher, because in a cluster each step needs messages between the nodes. */
-  private static final int LARGE_IN_CLUSTER_BYTES = 1 << 20;
 
   private final Background largeValues;
   private final RdbPayload payloads = new RdbPayload();
@@ -81,7 +76,7 @@ final class DumpCommands {
     return CommandSpec.named(name, -4, group, this::restore)
         .flags(WRITE, DENYOOM)
         .repeatableWhen(arguments -> Bytes.containsWord(arguments, 4, "REPLACE"))
-        .largePayloadWhen(arguments -> isLargeCollection(arguments[3], LARGE_IN_CLUSTER_BYTES))
+        .largePayloadWhen(DumpCommands::isLarge)
         .categories("dangerous")
         .keys(KeySpec.one("OW", "update"))
         .complexity("O(N) with N bytes in the value");
@@ -117,10 +112,7 @@ final class DumpCommands {
         };
 
     ClientConnection connection = call.session().connection();
-    if (isLargeCollection(
-            payload,
-            call.keyspace() instanceof Replica ? LARGE_PAYLOAD_BYTES : LARGE_IN_CLUSTER_BYTES)
-        && Steps.arePossible(call)) {
+    if (isLarge(call.arguments(), call.largeValues())) {
       if (!connection.holdQueued(payload.length)) {
         throw new CommandException("BUSY node-memory has no room for another large RESTORE");
       }
@@ -156,8 +148,8 @@ final class DumpCommands {
     }
   }
 
-  private static boolean isLargeCollection(byte[] payload, int minBytes) {
-    return payload.length >= minBytes && RdbPayload.isCollection(payload);
+  private static boolean isLarge(byte[][] arguments, LargeValues limits) {
+    return arguments[3].length >= limits.restoreBytes() && RdbPayload.isCollection(arguments[3]);
   }
 
   private void restoreInSteps(Invocation call, RestoreOptions options) {

@@ -2,6 +2,7 @@ package dev.rondo.server.command.keys;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandException;
@@ -11,6 +12,7 @@ import dev.rondo.server.command.streams.StreamDump;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param replace whether an existing target is replaced
  */
 record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
-  /** Up to this size a collection is copied in memory within a slot, and in one write. */
-  private static final long MAX_BYTES_IN_SLOT = 8 << 20;
-
-  /** The same between slots, where it takes one more message to the target's coordinator. */
-  private static final long MAX_BYTES_BETWEEN_SLOTS = 1 << 20;
 
   enum Kind {
     COPY,
@@ -38,20 +35,22 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
     return List.of(source, target);
   }
 
-  /** As {@link #run}; does nothing and returns nothing if it needs a {@link LargeCopy}. */
-  Optional<Boolean> runIfQuick(Transaction.View view) {
+  /** As {@link #run}; does nothing and returns nothing if the source has to be cloned in steps. */
+  Optional<Boolean> runIfQuick(Transaction.View view, LargeValues limits) {
     Entry entry = view.read(source);
     boolean isSlow =
-        entry != null && LargeCopy.isFor(entry) && !isByReference(view, entry) && mayWrite(view);
+        entry != null
+            && isLarge(entry, limits)
+            && (limits.needsOtherNodes() || (!isByReference(view, entry) && mayWrite(view)));
     return isSlow ? Optional.empty() : Optional.of(run(view, null));
   }
 
-  /** As {@link #run}; does nothing and returns nothing if it needs {@link #runOnSnapshots}. */
-  Optional<Boolean> runIfQuickInCluster(Transaction.View view) {
-    Entry entry = view.read(source);
-    boolean isSlow =
-        entry != null && entry.mayBeTree() && entry.elements().weightBytes() > maxBytesInMemory();
-    return isSlow ? Optional.empty() : Optional.of(run(view, null));
+  /** Whether an entry is cloned in steps. A {@link LargeCopy} would lose siblings. */
+  boolean isLarge(Entry entry, LargeValues limits) {
+    return entry.elements().weightBytes() >= limits.cloneBytes(source, target)
+        && (limits.needsOtherNodes()
+            ? entry.mayBeTree()
+            : entry.elements() instanceof TreeElements tree && !tree.hasSiblings());
   }
 
   /** As {@link #run}, in a transaction whose replicas copy the source in steps. */
@@ -95,10 +94,6 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
         });
     ofReplacement.forEach(event -> view.happened(target, event));
     return true;
-  }
-
-  private long maxBytesInMemory() {
-    return source.slot() == target.slot() ? MAX_BYTES_IN_SLOT : MAX_BYTES_BETWEEN_SLOTS;
   }
 
   private boolean mayWrite(Transaction.View view) {

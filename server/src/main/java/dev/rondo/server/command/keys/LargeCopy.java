@@ -3,12 +3,10 @@ package dev.rondo.server.command.keys;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -19,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * complete; reads do not. So the command is as atomic as in Redis.
  */
 final class LargeCopy {
-  /** Copying more under the keys' locks would delay other clients. */
-  private static final long MIN_BYTES = 512 << 10;
 
   /**
    * Only a script that had claimed a key, or a change of the whole database makes an attempt fail.
@@ -28,26 +24,18 @@ final class LargeCopy {
   private static final int MAX_ATTEMPTS = 10;
 
   private final Invocation call;
-  private final Replica replica;
+
   private final KeyTransfer transfer;
 
-  LargeCopy(Invocation call, Replica replica, KeyTransfer transfer) {
+  LargeCopy(Invocation call, KeyTransfer transfer) {
     this.call = call;
-    this.replica = replica;
-    this.transfer = transfer;
-  }
 
-  /** Whether an entry is copied in this way. */
-  static boolean isFor(@Nullable Entry entry) {
-    return entry != null
-        && entry.elements() instanceof TreeElements tree
-        && tree.weightBytes() >= MIN_BYTES
-        && !tree.hasSiblings();
+    this.transfer = transfer;
   }
 
   /** Returns whether the target was written. */
   boolean run() {
-    try (Claims.Claim claim = replica.claims().open()) {
+    try (Claims.Claim claim = call.keyspace().openClaim()) {
       for (int i = 0; i < MAX_ATTEMPTS; i++) {
         claim.add(transfer.keys());
         Optional<Boolean> written = attempt(claim);
@@ -63,10 +51,11 @@ final class LargeCopy {
     try (StoreTransaction.Held held =
         Steps.read(call, transfer.keys(), view -> view.hold(transfer.source()))) {
       Entry source = held.entry();
-      if (source == null || !isFor(source)) {
-        return finish(claim, transfer::runIfQuick);
+      if (source == null || !transfer.isLarge(source, call.largeValues())) {
+        return finish(claim, view -> transfer.runIfQuick(view, call.largeValues()));
       }
-      try (NewCollection collection = replica.newCollection(transfer.target(), source.type())) {
+      try (NewCollection collection =
+          call.keyspace().newCollection(transfer.target(), source.type())) {
         MapElements elements = (MapElements) source.elements();
         BiConsumer<byte[], byte[]> adding = Steps.adding(collection);
         for (int i = 0; i < elements.size(); i++) {
@@ -78,7 +67,7 @@ final class LargeCopy {
             view ->
                 isSame(source, view.read(transfer.source()))
                     ? Optional.of(transfer.run(view, copy))
-                    : transfer.runIfQuick(view));
+                    : transfer.runIfQuick(view, call.largeValues()));
       }
     }
   }

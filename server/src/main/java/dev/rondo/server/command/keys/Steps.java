@@ -3,7 +3,6 @@ package dev.rondo.server.command.keys;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
@@ -18,11 +17,6 @@ import java.util.function.Consumer;
 /** Helpers for commands that build a large collection in steps, on a thread that may block. */
 final class Steps {
   private Steps() {}
-
-  /** False in a transaction or script, where a command must run as a single step. */
-  static boolean arePossible(Invocation call) {
-    return call.keyspace().worksInSteps(call.consistency());
-  }
 
   /** Adds elements to a collection, and fails when the node stops. */
   static BiConsumer<byte[], byte[]> adding(NewCollection collection) {
@@ -56,7 +50,7 @@ final class Steps {
       // A single node waits even during shutdown, because the transaction may attach a draft. In a
       // cluster the wait is interruptible, because replies from other nodes may never arrive during
       // shutdown.
-      return call.keyspace() instanceof Replica ? result.join() : result.get();
+      return call.largeValues().needsOtherNodes() ? result.get() : result.join();
     } catch (CompletionException | ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     } catch (InterruptedException e) {

@@ -1,12 +1,12 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.AccessControl;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.Command;
 import dev.rondo.server.command.CommandFlag;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DataLimit;
