@@ -3,9 +3,9 @@ package dev.rondo.compat.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.compat.support.FirstRelease;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.Release;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
@@ -19,11 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of the first release becomes one of this version, node by node and under load. */
+/** Clusters of earlier versions become clusters of this one. */
 @Tag("slow")
 class RollingUpgradeTest {
   private static final int NODES = 3;
   private static final int FIELDS = 1000;
+  private static final int HEAVY_FIELDS = 3000;
+  private static final String REFUSAL =
+      "Upgrade all nodes to release 4be53934 first, or stop the whole cluster";
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path backups;
@@ -32,16 +35,18 @@ class RollingUpgradeTest {
   private int uses;
 
   @Test
-  void noRequestFailsAndNothingIsLost() throws InterruptedException {
+  void thePreviousReleaseIsUpgradedNodeByNodeUnderLoad() throws InterruptedException {
     RondoProcess.requirePackaged();
     try (RondoCluster cluster =
-        RondoCluster.startFrom(FirstRelease.lib(), NODES, "--backup-dir", backups.toString())) {
+        RondoCluster.startFrom(Release.PREVIOUS.lib(), NODES, "--backup-dir", backups.toString())) {
       createValues(cluster.node(0));
       run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
       for (RondoProcess node : cluster.nodes()) {
         cluster.nodes().forEach(RollingUpgradeTest::offersNothingNew);
         upgradeUnderLoad(cluster, node);
         cluster.nodes().forEach(this::useValues);
+        cluster.nodes().forEach(RollingUpgradeTest::moveLargeValues);
+        cluster.nodes().forEach(each -> reachAllNodes(cluster, each));
       }
       cluster.nodes().forEach(RollingUpgradeTest::awaitNewCommands);
       cluster.nodes().forEach(this::awaitOwnCopies);
@@ -50,16 +55,72 @@ class RollingUpgradeTest {
     oldBackupIsRestored();
   }
 
+  @Test
+  void aClusterOfTheFirstReleaseIsStoppedAndStartedOnThisVersion() {
+    RondoProcess.requirePackaged();
+    try (RondoCluster cluster =
+        RondoCluster.startFrom(Release.FIRST.lib(), NODES, "--backup-dir", backups.toString())) {
+      createValues(cluster.node(0));
+      run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
+      cluster.nodes().forEach(this::useValues);
+      cluster.nodes().forEach(RondoProcess::terminate);
+      cluster.nodes().forEach(RondoProcess::upgrade);
+      cluster.awaitAllUp();
+      cluster.nodes().forEach(this::useValues);
+      cluster.nodes().forEach(RollingUpgradeTest::moveLargeValues);
+      cluster.nodes().forEach(RollingUpgradeTest::awaitNewCommands);
+      cluster.nodes().forEach(this::awaitOwnCopies);
+      overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
+      assertThat(cluster.nodes()).noneMatch(RollingUpgradeTest::hasRefused);
+    }
+    oldBackupIsRestored();
+  }
+
+  @Test
+  void aNodeOfTheFirstReleaseIsRefusedUntilItRunsThePreviousOne() {
+    RondoProcess.requirePackaged();
+    Path previous = Release.PREVIOUS.lib();
+    try (RondoCluster cluster = RondoCluster.startFrom(Release.FIRST.lib(), NODES)) {
+      createValues(cluster.node(0));
+      cluster.nodes().forEach(RondoProcess::terminate);
+      List<RondoProcess> upgraded = cluster.nodes().subList(1, NODES);
+      upgraded.forEach(RondoProcess::upgrade);
+      RondoProcess old = cluster.node(0);
+      old.restart();
+      for (RondoProcess node : upgraded) {
+        await().atMost(LIMIT).until(() -> hasRefused(node) && RondoCluster.upNodes(node) == 2);
+      }
+      upgraded.forEach(this::useValues);
+      try (RawClient client = old.connect()) {
+        await()
+            .atMost(LIMIT)
+            .until(() -> client.call("GET", "session").string().startsWith("CLUSTERDOWN"));
+      }
+
+      old.upgradeTo(previous);
+      cluster.awaitAllUp();
+      useValues(old);
+      cluster.nodes().forEach(this::awaitOwnCopies);
+    }
+  }
+
+  private static boolean hasRefused(RondoProcess node) {
+    return node.outputTail(1 << 20).contains(REFUSAL);
+  }
+
   private void upgradeUnderLoad(RondoCluster cluster, RondoProcess node)
       throws InterruptedException {
     List<InetSocketAddress> all = cluster.nodes().stream().map(RondoProcess::address).toList();
-    SteadyLoad load =
-        SteadyLoad.on(all.stream().filter(other -> !other.equals(node.address())).toList());
+    List<InetSocketAddress> others =
+        all.stream().filter(other -> !other.equals(node.address())).toList();
+    SteadyLoad load = SteadyLoad.on(others);
+    others.forEach(load::addMover);
     try {
       load.awaitMore(500);
       node.upgrade();
       cluster.awaitAllUp();
-      load.awaitMore(1000);
+      load.addMover(node.address());
+      load.awaitMore(3000);
     } finally {
       load.stop();
     }
@@ -73,6 +134,9 @@ class RollingUpgradeTest {
       Stream<String> fields = IntStream.range(0, 2 * FIELDS).mapToObj(i -> "f" + i);
       client.call(Stream.concat(Stream.of("HSET", "large"), fields).toArray(String[]::new));
       client.call("SET", "session", "ada", "EX", "3600");
+      client.callAll(
+          IntStream.range(0, HEAVY_FIELDS)
+              .mapToObj(i -> List.of("HSET", "heavy", "f" + i, "x".repeat(1000))));
     }
   }
 
@@ -88,6 +152,36 @@ class RollingUpgradeTest {
       client.call("INCR", "{t}a");
       client.call("RPUSH", "{t}b", "x");
       assertThat(client.call("EXEC").children()).containsExactly(number(uses), number(uses));
+    }
+  }
+
+  /** A collection of this size is copied in steps. The names give it changing coordinators. */
+  private static void moveLargeValues(RondoProcess node) {
+    try (RawClient client = node.connect()) {
+      String from = "heavy";
+      for (String to : List.of("heavy:a", "heavy:b", "heavy:c", "heavy:d", "heavy")) {
+        assertThat(client.call("RENAME", from, to).string()).isEqualTo("OK");
+        assertThat(client.call("EXISTS", from)).isEqualTo(number(0));
+        assertThat(client.call("HLEN", to)).isEqualTo(number(HEAVY_FIELDS));
+        from = to;
+      }
+    }
+  }
+
+  /** Messages, scripts and a waiting client of one node work with each other node. */
+  private static void reachAllNodes(RondoCluster cluster, RondoProcess node) {
+    for (RondoProcess other : cluster.nodes()) {
+      String name = "to:" + node.port() + ":" + other.port();
+      try (RawClient client = node.connect();
+          RawClient there = other.connect()) {
+        there.send("BLMOVE", name, name + ":taken", "LEFT", "LEFT", "30");
+        String push = "return redis.call('RPUSH', KEYS[1], 'job')";
+        assertThat(client.call("EVAL", push, "1", name)).isEqualTo(number(1));
+        assertThat(there.read()).isEqualTo(Reply.bulk("job"));
+        there.call("SUBSCRIBE", name);
+        client.call("PUBLISH", name, "hello");
+        assertThat(there.read().children()).endsWith(Reply.bulk("hello"));
+      }
     }
   }
 

@@ -163,6 +163,47 @@ final class SteadyLoad {
     }
   }
 
+  /** Adds a client whose commands have keys of several slots. */
+  void addMover(InetSocketAddress node) {
+    String prefix = "move:" + threads.size() + ":";
+    Thread thread = new Thread(() -> move(node, prefix), "mover " + node);
+    threads.add(thread);
+    thread.start();
+  }
+
+  private void move(InetSocketAddress node, String prefix) {
+    try (RawClient client = RawClient.connect(node)) {
+      for (int i = 0; !stopped; i++) {
+        String one = prefix + "one:" + i % KEYS_A_CLIENT;
+        String two = prefix + "two:" + i % KEYS_A_CLIENT;
+        String kept = prefix + "kept:" + i % KEYS_A_CLIENT;
+        String value = "v" + i;
+        expect(client, "OK", "MSET", one, value, two, "other");
+        expect(client, "OK", "RENAME", one, two);
+        expect(client, "1", "COPY", two, kept, "REPLACE");
+        acknowledged.put(kept, value);
+        expect(client, "2", "EXISTS", one, two, kept);
+        expect(client, "1", "DEL", one, two);
+        expect(client, "1", "RPUSH", one, value);
+        expect(client, value, "LMOVE", one, two, "LEFT", "RIGHT");
+        expect(client, value, "LPOP", two);
+        expect(client, "2", "SADD", one, "a", "b");
+        expect(client, "1", "SMOVE", one, two, "a");
+        expect(client, "2", "SUNIONSTORE", two, one, two);
+        expect(client, "2", "UNLINK", one, two);
+      }
+    } catch (RuntimeException e) {
+      failures.add(when() + node + ": " + e);
+    }
+  }
+
+  private void expect(RawClient client, String text, String... command) {
+    Reply reply = timed(client, command);
+    if (!text.equals(reply.text())) {
+      failures.add(when() + String.join(" ", command) + ": " + reply);
+    }
+  }
+
   /** The longest time of each command since the last call, in milliseconds. */
   Map<String, Long> takeLongest() {
     Map<String, Long> longest = new TreeMap<>(longestMillis);

@@ -103,8 +103,15 @@ public final class RondoProcess extends ServerProcess {
 
   /** Stops the node as an operator does, and starts the current version on its data. */
   public void upgrade() {
-    terminate();
-    lib = libDirectory();
+    upgradeTo(libDirectory());
+  }
+
+  /** The same with the version whose jars are in {@code newLib}. */
+  public void upgradeTo(Path newLib) {
+    if (isAlive()) {
+      terminate();
+    }
+    lib = newLib;
     restart();
   }
 

@@ -184,7 +184,7 @@ sealed interface ForwardRequest {
 
   /**
    * Asks for the node's changes of users. The answer is empty if their digest matches, otherwise it
-   * is the encoded catalog. Has the same message level as {@link Users}.
+   * is the encoded catalog.
    */
   record MissedUsers(String digest) implements ForwardRequest {}
 
