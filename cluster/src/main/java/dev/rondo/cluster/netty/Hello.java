@@ -7,6 +7,7 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The first packet of each side. Its form is the same in all versions: minVersion(1) maxVersion(1)
@@ -26,13 +27,14 @@ record Hello(
     NodeAddress address) {
   static final int NONCE_BYTES = 32;
   static final int MAX_TEXT_BYTES = 255;
+  private static final List<ConnectionClass> CLASSES = List.of(ConnectionClass.values());
 
   byte[] encode() {
     byte[] name = clusterName.getBytes(UTF_8);
     byte[] host = address.host().getBytes(UTF_8);
     ByteBuffer out = ByteBuffer.allocate(47 + name.length + host.length);
     out.put((byte) minVersion).put((byte) maxVersion).putLong(node.actor());
-    out.put((byte) number(connectionClass)).put(nonce);
+    out.put((byte) CLASSES.indexOf(connectionClass)).put(nonce);
     out.put((byte) name.length).put(name);
     out.put((byte) host.length).put(host);
     return out.putShort((short) address.port()).array();
@@ -67,20 +69,10 @@ record Hello(
     return new String(bytes, UTF_8);
   }
 
-  private static int number(ConnectionClass connectionClass) {
-    return switch (connectionClass) {
-      case DATA -> 0;
-      case GOSSIP -> 1;
-      case BULK -> 2;
-    };
-  }
-
   private static ConnectionClass connectionClass(int number) {
-    for (ConnectionClass connectionClass : ConnectionClass.values()) {
-      if (number(connectionClass) == number) {
-        return connectionClass;
-      }
+    if (number < 0 || number >= CLASSES.size()) {
+      throw new IllegalArgumentException("unknown connection class " + number);
     }
-    throw new IllegalArgumentException("unknown connection class " + number);
+    return CLASSES.get(number);
   }
 }

@@ -34,6 +34,7 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -102,6 +103,7 @@ public final class Node implements Inbox {
   private final NewSlots newSlots;
   private final AntiEntropy repair;
   private final ClockComparison clocks;
+  private final Handlers<Message, NodeId, ReplyTo> handlers;
   private final long startedNanos;
   private volatile boolean stopped;
 
@@ -173,7 +175,7 @@ public final class Node implements Inbox {
         new UnreachableNodes(world.nanoClock(), SHORT_ABSENCE_MILLIS * NANOS_PER_MILLI);
     membership.addListener(absences);
     this.state = new NodeState(self, rings, membership, newSlots, absences);
-    this.relays = new RelayService(state, requests, transport, this::handle);
+    this.relays = new RelayService(state, requests, transport, this);
     for (int database = 0; database < settings.databases(); database++) {
       // every replica would drop a write whose number is lower than the last flush
       local.observe(world.store().flushedUpTo(database));
@@ -289,6 +291,7 @@ public final class Node implements Inbox {
             settings.catchUpMillis() * NANOS_PER_MILLI,
             NANOS_PER_MILLI * ROUNDS_TO_ALL * settings.membership().intervalMillis(),
             startedNanos);
+    this.handlers = handlers();
   }
 
   private ForwardHandler withClaims(ForwardHandler commands) {
@@ -557,50 +560,48 @@ public final class Node implements Inbox {
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
     if (membership.refuses(from) && !(message instanceof Message.Gossip)) {
       LOG.debug("dropped a message of node {}, which is too old", from);
-    } else if (message instanceof Message.RelayReply reply) {
-      relays.replied(from, reply);
-    } else if (message instanceof Message.Reply reply) {
-      transport.answered(from, from);
-      requests.replied(from, reply);
-    } else if (message instanceof Message.Relay relay) {
-      relays.receive(relay, replyTo);
     } else {
-      handle(from, message, replyTo);
+      handlers.handle(from, message, replyTo);
     }
   }
 
-  private void handle(NodeId from, Message message, ReplyTo replyTo) {
-    if (message instanceof Message.Gossip gossip) {
-      membership.receive(from, gossip);
-    } else if (message instanceof Message.Read read) {
-      service.read(read, replyTo);
-    } else if (message instanceof Message.ReadChanges read) {
-      service.readChanges(read, replyTo);
-    } else if (message instanceof Message.Write write) {
-      service.write(from, write, replyTo);
-    } else if (message instanceof Message.WriteAll write) {
-      service.writeAll(from, write, replyTo);
-    } else if (message instanceof Message.Forward forward) {
-      forwarder.run(forward, replyTo);
-    } else if (message instanceof Message.TopologyUpdate shown) {
-      replyTo.send(driver.adopt(shown));
-    } else if (message instanceof Message.ReadRanges read) {
-      if (!coordinator.copyDelivery().answer(read, replyTo)) {
-        ranges.answer(from, read, replyTo);
-      }
-    } else if (message instanceof Message.FetchRows pull) {
-      sender.pull(pull, replyTo);
-    } else if (message instanceof Message.LeaseRequest request) {
-      leases.answer(from, request, replyTo);
-    } else if (message instanceof Message.Clock question) {
-      clocks.answer(question, replyTo);
-    } else if (message instanceof Message.HintsDelivered delivered) {
-      if (delivered.incarnation() == membership.view().self().incarnation()) {
-        lifecycle.delivered(from, world.nanoClock().getAsLong());
-      }
-    } else if (!repair.receive(from, message, replyTo)) {
-      throw new IllegalArgumentException("no handler for " + message.getClass());
+  private Handlers<Message, NodeId, ReplyTo> handlers() {
+    Handlers<Message, NodeId, ReplyTo> table = new Handlers<>(Message.class);
+    repair.addHandlers(table);
+    return table
+        .on(Message.Gossip.class, (from, gossip, replyTo) -> membership.receive(from, gossip))
+        .on(Message.Read.class, (from, read, replyTo) -> service.read(read, replyTo))
+        .on(Message.ReadChanges.class, (from, read, replyTo) -> service.readChanges(read, replyTo))
+        .on(Message.ReadRanges.class, this::readRanges)
+        .on(Message.Write.class, service::write)
+        .on(Message.WriteAll.class, service::writeAll)
+        .on(Message.Forward.class, (from, forward, replyTo) -> forwarder.run(forward, replyTo))
+        .on(Message.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(driver.adopt(ring)))
+        .on(Message.FetchRows.class, (from, pull, replyTo) -> sender.pull(pull, replyTo))
+        .on(Message.LeaseRequest.class, leases::answer)
+        .on(Message.Clock.class, (from, question, replyTo) -> clocks.answer(question, replyTo))
+        .on(Message.HintsDelivered.class, (from, notice, replyTo) -> hintsDelivered(from, notice))
+        .on(Message.Relay.class, (from, relay, replyTo) -> relays.receive(relay, replyTo))
+        .on(Message.RelayReply.class, (from, reply, replyTo) -> relays.replied(from, reply))
+        .on(Message.Reply.class, (from, reply, replyTo) -> replied(from, reply))
+        .complete();
+  }
+
+  private void readRanges(NodeId from, Message.ReadRanges read, ReplyTo replyTo) {
+    if (!coordinator.copyDelivery().answer(read, replyTo)) {
+      ranges.answer(from, read, replyTo);
     }
+  }
+
+  private void hintsDelivered(NodeId from, Message.HintsDelivered notice) {
+    if (notice.incarnation() == membership.view().self().incarnation()) {
+      lifecycle.delivered(from, world.nanoClock().getAsLong());
+    }
+  }
+
+  private void replied(NodeId from, Message.Reply reply) {
+    transport.answered(from, from);
+    requests.replied(from, reply);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Relay;
@@ -11,21 +12,17 @@ import dev.rondo.cluster.transport.Message.Status;
 
 /** Passes relayed messages and their replies on, or unpacks them at their end. Thread-safe. */
 final class RelayService {
-  /** Handles a message as if its sender had sent it directly. */
-  interface Handler {
-    void handle(NodeId from, Message message, ReplyTo replyTo);
-  }
 
   private final ClusterState state;
   private final Requests requests;
   private final RelayingTransport paths;
-  private final Handler handler;
+  private final Inbox inbox;
 
-  RelayService(ClusterState state, Requests requests, RelayingTransport paths, Handler handler) {
+  RelayService(ClusterState state, Requests requests, RelayingTransport paths, Inbox inbox) {
     this.state = state;
     this.requests = requests;
     this.paths = paths;
-    this.handler = handler;
+    this.inbox = inbox;
   }
 
   void receive(Relay relay, ReplyTo replyTo) {
@@ -46,7 +43,7 @@ final class RelayService {
         relay.message() instanceof Message.Timed timed
             ? timed.sentAt(relay.sentMillis())
             : relay.message();
-    handler.handle(
+    inbox.receive(
         relay.from(),
         message,
         reply -> replyTo.send(new RelayReply(relay.id(), relay.to(), Status.OK, reply)));

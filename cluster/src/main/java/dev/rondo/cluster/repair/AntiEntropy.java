@@ -5,6 +5,7 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
@@ -140,9 +141,9 @@ public final class AntiEntropy {
     local.observe(store.settledUpTo());
   }
 
-  /** Answers a message about repair; returns false for others. */
-  public boolean receive(NodeId from, Message message, ReplyTo replyTo) {
-    return service.receive(from, message, replyTo);
+  /** Adds the handlers of the messages about repair. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    service.addHandlers(table);
   }
 
   /** Starts a pass over everything now, and cancels the present one. */

@@ -2,6 +2,7 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
@@ -44,25 +45,19 @@ final class RepairService {
     this.purge = purge;
   }
 
-  /** Answers a message about repair; returns false for others. */
-  boolean receive(NodeId from, Message message, ReplyTo replyTo) {
-    if (message instanceof Message.Hashes hashes) {
-      hashes(hashes, replyTo);
-    } else if (message instanceof Message.Versions versions) {
-      versions(versions, replyTo);
-    } else if (message instanceof Message.Promise promise) {
-      boolean given = promises.give(promise.upTo());
-      replyTo.send(new Message.WriteReply(promise.id(), given ? Status.OK : Status.NOT_READY));
-    } else if (message instanceof Message.Settle settle) {
-      settle(settle, replyTo);
-    } else if (message instanceof Message.RepairRow repairRow) {
-      repairRow(from, repairRow, replyTo);
-    } else if (message instanceof Message.PurgeRow purgeRow) {
-      purgeRow(purgeRow, replyTo);
-    } else {
-      return false;
-    }
-    return true;
+  void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table
+        .on(Message.Hashes.class, (from, asked, replyTo) -> hashes(asked, replyTo))
+        .on(Message.Versions.class, (from, asked, replyTo) -> versions(asked, replyTo))
+        .on(Message.Promise.class, (from, asked, replyTo) -> promise(asked, replyTo))
+        .on(Message.Settle.class, (from, settle, replyTo) -> settle(settle, replyTo))
+        .on(Message.RepairRow.class, this::repairRow)
+        .on(Message.PurgeRow.class, (from, row, replyTo) -> purgeRow(row, replyTo));
+  }
+
+  private void promise(Message.Promise asked, ReplyTo replyTo) {
+    boolean given = promises.give(asked.upTo());
+    replyTo.send(new Message.WriteReply(asked.id(), given ? Status.OK : Status.NOT_READY));
   }
 
   private void hashes(Message.Hashes asked, ReplyTo replyTo) {

@@ -2,7 +2,7 @@ package dev.rondo.cluster.transport;
 
 /**
  * The classes of connections between two nodes, so that one kind of traffic does not wait for
- * another.
+ * another. The order is part of the protocol.
  */
 public enum ConnectionClass {
   /** Requests of clients, and their replies. */

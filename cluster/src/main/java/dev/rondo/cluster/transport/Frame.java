@@ -36,11 +36,11 @@ public final class Frame {
   }
 
   /** A frame of another type that carries this one behind its own numbers. */
-  Frame within(int outerType, long... outerNumbers) {
+  Frame within(MessageType<?> outer, long... outerNumbers) {
     long[] all = Arrays.copyOf(outerNumbers, outerNumbers.length + 1 + numbers.length);
     all[outerNumbers.length] = type; // below 128, so its varint is the same byte
     System.arraycopy(numbers, 0, all, outerNumbers.length + 1, numbers.length);
-    return new Frame(outerType, all, key, tail);
+    return new Frame(outer.number(), all, key, tail);
   }
 
   /** The id of this request, which its reply repeats; empty for other messages. */

@@ -1,14 +1,20 @@
 package dev.rondo.cluster.transport;
 
+import static dev.rondo.cluster.transport.MessageType.NO_TAIL;
+import static dev.rondo.cluster.transport.MessageType.numberOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.SlotLeaves;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A message between nodes. A request has an id that its reply repeats. The arrays are not copied,
  * so the sender must not use them any more.
+ *
+ * <p>Each record declares its number, and how it is written and read, in a {@link MessageType}.
+ * {@code cluster/PROTOCOL.md} specifies the bytes.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared; copying values is expensive
 public sealed interface Message {
@@ -39,7 +45,10 @@ public sealed interface Message {
   }
 
   /** A packet of the membership, which alone interprets it. */
-  record Gossip(byte[] packet) implements Message {}
+  record Gossip(byte[] packet) implements Message {
+    static final MessageType<Gossip> TYPE =
+        new MessageType<>(1, (m, type) -> type.frame(m.packet), in -> new Gossip(in.tail()));
+  }
 
   /**
    * Reads a replica's copy of a key.
@@ -47,9 +56,20 @@ public sealed interface Message {
    * @param epoch the sender's ring
    * @param kind which part of the entry is needed
    */
-  record Read(long id, long epoch, Key key, ReadKind kind) implements Request {}
+  record Read(long id, long epoch, Key key, ReadKind kind) implements Request {
+    static final MessageType<Read> TYPE =
+        new MessageType<>(
+            2,
+            (m, type) -> type.frame(m.key, NO_TAIL, m.id, m.epoch, numberOf(m.kind)),
+            in -> {
+              long id = in.number();
+              long epoch = in.number();
+              ReadKind kind = in.readKind();
+              return new Read(id, epoch, in.key(), kind);
+            });
+  }
 
-  /** Which part of an entry a {@link Read} needs. */
+  /** Which part of an entry a {@link Read} needs. The order is part of the protocol. */
   enum ReadKind {
     /** The entry with its contents. */
     FULL,
@@ -67,6 +87,11 @@ public sealed interface Message {
    *     release the snapshot
    */
   record ReadRanges(long id, long snapshot, Key key, byte[] ranges) implements Request {
+    static final MessageType<ReadRanges> TYPE =
+        new MessageType<>(
+            28,
+            (m, type) -> type.frame(m.key, m.ranges, m.id, m.snapshot),
+            in -> new ReadRanges(in.number(), in.number(), in.key(), in.tail()));
 
     /** The number of no snapshot. */
     public static final long OPEN = 0;
@@ -78,7 +103,13 @@ public sealed interface Message {
    * @param snapshot the number of the snapshot; 0 if the entry is small and needs none
    * @param contents the ranges; for a new snapshot its offer, or the whole entry
    */
-  record RangesReply(long id, Status status, long snapshot, byte[] contents) implements Reply {}
+  record RangesReply(long id, Status status, long snapshot, byte[] contents) implements Reply {
+    static final MessageType<RangesReply> TYPE =
+        new MessageType<>(
+            29,
+            (m, type) -> type.frame(m.contents, m.id, numberOf(m.status), m.snapshot),
+            in -> new RangesReply(in.number(), in.status(), in.number(), in.tail()));
+  }
 
   /**
    * The reply to a {@link Read} or a {@link ReadChanges}.
@@ -89,7 +120,18 @@ public sealed interface Message {
    *     {@link dev.rondo.storage.entry.EntryDeltaCodec} writes them, or the entry; null when
    *     nothing is missing
    */
-  record ReadReply(long id, Status status, byte @Nullable [] row) implements Reply {}
+  record ReadReply(long id, Status status, byte @Nullable [] row) implements Reply {
+    static final MessageType<ReadReply> TYPE =
+        new MessageType<>(
+            3,
+            (m, type) ->
+                type.frame(
+                    m.row == null ? NO_TAIL : m.row,
+                    m.id,
+                    numberOf(m.status),
+                    numberOf(m.row != null)),
+            in -> new ReadReply(in.number(), in.status(), in.flag() ? in.tail() : null));
+  }
 
   /**
    * Asks a replica for what the sender's copy misses.
@@ -98,7 +140,13 @@ public sealed interface Message {
    * @param version of the sender's copy, as {@link
    *     dev.rondo.storage.entry.EntryCodec#encodeVersion} writes it; nothing when it has none
    */
-  record ReadChanges(long id, long epoch, Key key, byte[] version) implements Request {}
+  record ReadChanges(long id, long epoch, Key key, byte[] version) implements Request {
+    static final MessageType<ReadChanges> TYPE =
+        new MessageType<>(
+            15,
+            (m, type) -> type.frame(m.key, m.version, m.id, m.epoch),
+            in -> new ReadChanges(in.number(), in.number(), in.key(), in.tail()));
+  }
 
   /**
    * Merges an entry into a replica's copy.
@@ -114,6 +162,11 @@ public sealed interface Message {
    */
   record Write(long id, long epoch, Key key, byte[] row, @Nullable NodeId hintFor, long lease)
       implements Request {
+    static final MessageType<Write> TYPE =
+        new MessageType<>(4, (m, type) -> m.write(), in -> read(in, false));
+    static final MessageType<Write> OF_CLIENT =
+        new MessageType<>(11, (m, type) -> m.write(), in -> read(in, true));
+
     /** The {@code lease} of a hint or a repair, which no lease concerns. */
     public static final long NO_CLIENT = -1;
 
@@ -124,13 +177,35 @@ public sealed interface Message {
     public Write(long id, long epoch, Key key, byte[] row, @Nullable NodeId hintFor) {
       this(id, epoch, key, row, hintFor, NO_CLIENT);
     }
+
+    private Frame write() {
+      long target = hintFor == null ? 0 : hintFor.actor();
+      return lease == NO_CLIENT
+          ? TYPE.frame(key, row, id, epoch, target)
+          : OF_CLIENT.frame(key, row, id, epoch, target, lease);
+    }
+
+    private static Write read(Fields in, boolean isOfClient) {
+      long id = in.number();
+      long epoch = in.number();
+      long target = in.number();
+      long lease = isOfClient ? in.number() : NO_CLIENT;
+      return new Write(
+          id, epoch, in.key(), in.tail(), target == 0 ? null : new NodeId(target), lease);
+    }
   }
 
   /**
    * The reply to a {@link Write}. If it is OK, the write is committed as the replica's {@code
    * appendfsync} demands.
    */
-  record WriteReply(long id, Status status) implements Reply {}
+  record WriteReply(long id, Status status) implements Reply {
+    static final MessageType<WriteReply> TYPE =
+        new MessageType<>(
+            5,
+            (m, type) -> type.frame(NO_TAIL, m.id, numberOf(m.status)),
+            in -> new WriteReply(in.number(), in.status()));
+  }
 
   /**
    * Merges what a transaction has written into a replica's copies, all of it or nothing; answered
@@ -140,7 +215,13 @@ public sealed interface Message {
    * @param lease as in {@link Write}
    * @param changes as {@code dev.rondo.cluster.coordinator.TransactionRows} encodes them
    */
-  record WriteAll(long id, long epoch, long lease, byte[] changes) implements Request {}
+  record WriteAll(long id, long epoch, long lease, byte[] changes) implements Request {
+    static final MessageType<WriteAll> TYPE =
+        new MessageType<>(
+            14,
+            (m, type) -> type.frame(m.changes, m.id, m.epoch, m.lease),
+            in -> new WriteAll(in.number(), in.number(), in.number(), in.tail()));
+  }
 
   /**
    * Runs a client's command on another node.
@@ -150,6 +231,18 @@ public sealed interface Message {
    */
   record Forward(long id, long epoch, long sentMillis, int timeoutMillis, byte[] command)
       implements Timed {
+    static final MessageType<Forward> TYPE =
+        new MessageType<>(
+            6,
+            (m, type) -> type.frame(m.command, m.id, m.epoch, m.sentMillis, m.timeoutMillis),
+            in -> new Forward(in.number(), in.number(), in.number(), in.integer(), in.tail()));
+
+    public Forward {
+      if (timeoutMillis < 0) {
+        throw new IllegalArgumentException("negative timeout: " + timeoutMillis);
+      }
+    }
+
     @Override
     public Forward sentAt(long millis) {
       return new Forward(id, epoch, millis, timeoutMillis, command);
@@ -164,6 +257,12 @@ public sealed interface Message {
    *     or nothing
    */
   record ForwardReply(long id, Status status, byte[] reply) implements Reply {
+    static final MessageType<ForwardReply> TYPE =
+        new MessageType<>(
+            7,
+            (m, type) -> type.frame(m.reply, m.id, numberOf(m.status)),
+            in -> new ForwardReply(in.number(), in.status(), in.tail()));
+
     /** Longer reasons are cut; they are only for logs and error texts. */
     private static final int MAX_REASON_CHARACTERS = 1_000;
 
@@ -197,6 +296,28 @@ public sealed interface Message {
       int timeoutMillis,
       Message message)
       implements Timed {
+    static final MessageType<Relay> TYPE =
+        new MessageType<>(
+            80,
+            (m, type) ->
+                MessageCodec.frame(m.message)
+                    .within(
+                        type,
+                        m.id,
+                        m.from.actor(),
+                        m.to.actor(),
+                        numberOf(m.connectionClass),
+                        m.sentMillis,
+                        m.timeoutMillis),
+            in ->
+                new Relay(
+                    in.number(),
+                    in.node(),
+                    in.node(),
+                    in.connectionClass(),
+                    in.number(),
+                    in.integer(),
+                    MessageCodec.readRelayed(in, false)));
 
     /** The id for a message that needs no reply. */
     public static final long NO_REQUEST = 0;
@@ -219,14 +340,36 @@ public sealed interface Message {
    * @param status OK if that node received it, NOT_READY if it did not, FAILED if that is unknown
    * @param reply of that node; null if there is none
    */
-  record RelayReply(long id, NodeId from, Status status, @Nullable Reply reply) implements Reply {}
+  record RelayReply(long id, NodeId from, Status status, @Nullable Reply reply) implements Reply {
+    static final MessageType<RelayReply> TYPE =
+        new MessageType<>(
+            81,
+            (m, type) -> {
+              long[] numbers = {m.id, m.from.actor(), numberOf(m.status)};
+              return m.reply == null
+                  ? type.frame(NO_TAIL, numbers)
+                  : MessageCodec.frame(m.reply).within(type, numbers);
+            },
+            in ->
+                new RelayReply(
+                    in.number(),
+                    in.node(),
+                    in.status(),
+                    in.hasMore() ? (Reply) MessageCodec.readRelayed(in, true) : null));
+  }
 
   /**
    * Notifies a node that has returned that the sender has delivered all hints for it.
    *
    * @param incarnation the incarnation of the receiver to which this applies
    */
-  record HintsDelivered(long incarnation) implements Message {}
+  record HintsDelivered(long incarnation) implements Message {
+    static final MessageType<HintsDelivered> TYPE =
+        new MessageType<>(
+            8,
+            (m, type) -> type.frame(NO_TAIL, m.incarnation),
+            in -> new HintsDelivered(in.number()));
+  }
 
   /**
    * Requests and renews leases of slots. It names all slots that the sender has or wants: a lease
@@ -238,7 +381,13 @@ public sealed interface Message {
    * @param slots as {@code dev.rondo.cluster.lease.SlotRuns} writes them
    */
   record LeaseRequest(long id, long incarnation, long number, long heard, byte[] slots)
-      implements Request {}
+      implements Request {
+    static final MessageType<LeaseRequest> TYPE =
+        new MessageType<>(
+            12,
+            (m, type) -> type.frame(m.slots, m.id, m.incarnation, m.number, m.heard),
+            in -> new LeaseRequest(in.number(), in.number(), in.number(), in.number(), in.tail()));
+  }
 
   /**
    * The reply to a {@link LeaseRequest}.
@@ -249,10 +398,19 @@ public sealed interface Message {
    *     slot of the receiver since
    * @param slots those whose leases the sender grants
    */
-  record LeaseReply(long id, long after, long changed, byte[] slots) implements Reply {}
+  record LeaseReply(long id, long after, long changed, byte[] slots) implements Reply {
+    static final MessageType<LeaseReply> TYPE =
+        new MessageType<>(
+            13,
+            (m, type) -> type.frame(m.slots, m.id, m.after, m.changed),
+            in -> new LeaseReply(in.number(), in.number(), in.number(), in.tail()));
+  }
 
   /** Asks a node for its time. */
-  record Clock(long id) implements Request {}
+  record Clock(long id) implements Request {
+    static final MessageType<Clock> TYPE =
+        new MessageType<>(9, (m, type) -> type.frame(NO_TAIL, m.id), in -> new Clock(in.number()));
+  }
 
   /**
    * The reply to a {@link Clock}; times are milliseconds since 1970.
@@ -264,6 +422,20 @@ public sealed interface Message {
    */
   record ClockReply(long id, long machineMillis, long clockMillis, boolean agreed, long hybridTime)
       implements Reply {
+    static final MessageType<ClockReply> TYPE =
+        new MessageType<>(
+            10,
+            (m, type) ->
+                type.frame(
+                    NO_TAIL,
+                    m.id,
+                    m.machineMillis,
+                    m.clockMillis,
+                    numberOf(m.agreed),
+                    m.hybridTime),
+            in ->
+                new ClockReply(in.number(), in.millis(), in.millis(), in.flag(), in.hybridTime()));
+
     /** In the year 2248. */
     static final long MAX_MILLIS = (1L << 43) - 1;
 
@@ -279,7 +451,13 @@ public sealed interface Message {
    *
    * @param topology as {@link dev.rondo.cluster.ring.TopologyCodec} writes it
    */
-  record TopologyUpdate(long id, byte[] topology) implements Request {}
+  record TopologyUpdate(long id, byte[] topology) implements Request {
+    static final MessageType<TopologyUpdate> TYPE =
+        new MessageType<>(
+            30,
+            (m, type) -> type.frame(m.topology, m.id),
+            in -> new TopologyUpdate(in.number(), in.tail()));
+  }
 
   /**
    * The reply to a {@link TopologyUpdate}.
@@ -287,7 +465,13 @@ public sealed interface Message {
    * @param epoch of the topology that the node uses now
    * @param ready whether it has done everything that the topology's phase demands
    */
-  record TopologyReply(long id, long epoch, boolean ready) implements Reply {}
+  record TopologyReply(long id, long epoch, boolean ready) implements Reply {
+    static final MessageType<TopologyReply> TYPE =
+        new MessageType<>(
+            31,
+            (m, type) -> type.frame(NO_TAIL, m.id, m.epoch, numberOf(m.ready)),
+            in -> new TopologyReply(in.number(), in.number(), in.flag()));
+  }
 
   /**
    * Fetches rows of slots that move to the sender.
@@ -299,7 +483,36 @@ public sealed interface Message {
    */
   record FetchRows(
       long id, long epoch, ReadKind kind, int firstSlot, int lastSlot, long cursor, int maxBytes)
-      implements Request {}
+      implements Request {
+    static final MessageType<FetchRows> TYPE =
+        new MessageType<>(
+            32,
+            (m, type) ->
+                type.frame(
+                    NO_TAIL,
+                    m.id,
+                    m.epoch,
+                    numberOf(m.kind),
+                    m.firstSlot,
+                    m.lastSlot,
+                    m.cursor,
+                    m.maxBytes),
+            in ->
+                new FetchRows(
+                    in.number(),
+                    in.number(),
+                    in.readKind(),
+                    in.slot(),
+                    in.slot(),
+                    in.number(),
+                    in.integer()));
+
+    public FetchRows {
+      if (firstSlot > lastSlot) {
+        throw new IllegalArgumentException("slots in the wrong order");
+      }
+    }
+  }
 
   /**
    * The reply to {@link FetchRows}.
@@ -308,7 +521,13 @@ public sealed interface Message {
    * @param nextCursor where to continue; 0 at the end
    * @param rows a sequence of rows, see {@code cluster/PROTOCOL.md}
    */
-  record FetchRowsReply(long id, Status status, long nextCursor, byte[] rows) implements Reply {}
+  record FetchRowsReply(long id, Status status, long nextCursor, byte[] rows) implements Reply {
+    static final MessageType<FetchRowsReply> TYPE =
+        new MessageType<>(
+            33,
+            (m, type) -> type.frame(m.rows, m.id, numberOf(m.status), m.nextCursor),
+            in -> new FetchRowsReply(in.number(), in.status(), in.number(), in.tail()));
+  }
 
   // Anti-entropy: see dev.rondo.cluster.repair. Requests without a reply of their own get a
   // WriteReply.
@@ -320,21 +539,48 @@ public sealed interface Message {
    * @param lastSlot included
    */
   record Hashes(long id, long epoch, boolean leaves, int firstSlot, int lastSlot)
-      implements Request {}
+      implements Request {
+    static final MessageType<Hashes> TYPE =
+        new MessageType<>(
+            20,
+            (m, type) ->
+                type.frame(NO_TAIL, m.id, m.epoch, numberOf(m.leaves), m.firstSlot, m.lastSlot),
+            in -> new Hashes(in.number(), in.number(), in.flag(), in.slot(), in.slot()));
+
+    public Hashes {
+      if (firstSlot > lastSlot || (leaves && firstSlot < lastSlot)) {
+        throw new IllegalArgumentException("no slots " + firstSlot + " to " + lastSlot);
+      }
+    }
+  }
 
   /**
    * The reply to {@link Hashes}.
    *
    * @param hashes 8 bytes each; empty unless OK
    */
-  record HashesReply(long id, Status status, byte[] hashes) implements Reply {}
+  record HashesReply(long id, Status status, byte[] hashes) implements Reply {
+    static final MessageType<HashesReply> TYPE =
+        new MessageType<>(
+            21,
+            (m, type) -> type.frame(m.hashes, m.id, numberOf(m.status)),
+            in -> new HashesReply(in.number(), in.status(), in.tail()));
+  }
 
   /**
    * Asks a replica for the keys and versions in a leaf.
    *
    * @param cursor where to continue; 0 for the beginning
    */
-  record Versions(long id, long epoch, int slot, int leaf, long cursor) implements Request {}
+  record Versions(long id, long epoch, int slot, int leaf, long cursor) implements Request {
+    static final MessageType<Versions> TYPE =
+        new MessageType<>(
+            22,
+            (m, type) -> type.frame(NO_TAIL, m.id, m.epoch, m.slot, m.leaf, m.cursor),
+            in ->
+                new Versions(
+                    in.number(), in.number(), in.slot(), in.below(SlotLeaves.COUNT), in.number()));
+  }
 
   /**
    * The reply to {@link Versions}.
@@ -344,20 +590,38 @@ public sealed interface Message {
    * @param rows as {@code dev.rondo.cluster.repair.RowList} writes them; empty unless OK
    */
   record VersionsReply(long id, Status status, long nextCursor, long settledUpTo, byte[] rows)
-      implements Reply {}
+      implements Reply {
+    static final MessageType<VersionsReply> TYPE =
+        new MessageType<>(
+            23,
+            (m, type) -> type.frame(m.rows, m.id, numberOf(m.status), m.nextCursor, m.settledUpTo),
+            in -> new VersionsReply(in.number(), in.status(), in.number(), in.number(), in.tail()));
+  }
 
   /**
    * Asks a node to promise that it gives no new write a number up to {@code upTo}, and that no such
    * write of it is still under way or kept as a hint.
    */
-  record Promise(long id, long upTo) implements Request {}
+  record Promise(long id, long upTo) implements Request {
+    static final MessageType<Promise> TYPE =
+        new MessageType<>(
+            24,
+            (m, type) -> type.frame(NO_TAIL, m.id, m.upTo),
+            in -> new Promise(in.number(), in.number()));
+  }
 
   /**
    * Notifies a replica that slots are settled up to an event.
    *
    * @param slots 2 bytes each
    */
-  record Settle(long id, long epoch, long upTo, byte[] slots) implements Request {}
+  record Settle(long id, long epoch, long upTo, byte[] slots) implements Request {
+    static final MessageType<Settle> TYPE =
+        new MessageType<>(
+            25,
+            (m, type) -> type.frame(m.slots, m.id, m.epoch, m.upTo),
+            in -> new Settle(in.number(), in.number(), in.number(), in.tail()));
+  }
 
   /**
    * As {@link Write}, for a key that was compared: the row is live, although the slot is settled up
@@ -366,15 +630,27 @@ public sealed interface Message {
    * @param settledUpTo up to which event the sender's slot was settled at the comparison: if the
    *     receiver's slot is settled further, the row may have been deleted since
    */
-  record RepairRow(long id, long epoch, long settledUpTo, Key key, byte[] row) implements Request {}
+  record RepairRow(long id, long epoch, long settledUpTo, Key key, byte[] row) implements Request {
+    static final MessageType<RepairRow> TYPE =
+        new MessageType<>(
+            26,
+            (m, type) -> type.frame(m.key, m.row, m.id, m.epoch, m.settledUpTo),
+            in -> new RepairRow(in.number(), in.number(), in.number(), in.key(), in.tail()));
+  }
 
   /**
    * Notifies a replica that its row of a key should have been purged. The receiver drops the row
    * unless it has seen a later event, or its own slot is settled up to that event.
    */
-  record PurgeRow(long id, long epoch, long upTo, Key key) implements Request {}
+  record PurgeRow(long id, long epoch, long upTo, Key key) implements Request {
+    static final MessageType<PurgeRow> TYPE =
+        new MessageType<>(
+            27,
+            (m, type) -> type.frame(m.key, NO_TAIL, m.id, m.epoch, m.upTo),
+            in -> new PurgeRow(in.number(), in.number(), in.number(), in.key()));
+  }
 
-  /** The outcome of a request. */
+  /** The outcome of a request. The order is part of the protocol. */
   enum Status {
     /** The request was carried out. */
     OK,

@@ -149,6 +149,17 @@ final class MessageCodecTest {
   }
 
   @Test
+  void theNumbersOfConstantsAreFixed() {
+    assertThat(Arrays.toString(Status.values()))
+        .isEqualTo(
+            "[OK, NOT_MINE, OVERLOADED, NOT_READY, FAILED, NEEDS_ENTRY, UNREADABLE, SUPERSEDED,"
+                + " OK_LEASED, OK_HOLDER]");
+    assertThat(Arrays.toString(Message.ReadKind.values()))
+        .isEqualTo("[FULL, VERSION, FULL_OR_OFFER]");
+    assertThat(Arrays.toString(ConnectionClass.values())).isEqualTo("[DATA, GOSSIP, BULK]");
+  }
+
+  @Test
   void messagesAreReadBack() {
     Random random = new Random(20240607);
     for (int i = 0; i < 20_000; i++) {
@@ -223,8 +234,7 @@ final class MessageCodecTest {
 
   @Test
   void negativeTimeoutIsRefused() {
-    Forward forward = new Forward(1, 1, 1, -1, ascii(""));
-    assertThatThrownBy(() -> MessageCodec.frame(forward))
+    assertThatThrownBy(() -> MessageCodec.frame(new Forward(1, 1, 1, -1, ascii(""))))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -1,0 +1,102 @@
+package dev.rondo.cluster.transport;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.Message.ClockReply;
+import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.version.HybridClock;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads the fields of one message. Each but the key and the tail is a varint. A value that is out
+ * of range gives an {@link IllegalArgumentException}.
+ */
+final class Fields {
+  private static final Status[] STATUSES = Status.values();
+  private static final ReadKind[] READ_KINDS = ReadKind.values();
+  private static final ConnectionClass[] CONNECTION_CLASSES = ConnectionClass.values();
+
+  private final ByteBuffer head;
+  private byte[] tail;
+
+  Fields(ByteBuffer head, byte[] tail) {
+    this.head = head;
+    this.tail = tail;
+  }
+
+  long number() {
+    return Varint.read(head);
+  }
+
+  int below(long bound) {
+    return (int) checked(number(), bound);
+  }
+
+  private static long checked(long number, long bound) {
+    if (number < 0 || number >= bound) {
+      throw new IllegalArgumentException("a number out of range: " + number);
+    }
+    return number;
+  }
+
+  int integer() {
+    return below(1L << 31);
+  }
+
+  int slot() {
+    return below(Slots.COUNT);
+  }
+
+  boolean flag() {
+    return below(2) == 1;
+  }
+
+  Status status() {
+    return STATUSES[below(STATUSES.length)];
+  }
+
+  ReadKind readKind() {
+    return READ_KINDS[below(READ_KINDS.length)];
+  }
+
+  ConnectionClass connectionClass() {
+    return CONNECTION_CLASSES[below(CONNECTION_CLASSES.length)];
+  }
+
+  NodeId node() {
+    return new NodeId(number());
+  }
+
+  long millis() {
+    return checked(number(), ClockReply.MAX_MILLIS + 1);
+  }
+
+  long hybridTime() {
+    long time = number();
+    checked(HybridClock.millisOf(time), ClockReply.MAX_MILLIS + 1);
+    return time;
+  }
+
+  /** A key is the rest of the head. */
+  Key key() {
+    int database = head.get() & 0xFF;
+    byte[] bytes = new byte[head.remaining()];
+    head.get(bytes);
+    return new Key(database, bytes);
+  }
+
+  /** Takes the tail, without copying it. */
+  byte[] tail() {
+    byte[] taken = tail;
+    tail = MessageType.NO_TAIL;
+    return taken;
+  }
+
+  /** Whether a part of the head or the tail has not been read. */
+  boolean hasMore() {
+    return head.hasRemaining() || tail.length > 0;
+  }
+}
