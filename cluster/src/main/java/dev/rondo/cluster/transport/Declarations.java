@@ -4,7 +4,6 @@ import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToIntFunction;
 
@@ -15,7 +14,7 @@ import java.util.function.ToIntFunction;
  * @param <D> the class of these constants
  */
 public final class Declarations<D> {
-  private final Map<Class<?>, D> byRecord = new IdentityHashMap<>();
+  private final IdentityHashMap<Class<?>, D> byRecord = new IdentityHashMap<>();
   private final Class<?>[] records = new Class<?>[256];
   private final Object[] byNumber = new Object[records.length];
 

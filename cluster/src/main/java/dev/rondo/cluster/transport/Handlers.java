@@ -2,7 +2,6 @@ package dev.rondo.cluster.transport;
 
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -20,7 +19,7 @@ public final class Handlers<M, C, R> {
   }
 
   private final Class<M> messages;
-  private final Map<Class<?>, Handler<M, C, R>> byRecord = new IdentityHashMap<>();
+  private final IdentityHashMap<Class<?>, Handler<M, C, R>> byRecord = new IdentityHashMap<>();
 
   public Handlers(Class<M> messages) {
     this.messages = messages;

@@ -126,6 +126,8 @@ class RollingUpgradeTest {
     }
     load.report("upgrade of " + node.address());
     assertThat(load.failures()).isEmpty();
+    // the previous release stops without finishing commands, and moves cannot be repeated
+    assertThat(load.timeouts()).hasSizeLessThanOrEqualTo(others.size());
     Equality.await(all, load.acknowledged());
   }
 

@@ -29,6 +29,7 @@ final class SteadyLoad {
   private final Map<String, Long> longestMillis = new ConcurrentHashMap<>();
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
   private final Set<String> failures = ConcurrentHashMap.newKeySet();
+  private final Set<String> timeouts = ConcurrentHashMap.newKeySet();
   private final List<Thread> threads = new ArrayList<>();
 
   /** What patient clients were refused with, and how often. */
@@ -174,34 +175,56 @@ final class SteadyLoad {
   private void move(InetSocketAddress node, String prefix) {
     try (RawClient client = RawClient.connect(node)) {
       for (int i = 0; !stopped; i++) {
-        String one = prefix + "one:" + i % KEYS_A_CLIENT;
-        String two = prefix + "two:" + i % KEYS_A_CLIENT;
-        String kept = prefix + "kept:" + i % KEYS_A_CLIENT;
+        String one = prefix + "one:" + i;
+        String two = prefix + "two:" + i;
+        String kept = prefix + "kept:" + i;
         String value = "v" + i;
-        expect(client, "OK", "MSET", one, value, two, "other");
-        expect(client, "OK", "RENAME", one, two);
-        expect(client, "1", "COPY", two, kept, "REPLACE");
-        acknowledged.put(kept, value);
-        expect(client, "2", "EXISTS", one, two, kept);
-        expect(client, "1", "DEL", one, two);
-        expect(client, "1", "RPUSH", one, value);
-        expect(client, value, "LMOVE", one, two, "LEFT", "RIGHT");
-        expect(client, value, "LPOP", two);
-        expect(client, "2", "SADD", one, "a", "b");
-        expect(client, "1", "SMOVE", one, two, "a");
-        expect(client, "2", "SUNIONSTORE", two, one, two);
-        expect(client, "2", "UNLINK", one, two);
+        if (answers(client, "OK", "MSET", one, value, two, "other")
+            && moves(client, "OK", "RENAME", one, two)
+            && answers(client, "1", "COPY", two, kept)) {
+          acknowledged.put(kept, value);
+        } else {
+          continue;
+        }
+        var unused =
+            answers(client, "2", "EXISTS", one, two, kept)
+                && answers(client, "1", "DEL", one, two)
+                && answers(client, "1", "RPUSH", one, value)
+                && moves(client, value, "LMOVE", one, two, "LEFT", "RIGHT")
+                && answers(client, value, "LPOP", two)
+                && answers(client, "2", "SADD", one, "a", "b")
+                && moves(client, "1", "SMOVE", one, two, "a")
+                && answers(client, "2", "SUNIONSTORE", two, one, two)
+                && answers(client, "2", "UNLINK", one, two);
       }
     } catch (RuntimeException e) {
       failures.add(when() + node + ": " + e);
     }
   }
 
-  private void expect(RawClient client, String text, String... command) {
+  /** Returns whether the reply was the right one. A TIMEOUT is noted, but is no failure. */
+  private boolean answers(RawClient client, String text, String... command) {
     Reply reply = timed(client, command);
-    if (!text.equals(reply.text())) {
-      failures.add(when() + String.join(" ", command) + ": " + reply);
+    if (text.equals(reply.text())) {
+      return true;
     }
+    boolean isTimeout = reply.isError() && reply.string().startsWith("TIMEOUT");
+    (isTimeout ? timeouts : failures).add(when() + String.join(" ", command) + ": " + reply);
+    return false;
+  }
+
+  /** The same for a move, which must not lose what it moves even after a TIMEOUT. */
+  private boolean moves(RawClient client, String text, String... command) {
+    boolean isDone = answers(client, text, command);
+    if (!isDone && client.call("EXISTS", command[1], command[2]).integer() == 0) {
+      failures.add(when() + String.join(" ", command) + " lost both keys");
+    }
+    return isDone;
+  }
+
+  /** The commands of movers that got TIMEOUT. */
+  Set<String> timeouts() {
+    return timeouts;
   }
 
   /** The longest time of each command since the last call, in milliseconds. */

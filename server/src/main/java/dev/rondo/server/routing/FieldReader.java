@@ -1,13 +1,15 @@
 package dev.rondo.server.routing;
 
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reads fields from untrusted bytes: returns a value or throws {@link MalformedForwardException},
  * and allocates no more memory than the bytes take.
  */
-final class FieldReader {
+sealed class FieldReader permits RequestReader {
   private static final int MAX_VARINT_BYTES = 10;
 
   private final byte[] bytes;
@@ -76,9 +78,26 @@ final class FieldReader {
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
-  /** Reads a UTF-8 string of at most {@code maxBytes} bytes. */
-  String text(int maxBytes) {
-    return new String(bytes(maxBytes), StandardCharsets.UTF_8);
+  /** Reads a count, as {@link #count} does, and so many items. */
+  <T> List<T> list(int minBytesEach, long max, Supplier<T> item) {
+    int size = count(minBytesEach, max);
+    List<T> items = new ArrayList<>(size);
+    while (items.size() < size) {
+      items.add(item.get());
+    }
+    return items;
+  }
+
+  /** Reads one byte, the index of a choice. */
+  <T> T oneOf(List<T> choices) {
+    return choices.get(varint(choices.size() - 1));
+  }
+
+  void expectVersion() {
+    int version = u8();
+    if (version != ForwardCodec.VERSION) {
+      throw new MalformedForwardException("unknown version " + version);
+    }
   }
 
   void end() {

@@ -1,21 +1,30 @@
 package dev.rondo.server.routing;
 
-import java.io.ByteArrayOutputStream;
+import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Writes the fields that {@link FieldReader} reads. */
 final class FieldWriter {
-  private final ByteArrayOutputStream out;
+  /** For the short fields at the beginning, and for those that follow a long value. */
+  private static final int ROOM_BYTES = 48;
 
-  /**
-   * @param expectedBytes about how many bytes there will be
-   */
-  FieldWriter(int expectedBytes) {
-    out = new ByteArrayOutputStream(expectedBytes);
+  private byte[] out = new byte[ROOM_BYTES];
+  private int size;
+
+  private void ensure(int more) {
+    if (more > out.length - size) {
+      out = Arrays.copyOf(out, Math.max(Math.addExact(size + ROOM_BYTES, more), size + size / 2));
+    }
   }
 
   FieldWriter u8(int value) {
-    out.write(value);
+    ensure(1);
+    out[size++] = (byte) value;
     return this;
   }
 
@@ -51,7 +60,9 @@ final class FieldWriter {
 
   /** The first {@code length} bytes. */
   FieldWriter raw(byte[] value, int length) {
-    out.write(value, 0, length);
+    ensure(length);
+    System.arraycopy(value, 0, out, size, length);
+    size += length;
     return this;
   }
 
@@ -60,7 +71,54 @@ final class FieldWriter {
     return bytes(value.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** A count, and each item. */
+  <T> FieldWriter list(List<T> items, Consumer<T> item) {
+    varint(items.size());
+    items.forEach(item);
+    return this;
+  }
+
+  FieldWriter commands(List<byte[][]> commands) {
+    ensure(commands.stream().mapToInt(FieldWriter::lengthOf).sum());
+    return list(commands, this::arguments);
+  }
+
+  FieldWriter arguments(byte[][] arguments) {
+    ensure(lengthOf(arguments));
+    varint(arguments.length);
+    for (byte[] argument : arguments) {
+      bytes(argument);
+    }
+    return this;
+  }
+
+  private static int lengthOf(byte[][] arguments) {
+    int length = 0;
+    for (byte[] argument : arguments) {
+      length += argument.length + 5;
+    }
+    return length;
+  }
+
+  FieldWriter watched(WatchedKeys watched) {
+    varint(watched.size());
+    for (Key key : watched.keys()) {
+      u8(key.database()).bytes(key.bytes());
+      WatchedKeys.Version version = watched.version(key);
+      u8(version == null ? 0 : 1);
+      if (version != null) {
+        VectorClock clock = version.clock();
+        varint(clock.size());
+        for (int i = 0; i < clock.size(); i++) {
+          i64(clock.actor(i)).varint(clock.counter(i));
+        }
+        i64(version.elementsTime()).i64(version.expiryTime());
+      }
+    }
+    return this;
+  }
+
   byte[] done() {
-    return out.toByteArray();
+    return Arrays.copyOf(out, size);
   }
 }

@@ -2,19 +2,37 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.ForeignAccounts;
 import dev.rondo.server.blocking.WaitTarget;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.events.KeyNotification;
+import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.key.Key;
 import java.util.List;
 
-/** A request from one node's command layer to another's. */
+/**
+ * A request from one node's command layer to another's. Each record declares its number, and how it
+ * is written and read, in a {@link RequestKind}; {@code server/FORWARD.md} specifies the bytes.
+ */
 sealed interface ForwardRequest {
   /** Longer names are cut: they are only displayed. */
   int MAX_TEXT_CHARACTERS = 255;
+
+  int MAX_CATALOG_BYTES = 256 << 20;
+
+  /** The most events or keys in one request. */
+  int MAX_BATCH = 100_000;
+
+  // An index is a wire code, so new kinds must be appended.
+  List<SubscriptionKind> SUBSCRIPTION_KINDS =
+      List.of(SubscriptionKind.CHANNEL, SubscriptionKind.SHARD_CHANNEL, SubscriptionKind.PATTERN);
+  List<SubscriptionKind> CHANNEL_KINDS = SUBSCRIPTION_KINDS.subList(0, 2);
 
   /**
    * The client for which a command runs.
@@ -34,6 +52,20 @@ sealed interface ForwardRequest {
       String clientAddress,
       String user,
       long repeatedSince) {
+    /** A level's index is its wire code, so new levels must be appended. */
+    private static final List<Level.Named> NAMED_LEVELS =
+        List.of(
+            Level.Named.ONE,
+            Level.Named.TWO,
+            Level.Named.THREE,
+            Level.Named.QUORUM,
+            Level.Named.ALL,
+            Level.Named.LOCAL_ONE,
+            Level.Named.LOCAL_QUORUM,
+            Level.Named.EACH_QUORUM,
+            Level.Named.SERIAL);
+
+    private static final int NUMBERED_LEVEL = 0x80;
 
     static Caller of(Session session, Consistency consistency) {
       return new Caller(
@@ -74,28 +106,100 @@ sealed interface ForwardRequest {
     private static String cut(String text) {
       return text.substring(0, Math.min(text.length(), MAX_TEXT_CHARACTERS));
     }
+
+    /** Without the user and the earlier attempt, which precede the request's number. */
+    private FieldWriter write(FieldWriter out) {
+      out.u8(database).u8(respVersion == RespVersion.RESP3 ? 3 : 2);
+      out.u8(code(consistency.read())).u8(code(consistency.write()));
+      return out.text(clientName).text(clientAddress);
+    }
+
+    private static Caller read(RequestReader in) {
+      int database = in.u8();
+      int resp = in.u8();
+      if (resp != 2 && resp != 3) {
+        throw new MalformedForwardException("unknown version of RESP " + resp);
+      }
+      return new Caller(
+          database,
+          resp == 3 ? RespVersion.RESP3 : RespVersion.RESP2,
+          new Consistency(level(in.u8()), level(in.u8())),
+          in.text(),
+          in.text(),
+          in.user,
+          in.repeatedSince);
+    }
+
+    private static int code(Level level) {
+      if (level instanceof Level.Named named) {
+        return NAMED_LEVELS.indexOf(named);
+      }
+      return NUMBERED_LEVEL | ((Level.Count) level).number();
+    }
+
+    private static Level level(int code) {
+      if (code < NAMED_LEVELS.size()) {
+        return NAMED_LEVELS.get(code);
+      }
+      int number = code & ~NUMBERED_LEVEL;
+      if (code < NUMBERED_LEVEL || number < 1 || number > Level.Count.MAX) {
+        throw new MalformedForwardException("unknown level " + code);
+      }
+      return new Level.Count(number);
+    }
+  }
+
+  /** A request that runs a client's commands. */
+  sealed interface OfClient extends ForwardRequest {
+    Caller caller();
   }
 
   /** One command; answered with its reply in RESP. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Command(Caller caller, byte[][] arguments) implements ForwardRequest {}
+  record Command(Caller caller, byte[][] arguments) implements OfClient {
+    static final RequestKind<Command> KIND =
+        new RequestKind<>(
+            1,
+            (m, out) -> m.caller.write(out).arguments(m.arguments),
+            in -> new Command(Caller.read(in), in.arguments()));
+  }
 
   /** A read whose reply is too long for one message; answered with the first {@link ReplyPart}. */
-  record LongRead(Command command) implements ForwardRequest {}
+  record LongRead(Command command) implements ForwardRequest {
+    static final RequestKind<LongRead> KIND =
+        new RequestKind<>(
+            20,
+            (m, out) -> Command.KIND.writer().accept(m.command, out),
+            in -> new LongRead(Command.KIND.reader().apply(in)));
+  }
 
   /**
    * An encoded command or transaction of a client with NOLOOP; answered with the changes that it
    * made, and its own answer.
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record NoLoop(byte[] request) implements ForwardRequest {}
+  record NoLoop(byte[] request) implements ForwardRequest {
+    static final RequestKind<NoLoop> KIND =
+        new RequestKind<>(
+            70, (m, out) -> out.bytes(m.request), in -> new NoLoop(in.bytes(Integer.MAX_VALUE)));
+  }
 
   /** Continues a {@link LongRead}; answered with a {@link ReplyPart}. */
-  record NextPart(long number) implements ForwardRequest {}
+  record NextPart(long number) implements ForwardRequest {
+    static final RequestKind<NextPart> KIND =
+        new RequestKind<>(21, (m, out) -> out.i64(m.number), in -> new NextPart(in.i64()));
+  }
 
   /** Queued commands, to be run as one; answered with a {@link TransactionReply}. */
-  record Transaction(Caller caller, List<byte[][]> queue, WatchedKeys watched)
-      implements ForwardRequest {}
+  record Transaction(Caller caller, List<byte[][]> queue, WatchedKeys watched) implements OfClient {
+    static final RequestKind<Transaction> KIND =
+        new RequestKind<>(
+            2,
+            (m, out) -> m.caller.write(out).commands(m.queue).watched(m.watched),
+            in ->
+                new Transaction(
+                    Caller.read(in), in.list(2, Integer.MAX_VALUE, in::arguments), in.watched()));
+  }
 
   /**
    * Some of the live keys that the node holds; answered with a {@link
@@ -105,7 +209,13 @@ sealed interface ForwardRequest {
    * @param maxKeys about how many keys
    * @param lastSlot no key of a later slot
    */
-  record Page(int database, long cursor, int maxKeys, int lastSlot) implements ForwardRequest {}
+  record Page(int database, long cursor, int maxKeys, int lastSlot) implements ForwardRequest {
+    static final RequestKind<Page> KIND =
+        new RequestKind<>(
+            3,
+            (m, out) -> out.u8(m.database).i64(m.cursor).varint(m.maxKeys).u16(m.lastSlot),
+            in -> new Page(in.u8(), in.i64(), in.varint(10_000), in.slot()));
+  }
 
   /**
    * A message for the clients of the node; answered with nothing.
@@ -113,10 +223,19 @@ sealed interface ForwardRequest {
    * @param kind CHANNEL or SHARD_CHANNEL
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Publish(SubscriptionKind kind, byte[] channel, byte[] message) implements ForwardRequest {}
+  record Publish(SubscriptionKind kind, byte[] channel, byte[] message) implements ForwardRequest {
+    static final RequestKind<Publish> KIND =
+        new RequestKind<>(
+            5,
+            (m, out) ->
+                out.u8(SUBSCRIPTION_KINDS.indexOf(m.kind)).bytes(m.channel).bytes(m.message),
+            in -> new Publish(in.oneOf(CHANNEL_KINDS), in.bulk(), in.bulk()));
+  }
 
   /** A hybrid time after everything the node knows of; answered with a number. */
-  record Time() implements ForwardRequest {}
+  record Time() implements ForwardRequest {
+    static final RequestKind<Time> KIND = new RequestKind<>(6, (m, out) -> {}, in -> new Time());
+  }
 
   /**
    * Deletes everything in some databases; answered with nothing.
@@ -124,13 +243,22 @@ sealed interface ForwardRequest {
    * @param upTo a hybrid time; copies without a later write are refused from then on
    */
   record Flush(List<Integer> databases, long upTo) implements ForwardRequest {
+    static final RequestKind<Flush> KIND =
+        new RequestKind<>(
+            7,
+            (m, out) -> out.list(m.databases, out::u8).i64(m.upTo),
+            in -> new Flush(in.list(1, 256, in::u8), in.i64()));
+
     public Flush {
       databases = List.copyOf(databases);
     }
   }
 
   /** How many keys the node holds; answered with a number. */
-  record Count(int database) implements ForwardRequest {}
+  record Count(int database) implements ForwardRequest {
+    static final RequestKind<Count> KIND =
+        new RequestKind<>(4, (m, out) -> out.u8(m.database), in -> new Count(in.u8()));
+  }
 
   /**
    * Whether a key that the node has a copy of holds something; answered with a number, see {@link
@@ -138,12 +266,50 @@ sealed interface ForwardRequest {
    *
    * @param seen the answer to the previous poll; 0 when there was none
    */
-  record Await(WaitTarget waitTarget, long seen, int timeoutMillis) implements ForwardRequest {}
+  record Await(WaitTarget waitTarget, long seen, int timeoutMillis) implements ForwardRequest {
+    static final RequestKind<Await> KIND = new RequestKind<>(8, Await::write, Await::read);
+
+    private void write(FieldWriter out) {
+      Key key = waitTarget.key();
+      out.u8(key.database()).u8(waitTarget.type().code()).bytes(key.bytes());
+      out.i64(seen).varint(timeoutMillis);
+    }
+
+    private static Await read(RequestReader in) {
+      int database = in.u8();
+      DataType type = DataType.ofCode(in.u8());
+      return new Await(
+          new WaitTarget(new Key(database, in.bulk()), type), in.i64(), in.varint(1000));
+    }
+  }
 
   /** Keyspace notifications for the node's subscribers; no answer. */
   record Events(List<KeyNotification> notifications) implements ForwardRequest {
+    static final RequestKind<Events> KIND =
+        new RequestKind<>(
+            9,
+            (m, out) -> out.list(m.notifications, each -> write(each, out)),
+            in -> new Events(in.list(4, MAX_BATCH, () -> read(in))));
+    private static final int ON_KEY_CHANNEL = 1;
+    private static final int ON_EVENT_CHANNEL = 2;
+
     public Events {
       notifications = List.copyOf(notifications);
+    }
+
+    private static void write(KeyNotification one, FieldWriter out) {
+      int channels =
+          (one.onKeyChannel() ? ON_KEY_CHANNEL : 0) | (one.onEventChannel() ? ON_EVENT_CHANNEL : 0);
+      out.u8(one.key().database()).u8(channels).text(one.event()).bytes(one.key().bytes());
+    }
+
+    private static KeyNotification read(RequestReader in) {
+      int database = in.u8();
+      int channels = in.u8();
+      String event = in.text();
+      Key key = new Key(database, in.bulk());
+      return new KeyNotification(
+          key, event, (channels & ON_KEY_CHANNEL) != 0, (channels & ON_EVENT_CHANNEL) != 0);
     }
   }
 
@@ -153,16 +319,32 @@ sealed interface ForwardRequest {
    * @param setting as CONFIG GET shows it
    * @param time when it was set, a hybrid time
    */
-  record EventSetting(String setting, long time) implements ForwardRequest {}
+  record EventSetting(String setting, long time) implements ForwardRequest {
+    static final RequestKind<EventSetting> KIND =
+        new RequestKind<>(
+            10,
+            (m, out) -> out.text(m.setting).i64(m.time),
+            in -> new EventSetting(in.text(), in.i64()));
+  }
 
   /**
    * Subscribes a node with caching clients, for some seconds, to changes of keys that it has no
    * copy of. Answered with 1 if it was notified of all changes since its last request, otherwise 0.
    */
-  record Watch(NodeId watcher) implements ForwardRequest {}
+  record Watch(NodeId watcher) implements ForwardRequest {
+    static final RequestKind<Watch> KIND =
+        new RequestKind<>(
+            11, (m, out) -> out.i64(m.watcher.actor()), in -> new Watch(new NodeId(in.i64())));
+  }
 
   /** Keys that have changed, whatever their database; no answer. */
   record Changed(List<byte[]> keys) implements ForwardRequest {
+    static final RequestKind<Changed> KIND =
+        new RequestKind<>(
+            12,
+            (m, out) -> out.list(m.keys, out::bytes),
+            in -> new Changed(in.list(1, MAX_BATCH, in::bulk)));
+
     public Changed {
       keys = List.copyOf(keys);
     }
@@ -170,23 +352,37 @@ sealed interface ForwardRequest {
 
   /** All libraries of functions that a node knows, to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Libraries(byte[] catalog) implements ForwardRequest {}
+  record Libraries(byte[] catalog) implements ForwardRequest {
+    static final RequestKind<Libraries> KIND =
+        new RequestKind<>(
+            13, (m, out) -> out.bytes(m.catalog), in -> new Libraries(in.bytes(MAX_CATALOG_BYTES)));
+  }
 
   /**
    * Asks for the node's function libraries. The answer is empty if their digest matches, otherwise
    * it is the encoded catalog.
    */
-  record MissedLibraries(String digest) implements ForwardRequest {}
+  record MissedLibraries(String digest) implements ForwardRequest {
+    static final RequestKind<MissedLibraries> KIND =
+        new RequestKind<>(14, (m, out) -> out.text(m.digest), in -> new MissedLibraries(in.text()));
+  }
 
   /** All changes of users that a node knows, to be merged; answered with nothing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Users(byte[] catalog) implements ForwardRequest {}
+  record Users(byte[] catalog) implements ForwardRequest {
+    static final RequestKind<Users> KIND =
+        new RequestKind<>(
+            16, (m, out) -> out.bytes(m.catalog), in -> new Users(in.bytes(MAX_CATALOG_BYTES)));
+  }
 
   /**
    * Asks for the node's changes of users. The answer is empty if their digest matches, otherwise it
    * is the encoded catalog.
    */
-  record MissedUsers(String digest) implements ForwardRequest {}
+  record MissedUsers(String digest) implements ForwardRequest {
+    static final RequestKind<MissedUsers> KIND =
+        new RequestKind<>(17, (m, out) -> out.text(m.digest), in -> new MissedUsers(in.text()));
+  }
 
   /**
    * How many clients of the node are subscribed to names of a kind; answered with numbers by name.
@@ -194,6 +390,13 @@ sealed interface ForwardRequest {
    * @param names empty for all that have subscribers
    */
   record Subscribers(SubscriptionKind kind, List<String> names) implements ForwardRequest {
+    static final RequestKind<Subscribers> KIND =
+        new RequestKind<>(
+            15,
+            (m, out) ->
+                out.u8(SUBSCRIPTION_KINDS.indexOf(m.kind))
+                    .list(m.names, name -> out.bytes(Bytes.of(name))),
+            in -> new Subscribers(in.oneOf(SUBSCRIPTION_KINDS), in.names()));
 
     public Subscribers {
       names = List.copyOf(names);

@@ -6,6 +6,8 @@ import dev.rondo.cluster.coordinator.ForwardHandler;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Handlers.Handler;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;
@@ -24,7 +26,26 @@ import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
 import dev.rondo.server.consistency.ConsistencyChoice;
+import dev.rondo.server.routing.ForwardRequest.Await;
 import dev.rondo.server.routing.ForwardRequest.Caller;
+import dev.rondo.server.routing.ForwardRequest.Changed;
+import dev.rondo.server.routing.ForwardRequest.Count;
+import dev.rondo.server.routing.ForwardRequest.EventSetting;
+import dev.rondo.server.routing.ForwardRequest.Events;
+import dev.rondo.server.routing.ForwardRequest.Flush;
+import dev.rondo.server.routing.ForwardRequest.Libraries;
+import dev.rondo.server.routing.ForwardRequest.LongRead;
+import dev.rondo.server.routing.ForwardRequest.MissedLibraries;
+import dev.rondo.server.routing.ForwardRequest.MissedUsers;
+import dev.rondo.server.routing.ForwardRequest.NextPart;
+import dev.rondo.server.routing.ForwardRequest.NoLoop;
+import dev.rondo.server.routing.ForwardRequest.Page;
+import dev.rondo.server.routing.ForwardRequest.Publish;
+import dev.rondo.server.routing.ForwardRequest.Subscribers;
+import dev.rondo.server.routing.ForwardRequest.Time;
+import dev.rondo.server.routing.ForwardRequest.Transaction;
+import dev.rondo.server.routing.ForwardRequest.Users;
+import dev.rondo.server.routing.ForwardRequest.Watch;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Subscriptions;
@@ -34,7 +55,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +94,7 @@ public final class ForwardService implements ForwardHandler {
   private final int databases;
   private final Supplier<RequestLimits> limits;
   private final RoutingSettings settings;
+  private final Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers = handlers();
 
   /**
    * @param coordinating runs commands on the cluster's keyspace; without routing
@@ -131,80 +155,85 @@ public final class ForwardService implements ForwardHandler {
   @Override
   public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
     try {
-      run(ForwardCodec.decode(command, limits.get()), timeoutMillis, lateMillis, done);
+      Arrival arrival = new Arrival(clock.millis() + timeoutMillis, lateMillis, 0);
+      handlers.handle(arrival, ForwardCodec.decode(command, limits.get()), done);
     } catch (MalformedForwardException e) {
       LOG.warn("another node sent an invalid request: {}", e.getMessage());
       done.failure(unavailable("a node cannot decode the forwarded request"));
     }
   }
 
-  private void run(
-      ForwardRequest request, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
-    long deadlineMillis = clock.millis() + timeoutMillis;
-    if (request instanceof ForwardRequest.Command command) {
-      command(command, 0, deadlineMillis, lateMillis, done);
-    } else if (request instanceof ForwardRequest.Transaction transaction) {
-      transaction(transaction, 0, deadlineMillis, lateMillis, done);
-    } else if (request instanceof ForwardRequest.NoLoop noLoop) {
-      noLoop(ForwardCodec.decode(noLoop.request(), limits.get()), deadlineMillis, lateMillis, done);
-    } else if (request instanceof ForwardRequest.LongRead read) {
-      longRead(read.command(), deadlineMillis, done);
-    } else if (request instanceof ForwardRequest.NextPart next) {
-      longReplies.next(next.number(), done);
-    } else if (request instanceof ForwardRequest.Page page) {
-      checkDatabase(page.database());
-      ScanRun.read(
-          replica,
-          page.database(),
-          page.cursor(),
-          page.maxKeys(),
-          page.lastSlot(),
-          Completions.map(done, ForwardReplyCodec::page));
-    } else if (request instanceof ForwardRequest.Count count) {
-      checkDatabase(count.database());
-      done.success(ForwardReplyCodec.number(replica.size(count.database())));
-    } else if (request instanceof ForwardRequest.Time) {
-      done.success(ForwardReplyCodec.number(replica.nextHybridTime()));
-    } else if (request instanceof ForwardRequest.Flush flush) {
-      flush.databases().forEach(this::checkDatabase);
-      flush(flush, deadlineMillis, done);
-    } else if (request instanceof ForwardRequest.Publish publish) {
-      subscriptions.publish(publish.kind(), publish.channel(), publish.message());
-      done.success(NOTHING);
-    } else if (request instanceof ForwardRequest.Subscribers asked) {
-      done.success(
-          ForwardReplyCodec.counts(subscriptions.subscribers(asked.kind(), asked.names())));
-    } else if (request instanceof ForwardRequest.Events events) {
-      events.notifications().forEach(event -> event.publish(subscriptions));
-      done.success(NOTHING);
-    } else if (request instanceof ForwardRequest.EventSetting setting) {
-      eventSetting.heard(setting.setting(), setting.time());
-      done.success(NOTHING);
-    } else if (request instanceof ForwardRequest.Watch watch) {
-      done.success(ForwardReplyCodec.number(remoteTracking.watched(watch.watcher()) ? 1 : 0));
-    } else if (request instanceof ForwardRequest.Changed changed) {
-      remoteTracking.heard(changed.keys());
-      done.success(NOTHING);
-    } else if (request instanceof ForwardRequest.Await await) {
-      checkDatabase(await.waitTarget().key().database());
-      awaited.await(
-          await.waitTarget(),
-          await.seen(),
-          await.timeoutMillis(),
-          Completions.map(done, ForwardReplyCodec::number));
-    } else if (request instanceof ForwardRequest.Libraries shown) {
-      libraries.merge(shown.catalog(), done);
-    } else if (request instanceof ForwardRequest.MissedLibraries missed) {
-      done.success(libraries.missedBy(missed.digest()));
-    } else if (request instanceof ForwardRequest.Users shown) {
-      users.merge(shown.catalog(), done);
-    } else if (request instanceof ForwardRequest.MissedUsers missed) {
-      done.success(users.missedBy(missed.digest()));
-    }
+  /**
+   * @param deadlineMillis after which the sender no longer waits
+   * @param lateMillis how much longer than usual the request took to arrive
+   * @param origin names the changes of a client with NOLOOP; otherwise 0
+   */
+  private record Arrival(long deadlineMillis, long lateMillis, long origin) {}
+
+  private Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers() {
+    return new Handlers<ForwardRequest, Arrival, Completion<byte[]>>(ForwardRequest.class)
+        .on(ForwardRequest.Command.class, this::command)
+        .on(Transaction.class, this::transaction)
+        .on(NoLoop.class, this::noLoop)
+        .on(LongRead.class, this::longRead)
+        .on(NextPart.class, (at, next, done) -> longReplies.next(next.number(), done))
+        .on(Page.class, (at, page, done) -> page(page, done))
+        .on(Count.class, number(count -> replica.size(checkDatabase(count.database()))))
+        .on(Time.class, number(time -> replica.nextHybridTime()))
+        .on(Flush.class, this::flush)
+        .on(Publish.class, notice(m -> subscriptions.publish(m.kind(), m.channel(), m.message())))
+        .on(Subscribers.class, (at, asked, done) -> subscribers(asked, done))
+        .on(Events.class, notice(m -> m.notifications().forEach(e -> e.publish(subscriptions))))
+        .on(EventSetting.class, notice(m -> eventSetting.heard(m.setting(), m.time())))
+        .on(Watch.class, number(watch -> remoteTracking.watched(watch.watcher()) ? 1 : 0))
+        .on(Changed.class, notice(changed -> remoteTracking.heard(changed.keys())))
+        .on(Await.class, (at, await, done) -> await(await, done))
+        .on(Libraries.class, (at, shown, done) -> libraries.merge(shown.catalog(), done))
+        .on(MissedLibraries.class, (at, m, done) -> done.success(libraries.missedBy(m.digest())))
+        .on(Users.class, (at, shown, done) -> users.merge(shown.catalog(), done))
+        .on(MissedUsers.class, (at, m, done) -> done.success(users.missedBy(m.digest())))
+        .complete();
   }
 
-  private void noLoop(
-      ForwardRequest request, long deadlineMillis, long lateMillis, Completion<byte[]> done) {
+  private static <T> Handler<T, Arrival, Completion<byte[]>> number(ToLongFunction<T> answer) {
+    return (at, asked, done) -> done.success(ForwardReplyCodec.number(answer.applyAsLong(asked)));
+  }
+
+  private static <T> Handler<T, Arrival, Completion<byte[]>> notice(Consumer<T> listener) {
+    return (at, notice, done) -> {
+      listener.accept(notice);
+      done.success(NOTHING);
+    };
+  }
+
+  private void page(Page page, Completion<byte[]> done) {
+    ScanRun.read(
+        replica,
+        checkDatabase(page.database()),
+        page.cursor(),
+        page.maxKeys(),
+        page.lastSlot(),
+        Completions.map(done, ForwardReplyCodec::page));
+  }
+
+  private void subscribers(Subscribers asked, Completion<byte[]> done) {
+    done.success(ForwardReplyCodec.counts(subscriptions.subscribers(asked.kind(), asked.names())));
+  }
+
+  private void await(Await await, Completion<byte[]> done) {
+    checkDatabase(await.waitTarget().key().database());
+    awaited.await(
+        await.waitTarget(),
+        await.seen(),
+        await.timeoutMillis(),
+        Completions.map(done, ForwardReplyCodec::number));
+  }
+
+  private void noLoop(Arrival at, NoLoop noLoop, Completion<byte[]> done) {
+    ForwardRequest request = ForwardCodec.decode(noLoop.request(), limits.get());
+    if (!(request instanceof ForwardRequest.OfClient)) {
+      throw new MalformedForwardException("NOLOOP for a request that is no command");
+    }
     long origin = remoteTracking.beginOrigin();
     Completion<byte[]> withChanges =
         Completions.of(
@@ -214,13 +243,8 @@ public final class ForwardService implements ForwardHandler {
               done.failure(cause);
             });
     try {
-      if (request instanceof ForwardRequest.Command command) {
-        command(command, origin, deadlineMillis, lateMillis, withChanges);
-      } else if (request instanceof ForwardRequest.Transaction transaction) {
-        transaction(transaction, origin, deadlineMillis, lateMillis, withChanges);
-      } else {
-        throw new MalformedForwardException("NOLOOP for a request that is no command");
-      }
+      handlers.handle(
+          new Arrival(at.deadlineMillis(), at.lateMillis(), origin), request, withChanges);
     } catch (MalformedForwardException e) {
       remoteTracking.endOrigin(origin);
       throw e;
@@ -229,12 +253,7 @@ public final class ForwardService implements ForwardHandler {
 
   // One command.
 
-  private void command(
-      ForwardRequest.Command command,
-      long origin,
-      long deadlineMillis,
-      long lateMillis,
-      Completion<byte[]> done) {
+  private void command(Arrival at, ForwardRequest.Command command, Completion<byte[]> done) {
     Command own = coordinating.table().command(command.arguments());
     CommandSpec spec = own.spec();
     if (!isHandedOn(spec)) {
@@ -242,15 +261,21 @@ public final class ForwardService implements ForwardHandler {
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(command.caller());
-    session.origin(origin);
+    session.origin(at.origin());
     noteOtherAttempt(
-        session, command.caller(), spec.changesData() && own.isRepeatable(), lateMillis);
+        session, command.caller(), spec.changesData() && own.isRepeatable(), at.lateMillis());
     dispatch(
-        dispatcher, session, own, command.caller(), deadlineMillis, target(session, done), done);
+        dispatcher,
+        session,
+        own,
+        command.caller(),
+        at.deadlineMillis(),
+        target(session, done),
+        done);
   }
 
-  private void longRead(
-      ForwardRequest.Command command, long deadlineMillis, Completion<byte[]> done) {
+  private void longRead(Arrival at, LongRead read, Completion<byte[]> done) {
+    ForwardRequest.Command command = read.command();
     Command own = coordinating.table().command(command.arguments());
     if (!isHandedOn(own.spec()) || !own.is(CommandFlag.READONLY)) {
       throw new MalformedForwardException("this command is no read");
@@ -261,7 +286,7 @@ public final class ForwardService implements ForwardHandler {
         session,
         own,
         command.caller(),
-        deadlineMillis,
+        at.deadlineMillis(),
         longReplies.target(reply -> encode(reply, session), done),
         done);
   }
@@ -357,12 +382,7 @@ public final class ForwardService implements ForwardHandler {
 
   // A transaction.
 
-  private void transaction(
-      ForwardRequest.Transaction request,
-      long origin,
-      long deadlineMillis,
-      long lateMillis,
-      Completion<byte[]> done) {
+  private void transaction(Arrival at, Transaction request, Completion<byte[]> done) {
     List<Queued> commands = new ArrayList<>(request.queue().size());
     boolean writes = false;
     for (byte[][] arguments : request.queue()) {
@@ -380,9 +400,9 @@ public final class ForwardService implements ForwardHandler {
     QueuedTransaction transaction =
         new QueuedTransaction(request.caller().database(), commands, request.watched());
     Session session = session(request.caller());
-    session.origin(origin);
-    noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), lateMillis);
-    run(transaction, writes, session, request.caller(), deadlineMillis, done);
+    session.origin(at.origin());
+    noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), at.lateMillis());
+    run(transaction, writes, session, request.caller(), at.deadlineMillis(), done);
   }
 
   private static boolean mayBeQueued(Queued queued) {
@@ -449,12 +469,13 @@ public final class ForwardService implements ForwardHandler {
 
   // Flushing databases.
 
-  private void flush(ForwardRequest.Flush request, long deadlineMillis, Completion<byte[]> done) {
+  private void flush(Arrival at, Flush request, Completion<byte[]> done) {
+    request.databases().forEach(this::checkDatabase);
     if (pause.mode() == ClientPause.Mode.NONE) {
       ClusterFlush.here(
           replica, request.databases(), request.upTo(), Completions.map(done, flushed -> NOTHING));
     } else {
-      afterPause(deadlineMillis, () -> flush(request, deadlineMillis, done), done);
+      afterPause(at.deadlineMillis(), () -> flush(at, request, done), done);
     }
   }
 
@@ -490,10 +511,11 @@ public final class ForwardService implements ForwardHandler {
     }
   }
 
-  private void checkDatabase(int database) {
+  private int checkDatabase(int database) {
     if (database >= databases) {
       throw new MalformedForwardException("no database " + database);
     }
+    return database;
   }
 
   private static boolean isUnavailable(Throwable cause) {

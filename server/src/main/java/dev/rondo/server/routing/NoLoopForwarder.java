@@ -71,7 +71,7 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
 
   /** The answer to {@link ForwardRequest.NoLoop}. */
   static byte[] encode(List<OwnChange> changes, byte[] reply) {
-    FieldWriter out = new FieldWriter(reply.length + 64).varint(changes.size());
+    FieldWriter out = new FieldWriter().varint(changes.size());
     changes.forEach(change -> out.bytes(change.name().bytes()).i64(change.version()));
     return out.bytes(reply).done();
   }

@@ -1,0 +1,87 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.resp.RequestLimits;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.version.VectorClock;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the fields of a request, which has the same limits as a client of this node. */
+final class RequestReader extends FieldReader {
+  private static final int MAX_TEXT_BYTES = 1024;
+
+  private final RequestLimits limits;
+
+  // The parts of a caller that precede the request's number.
+  String user = "";
+  long repeatedSince;
+
+  RequestReader(byte[] bytes, RequestLimits limits) {
+    super(bytes);
+    this.limits = limits;
+  }
+
+  /** A key or a value. */
+  byte[] bulk() {
+    return bytes(limits.maxBulkBytes());
+  }
+
+  /** A short text in UTF-8. */
+  String text() {
+    return new String(bytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8);
+  }
+
+  List<String> names() {
+    return list(1, limits.maxArguments(), () -> Bytes.text(bulk()));
+  }
+
+  int slot() {
+    int slot = u16();
+    if (slot >= Slots.COUNT) {
+      throw new MalformedForwardException("no slot: " + slot);
+    }
+    return slot;
+  }
+
+  byte[][] arguments() {
+    byte[][] arguments = new byte[count(1, limits.maxArguments())][];
+    if (arguments.length == 0) {
+      throw new MalformedForwardException("a command without a name");
+    }
+    long bytes = 0;
+    for (int i = 0; i < arguments.length; i++) {
+      arguments[i] = bulk();
+      bytes += arguments[i].length;
+    }
+    if (bytes > limits.maxRequestBytes()) {
+      throw new MalformedForwardException("a command of %d bytes".formatted(bytes));
+    }
+    return arguments;
+  }
+
+  WatchedKeys watched() {
+    int size = count(3, Integer.MAX_VALUE);
+    Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
+    for (int i = 0; i < size; i++) {
+      Key key = new Key(u8(), bulk());
+      versions.put(key, varint(1) == 0 ? null : version());
+    }
+    return WatchedKeys.of(versions);
+  }
+
+  private WatchedKeys.Version version() {
+    long[] actors = new long[count(9, Integer.MAX_VALUE)];
+    long[] counters = new long[actors.length];
+    for (int i = 0; i < actors.length; i++) {
+      actors[i] = i64();
+      counters[i] = varint();
+    }
+    return new WatchedKeys.Version(VectorClock.of(actors, counters), i64(), i64());
+  }
+}
