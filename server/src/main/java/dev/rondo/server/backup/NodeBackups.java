@@ -22,6 +22,7 @@ public final class NodeBackups {
   private final Supplier<Origin> origin;
   private final Executor executor;
   private final AtomicBoolean busy = new AtomicBoolean();
+  private volatile Runnable listener = () -> {};
 
   /**
    * @param allowed the setting {@code backup-dir}: backups are written there or below; empty for
@@ -35,6 +36,11 @@ public final class NodeBackups {
     this.writer = writer;
     this.origin = origin;
     this.executor = executor;
+  }
+
+  /** Sets the listener that is notified of each complete part, on the executor's thread. */
+  public void whenWritten(Runnable newListener) {
+    listener = newListener;
   }
 
   /**
@@ -99,6 +105,7 @@ public final class NodeBackups {
         written.bytes(),
         written.files(),
         written.copiedBytes());
+    listener.run();
     busy.set(false);
     done.success(written);
   }

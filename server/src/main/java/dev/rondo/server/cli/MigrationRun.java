@@ -2,6 +2,7 @@ package dev.rondo.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.json.Json;
 import dev.rondo.server.migration.Migration;
 import dev.rondo.server.migration.Problems;
 import dev.rondo.server.migration.Progress;

@@ -2,6 +2,7 @@ package dev.rondo.server.cli;
 
 import dev.rondo.server.config.InvalidSettingException;
 import dev.rondo.server.config.MemorySize;
+import dev.rondo.server.json.Json;
 import dev.rondo.server.load.SizePlan;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

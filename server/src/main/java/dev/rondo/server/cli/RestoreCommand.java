@@ -4,6 +4,7 @@ import dev.rondo.server.backup.BackupSet;
 import dev.rondo.server.backup.Restore;
 import dev.rondo.server.backup.RestoreTarget;
 import dev.rondo.server.backup.SavedKeys;
+import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

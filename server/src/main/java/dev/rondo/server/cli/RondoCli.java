@@ -41,6 +41,7 @@ public final class RondoCli implements Runnable {
     CommandLine line = forNode(starter, environment);
     Stream.of(
             new PingCommand(),
+            new DoctorCommand(),
             new StatusCommand(),
             new NodesCommand(),
             new RingCommand(),

@@ -1,6 +1,7 @@
 package dev.rondo.server.cli;
 
 import dev.rondo.cluster.clock.ClockComparison;
+import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@
  * something, such as {@code status}, {@code leave}, {@code backup} and {@code config}.
  *
  * <p>{@link dev.rondo.server.cli.RondoCli} is the root. The exit code is 0, 1 (the command failed,
- * and one line on standard error gives the reason) or 2 (wrong usage). Standard output is meant for
- * scripts. {@link dev.rondo.server.cli.NodeStarter} starts the node, so this package does not
- * create one itself.
+ * and one line on standard error gives the reason) or 2 (wrong usage); {@code doctor} has two more.
+ * Standard output is meant for scripts. {@link dev.rondo.server.cli.NodeStarter} starts the node,
+ * so this package does not create one itself.
  *
- * <p>In this module it may use {@code backup}, {@code config}, {@code load}, {@code metrics},
- * {@code migration}, {@code net} and {@code tls}.
+ * <p>In this module it may use {@code backup}, {@code config}, {@code health}, {@code json}, {@code
+ * load}, {@code metrics}, {@code migration}, {@code net} and {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.cli;

@@ -14,8 +14,8 @@
  * handlers are in the packages below, one for each family of commands.
  *
  * <p>In this module it may use {@code acl}, {@code backup}, {@code config}, {@code consistency},
- * {@code functions}, {@code load}, {@code lua}, {@code metrics}, {@code rdb}, {@code script},
- * {@code session}, {@code shared}, {@code text} and {@code tracking}.
+ * {@code functions}, {@code health}, {@code json}, {@code load}, {@code lua}, {@code metrics},
+ * {@code rdb}, {@code script}, {@code session}, {@code shared}, {@code text} and {@code tracking}.
  */
 @NullMarked
 package dev.rondo.server.command;

@@ -56,6 +56,13 @@ public final class CommandStatistics {
     return figures;
   }
 
+  /** The durations of all commands together. */
+  public LatencyDistribution latency() {
+    return cells.values().stream()
+        .map(cell -> cell.latency.distribution())
+        .reduce(LatencyDistribution.EMPTY, LatencyDistribution::plus);
+  }
+
   /** Resets the counters, as CONFIG RESETSTAT does. */
   public void reset() {
     cells.clear();

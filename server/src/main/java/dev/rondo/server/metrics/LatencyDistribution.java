@@ -53,6 +53,22 @@ public final class LatencyDistribution {
     return (next << (exponent - BITS_IN_POWER)) - 1;
   }
 
+  /** These durations and some others together. */
+  LatencyDistribution plus(LatencyDistribution other) {
+    long[] sum = new long[BUCKETS];
+    Arrays.setAll(sum, bucket -> counts[bucket] + other.counts[bucket]);
+    return new LatencyDistribution(sum, sumNanos + other.sumNanos);
+  }
+
+  /** The durations that were added since an earlier distribution; all of them after a reset. */
+  public LatencyDistribution since(LatencyDistribution earlier) {
+    long[] added = new long[BUCKETS];
+    Arrays.setAll(added, bucket -> counts[bucket] - earlier.counts[bucket]);
+    return Arrays.stream(added).anyMatch(each -> each < 0)
+        ? this
+        : new LatencyDistribution(added, sumNanos - earlier.sumNanos);
+  }
+
   /** How many durations there are. */
   public long count() {
     return count;

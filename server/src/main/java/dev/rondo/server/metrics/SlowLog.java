@@ -13,8 +13,11 @@ import java.util.List;
  * asking whether a command was slow takes no lock.
  */
 public final class SlowLog {
-  private static final int MAX_ARGUMENTS = 32;
-  private static final int MAX_ARGUMENT_BYTES = 128;
+  /** A longer command is cut. */
+  public static final int MAX_ARGUMENTS = 32;
+
+  /** A longer argument is cut. */
+  public static final int MAX_ARGUMENT_BYTES = 128;
 
   /**
    * One slow command.

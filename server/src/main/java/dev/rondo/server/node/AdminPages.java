@@ -3,6 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.Version;
+import dev.rondo.server.health.HealthMeters;
 import dev.rondo.server.metrics.AdminServer;
 import dev.rondo.server.metrics.NodeMetrics;
 import dev.rondo.server.metrics.StoredDataMeters;
@@ -17,7 +18,8 @@ final class AdminPages {
   private AdminPages() {}
 
   /** Serves the pages, if {@code admin-port} is set. */
-  static void open(NodeParts parts, BooleanSupplier isStopping) throws IOException {
+  static void open(NodeParts parts, NodeDoctor doctor, BooleanSupplier isStopping)
+      throws IOException {
     NodeBase base = parts.base();
     Config config = base.config();
     int port = config.get(MonitoringSettings.ADMIN_PORT);
@@ -25,11 +27,16 @@ final class AdminPages {
       return;
     }
     Tls tls = base.tls();
+    NodeMetrics meters = meters(parts);
+    HealthMeters health = new HealthMeters(doctor.doctor(), meters.registry());
     AdminServer pages =
         AdminServer.start(
             new InetSocketAddress(config.get(MonitoringSettings.ADMIN_BIND), port),
             tls != null && config.get(MonitoringSettings.ADMIN_TLS) ? tls.forPages() : null,
-            meters(parts)::scrape,
+            () -> {
+              health.update();
+              return meters.scrape();
+            },
             new Probes(
                     () -> isStopping.getAsBoolean() ? Service.STOPPING : parts.others().service(),
                     () -> base.store().statistics().writable(),

@@ -99,6 +99,7 @@ final class ClusterMember implements OtherNodes {
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
   private final SlotMoves slotMoves;
+  private final MemberStanding standing;
   private volatile @Nullable ForwardService forwards;
 
   /**
@@ -149,6 +150,7 @@ final class ClusterMember implements OtherNodes {
         new RemoteTracking(
             peers, config.get(ClusterSettings.REPLICAS), tracked, tracked::forgetAll);
     this.slotMoves = new SlotMoves(clients.sessions(), this::report);
+    this.standing = new MemberStanding(node, config, base.store().hints(), clock, System::nanoTime);
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
   }
@@ -238,6 +240,11 @@ final class ClusterMember implements OtherNodes {
         node,
         config.get(StorageSettings.CONSISTENCY_READ),
         config.get(StorageSettings.CONSISTENCY_WRITE));
+  }
+
+  @Override
+  public Standing standing() {
+    return standing;
   }
 
   @Override
@@ -414,6 +421,7 @@ final class ClusterMember implements OtherNodes {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     expiryTurns.tick(notifications::ended);
     settings.tick();
+    standing.tick();
     remoteTracking.tick();
     Objects.requireNonNull(forwards).tick();
     followUpgrade();

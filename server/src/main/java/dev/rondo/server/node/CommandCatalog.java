@@ -9,6 +9,7 @@ import dev.rondo.server.command.admin.BackupCommands;
 import dev.rondo.server.command.admin.CommandCommands;
 import dev.rondo.server.command.admin.ConfigCommands;
 import dev.rondo.server.command.admin.DebugCommand;
+import dev.rondo.server.command.admin.DoctorCommands;
 import dev.rondo.server.command.admin.InfoCommand;
 import dev.rondo.server.command.admin.LatencyCommands;
 import dev.rondo.server.command.admin.LoadCommands;
@@ -75,13 +76,15 @@ final class CommandCatalog {
   private final Clients clients;
   private final OtherNodes others;
   private final Supplier<NodeFigures> figures;
+  private final NodeDoctor doctor;
   private final Runnable shutdown;
 
   /**
    * @param figures returns the node's current figures
    * @param shutdown begins to stop the node, and returns at once
    */
-  CommandCatalog(NodeParts parts, Supplier<NodeFigures> figures, Runnable shutdown) {
+  CommandCatalog(
+      NodeParts parts, Supplier<NodeFigures> figures, NodeDoctor doctor, Runnable shutdown) {
     this.parts = parts;
     this.base = parts.base();
     this.config = base.config();
@@ -89,6 +92,7 @@ final class CommandCatalog {
     this.clients = parts.clients();
     this.others = parts.others();
     this.figures = figures;
+    this.doctor = doctor;
     this.shutdown = shutdown;
   }
 
@@ -212,6 +216,7 @@ final class CommandCatalog {
                 clients.housekeeping()::after,
                 store::pauseExpiry)
             .rows(),
+        new DoctorCommands(doctor::verdict, doctor::answer).rows(),
         new InfoCommand(sections -> InfoReport.render(figures.get(), sections)).rows(),
         new LatencyCommands(
                 metrics.latency(),

@@ -59,6 +59,9 @@ record CommandMetrics(
 
   @Override
   public void completed(Invocation call, long elapsedNanos, @Nullable String error) {
+    if (call.spec().is(CommandFlag.FOR_DOCTOR)) {
+      return;
+    }
     server.commandProcessed();
     commands.completed(call.spec().name(), elapsedNanos, error != null || call.repliesError());
     int standsFor = load.sampled();

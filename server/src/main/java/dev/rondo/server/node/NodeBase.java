@@ -43,7 +43,7 @@ record NodeBase(
   private static final Logger LOG = LoggerFactory.getLogger(NodeBase.class);
 
   /** Checks the settings against the machine, opens the data and starts the threads. */
-  static NodeBase open(Config config, Resources resources) {
+  static NodeBase open(Config config, InstantSource machine, Resources resources) {
     MemoryPlan memory =
         MemoryPlan.of(config, ProcessProbe.machineBytes())
             .withinHeap(Runtime.getRuntime().maxMemory());
@@ -57,7 +57,7 @@ record NodeBase(
 
     boolean isCluster = ClusterSettings.isCluster(config);
     ClientLimit.enforce(config, ProcessProbe.maxOpenFiles(), isCluster);
-    InstantSource machine = InstantSource.system();
+
     InstantSource clock = isCluster ? new ClusterClock(machine, System::nanoTime) : machine;
     return new NodeBase(
         config,
@@ -76,11 +76,11 @@ record NodeBase(
   }
 
   /** Interrupts work that uses the store, and waits for its end. */
-  private static void stop(ExecutorService thread) {
+  static void stop(ExecutorService thread) {
     thread.shutdownNow();
     try {
       if (!thread.awaitTermination(1, TimeUnit.MINUTES)) {
-        LOG.error("a large collection is still being built");
+        LOG.error("a thread still uses the store");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -59,6 +59,9 @@ interface OtherNodes {
   /** What this node can serve now. */
   Service service();
 
+  /** This node's place among the others, for the doctor. */
+  Standing standing();
+
   /** The number of reachable nodes, including this one. */
   int liveNodes();
 

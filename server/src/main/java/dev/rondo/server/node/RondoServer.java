@@ -1,10 +1,14 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Dispatcher;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.NetworkSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +33,15 @@ public final class RondoServer {
    * @throws IOException when one of its addresses is not available
    */
   public static RondoServer start(Config config) throws IOException {
+    return start(config, InstantSource.system());
+  }
+
+  /** As above, with this clock as the machine's. */
+  static RondoServer start(Config config, InstantSource clock) throws IOException {
     RedisFiles redisFiles = new RedisFiles(config);
     RondoServer server = new RondoServer();
     try {
-      server.open(config, redisFiles);
+      server.open(config, clock, redisFiles);
       return server;
     } catch (IOException | RuntimeException e) {
       try (server.resources) { // a failure to close must not hide this one
@@ -42,20 +51,26 @@ public final class RondoServer {
     }
   }
 
-  private void open(Config config, RedisFiles redisFiles) throws IOException {
-    NodeParts parts = NodeParts.open(NodeBase.open(config, resources));
+  private void open(Config config, InstantSource clock, RedisFiles redisFiles) throws IOException {
+    NodeParts parts = NodeParts.open(NodeBase.open(config, clock, resources));
     Clients clients = parts.clients();
     NodeReport report = new NodeReport(parts, this::address);
-    CommandTable table = new CommandCatalog(parts, report::figures, this::shutdownSoon).table();
+    CompletableFuture<CommandTable> commands = new CompletableFuture<>(); // DOCTOR is one of them
+    NodeDoctor doctor = new NodeDoctor(parts, commands::join, () -> name(config), stopping::get);
+    CommandTable table =
+        new CommandCatalog(parts, report::figures, doctor, this::shutdownSoon).table();
+    commands.complete(table);
     redisFiles.load(parts.base(), table);
     Dispatcher dispatcher = parts.dispatcher(table);
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =
         new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
     address = ports.open();
-    AdminPages.open(parts, stopping::get);
+    AdminPages.open(parts, doctor, stopping::get);
     parts.others().start(dispatcher);
-    clients.housekeeping().start(report::sample, parts.dataLimits().maxMemory()::tick);
+    clients
+        .housekeeping()
+        .start(report::sample, doctor::tick, parts.dataLimits().maxMemory()::tick);
     // a stop begins with these, while all other parts still work
     resources.add(parts.others(), OtherNodes::handOver);
     resources.add(ports, ClientPorts::finish);
@@ -68,6 +83,19 @@ public final class RondoServer {
   /** Where clients reach the node; null when it listens on a Unix socket alone. */
   public @Nullable InetSocketAddress address() {
     return address;
+  }
+
+  /** How findings name a node without a cluster. */
+  private String name(Config config) {
+    InetSocketAddress bound = address;
+    return bound == null
+        ? config.get(NetworkSettings.UNIXSOCKET)
+        : new NodeAddress(
+                bound.getAddress().isAnyLocalAddress()
+                    ? "localhost"
+                    : bound.getAddress().getHostAddress(),
+                bound.getPort())
+            .toString();
   }
 
   /** Waits until the node has stopped. */

@@ -71,6 +71,11 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
+  public Standing standing() {
+    return new Standing.Alone(new NodeId(base.store().actor()));
+  }
+
+  @Override
   public int liveNodes() {
     return 1;
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
  * @param checkpoints for SAVE and BGSAVE
  * @param backups for this node's parts of {@code rondo backup}
  */
-record Snapshots(Checkpoints checkpoints, NodeBackups backups) {
+record Snapshots(Checkpoints checkpoints, NodeBackups backups, LastBackup lastBackup) {
   static Snapshots open(NodeBase base, OtherNodes others) {
     Libraries libraries = base.data().libraries();
     BackupWriter writer =
@@ -28,13 +28,18 @@ record Snapshots(Checkpoints checkpoints, NodeBackups backups) {
     ExecutorService thread =
         Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-backup"));
     base.resources().add(thread, ExecutorService::shutdownNow);
+    NodeBackups backups =
+        new NodeBackups(
+            base.config().get(StorageSettings.BACKUP_DIR), writer, others::backupOrigin, thread);
+    LastBackup lastBackup = new LastBackup(WholeFile.lastBackup(base.directory()), base.clock());
+    backups.whenWritten(lastBackup::written);
     return new Snapshots(
         new Checkpoints(
             base.directory().resolve("checkpoints"),
             base.store()::checkpoint,
             base.clock(),
             base.background()),
-        new NodeBackups(
-            base.config().get(StorageSettings.BACKUP_DIR), writer, others::backupOrigin, thread));
+        backups,
+        lastBackup);
   }
 }

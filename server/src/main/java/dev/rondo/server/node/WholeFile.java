@@ -43,6 +43,10 @@ final class WholeFile implements StateFile, CatalogStore {
     return new WholeFile(dataDirectory, "MAXMEMORY");
   }
 
+  static WholeFile lastBackup(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "LAST_BACKUP");
+  }
+
   static WholeFile libraries(Path dataDirectory) {
     return new WholeFile(dataDirectory, "FUNCTIONS");
   }

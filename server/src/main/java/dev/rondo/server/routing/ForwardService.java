@@ -292,7 +292,8 @@ public final class ForwardService implements ForwardHandler {
   }
 
   private static boolean isHandedOn(CommandSpec spec) {
-    return Router.mayRunElsewhere(spec) && !spec.is(CommandFlag.ONE_NODE_ONLY);
+    return spec.is(CommandFlag.FOR_DOCTOR)
+        || (Router.mayRunElsewhere(spec) && !spec.is(CommandFlag.ONE_NODE_ONLY));
   }
 
   private void dispatch(

@@ -488,6 +488,16 @@ public final class RocksStore implements Store {
     return background.statistics();
   }
 
+  /** How many reads have waited for the disk since the start. */
+  public long diskReads() {
+    return parts.lookup().diskReads();
+  }
+
+  /** Whether changes that add data are refused for lack of space. */
+  public boolean isDiskFull() {
+    return parts.guard().isFull();
+  }
+
   /** Stops and resumes the removal of expired keys, for the node's start and for tests. */
   public void pauseExpiry(boolean paused) {
     background.pauseExpiry(paused);

@@ -37,6 +37,7 @@ final class RowLookup {
   private final MemorySearches ofVersions = new MemorySearches();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
+  private final LongAdder diskReads = new LongAdder();
 
   RowLookup(
       EntryCache cache,
@@ -107,6 +108,7 @@ final class RowLookup {
       hits.increment();
       return new Loaded(physical, row, version);
     }
+    diskReads.increment();
     StoredRow read = fromFiles(physical, needsElements);
     boolean isOne = !read.isAbsent() && !read.isUnreadable();
     return new Loaded(physical, isOne ? keep(physical, read, stripe, version) : read, version);
@@ -264,6 +266,11 @@ final class RowLookup {
   /** Reads answered from the changed rows or the cache, since start. */
   long hits() {
     return hits.sum();
+  }
+
+  /** The misses that RocksDB could not answer from its memory either. */
+  long diskReads() {
+    return diskReads.sum();
   }
 
   /** Reads that went to RocksDB, since start. */

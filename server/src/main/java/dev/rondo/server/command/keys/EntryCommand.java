@@ -14,8 +14,10 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,39 +57,44 @@ public final class EntryCommand {
       out.nilArray();
       return;
     }
+    Map<String, Object> fields = fields(entry, clock.millis());
+    out.map(fields.size());
+    fields.forEach(
+        (name, value) -> {
+          out.bulk(name);
+          if (value instanceof Long number) {
+            out.integer(number);
+          } else {
+            out.bulk(value.toString());
+          }
+        });
+  }
+
+  /** The fields of the reply, as strings and longs. */
+  public static Map<String, Object> fields(Entry entry, long nowMillis) {
     boolean isDeleted = entry.isTombstone();
-    out.map(7);
-    field("state", state(entry), out);
-    field(
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("state", state(entry, nowMillis));
+    fields.put(
         "type",
         isDeleted
             ? "none"
-            : entry.type().name().toLowerCase(Locale.ROOT).replace("sorted_set", "zset"),
-        out);
-    field("version", entry.clock().toString(), out);
-    field("bytes", isDeleted ? 0 : entry.elements().weightBytes(), out);
-    field("created", isDeleted ? NONE : entry.createdMillis(), out);
-    field("changed", HybridClock.millisOf(entry.latestHybridTime()), out);
-    field("expires", entry.hasExpiry() ? entry.expireAtMillis() : NONE, out);
+            : entry.type().name().toLowerCase(Locale.ROOT).replace("sorted_set", "zset"));
+    fields.put("version", entry.clock().toString());
+    fields.put("bytes", isDeleted ? 0L : entry.elements().weightBytes());
+    fields.put("created", isDeleted ? NONE : entry.createdMillis());
+    fields.put("changed", HybridClock.millisOf(entry.latestHybridTime()));
+    fields.put("expires", entry.hasExpiry() ? entry.expireAtMillis() : NONE);
+    return fields;
   }
 
-  private String state(Entry entry) {
+  private static String state(Entry entry, long nowMillis) {
     if (entry.isTombstone()) {
       return "deleted";
     }
     if (entry.isUnreadable()) {
       return "unreadable";
     }
-    return entry.isExpired(clock.millis()) ? "expired" : "live";
-  }
-
-  private static void field(String name, String value, ReplyWriter out) {
-    out.bulk(name);
-    out.bulk(value);
-  }
-
-  private static void field(String name, long value, ReplyWriter out) {
-    out.bulk(name);
-    out.integer(value);
+    return entry.isExpired(nowMillis) ? "expired" : "live";
   }
 }

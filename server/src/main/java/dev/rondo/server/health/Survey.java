@@ -1,0 +1,58 @@
+package dev.rondo.server.health;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.health.Layout.Node;
+import dev.rondo.server.health.Layout.State;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Everything that a verdict is based on.
+ *
+ * @param facts of the nodes that answered
+ * @param silent the nodes that were asked, and did not answer
+ * @param nowMillis since 1970
+ */
+public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent, long nowMillis) {
+
+  /** A node's state by gossip, unless its own answer is worse: that is more recent. */
+  State stateOf(Node node) {
+    Facts own = facts.get(node.id());
+    if (node.state() != State.DOWN && silent.contains(node.id())) {
+      return State.SILENT;
+    }
+    return node.state() == State.UP && own != null && !own.isServing()
+        ? State.CATCHING_UP
+        : node.state();
+  }
+
+  /** Whether a quorum can rely on a node: it has all its data, and accepts writes. */
+  boolean isSound(Node node) {
+    Facts own = facts.get(node.id());
+    State state = stateOf(node);
+    return (state == State.UP || state == State.JOINING)
+        && (own == null || own.disk().isWritable());
+  }
+
+  /** The nodes that answered, with their facts. */
+  Map<Node, Facts> answers() {
+    Map<Node, Facts> answers = new LinkedHashMap<>();
+    for (Node node : layout.nodes()) {
+      Facts own = facts.get(node.id());
+      if (own != null) {
+        answers.put(node, own);
+      }
+    }
+    return answers;
+  }
+
+  /** The address of a node, or its id if it is not known. */
+  String nameOf(String id) {
+    return layout.nodes().stream()
+        .filter(node -> node.id().toString().equals(id))
+        .map(Node::address)
+        .findFirst()
+        .orElse(id);
+  }
+}

@@ -1,0 +1,174 @@
+package dev.rondo.server.health;
+
+import static dev.rondo.server.health.Words.count;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.health.Layout.Node;
+import dev.rondo.server.health.Layout.State;
+import dev.rondo.storage.key.Slots;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Whether the cluster is all right, as one node sees it.
+ *
+ * @param safe whether any one node may fail without a slot losing its quorum
+ * @param summary one sentence
+ * @param self the id of the node that gives the verdict
+ * @param findings the gravest first
+ */
+public record Verdict(
+    Status status,
+    boolean safe,
+    String summary,
+    String self,
+    List<Finding> findings,
+    List<OfNode> nodes) {
+
+  /** The severity of the gravest finding other than advice. */
+  public enum Status {
+    OK,
+    WARNING,
+    CRITICAL
+  }
+
+  /**
+   * The verdict on one node.
+   *
+   * @param reason why it may be stopped, or why not
+   */
+  public record OfNode(
+      String id,
+      String address,
+      String dataCentre,
+      String rack,
+      State state,
+      boolean mayStop,
+      String reason) {}
+
+  /** Computes the verdict. */
+  public static Verdict of(Survey survey) {
+    Layout layout = survey.layout();
+    Quorums quorums = new Quorums(layout);
+    Set<NodeId> sound = ids(layout, survey::isSound);
+    boolean hasRing = !layout.ranges().isEmpty();
+    int lost =
+        hasRing
+            ? quorums.slotsLost(ids(layout, node -> node.state() != State.DOWN), 0)
+            : Slots.COUNT;
+    int atRisk = hasRing ? quorums.slotsLost(sound, 1) : Slots.COUNT;
+
+    List<Finding> findings = new ArrayList<>();
+    if (lost > 0) {
+      findings.add(noQuorum(hasRing, lost));
+    }
+    layout.nodes().forEach(node -> NodeChecks.run(survey, node, findings::add));
+    if (lost == 0 && atRisk > 0) {
+      findings.add(
+          noSpareReplica(layout, atRisk, quorums.slotsLost(ids(layout, node -> true), 1) > 0));
+    }
+    ClusterChecks.run(survey, findings::add);
+    findings.sort(Comparator.comparing(Finding::severity));
+
+    Status status = statusOf(findings);
+    return new Verdict(
+        status,
+        atRisk == 0,
+        summary(status, lost, atRisk),
+        layout.self().toString(),
+        findings,
+        layout.nodes().stream()
+            .map(node -> ofNode(survey, node, quorums.slotsThatNeed(node.id(), sound)))
+            .toList());
+  }
+
+  private static Set<NodeId> ids(Layout layout, Predicate<Node> condition) {
+    return layout.nodes().stream().filter(condition).map(Node::id).collect(Collectors.toSet());
+  }
+
+  private static Finding noQuorum(boolean hasRing, int slots) {
+    return hasRing
+        ? Check.NO_QUORUM.found(
+            "Too few replicas of %s are reachable, so requests for their keys fail."
+                .formatted(count(slots, "slot")),
+            "Start the nodes that are down, or repair the network between them.",
+            "")
+        : Check.NO_QUORUM.found(
+            "This node has no ring, so it serves no keys.",
+            "Start its seeds. Its log names the seeds that do not answer, or that refuse it.",
+            "");
+  }
+
+  /**
+   * @param isByDesign whether it would be so even with all nodes up
+   */
+  private static Finding noSpareReplica(Layout layout, int slots, boolean isByDesign) {
+    if (layout.nodes().size() == 1) {
+      return Check.NO_SPARE_REPLICA.found(
+          "There is only one node.",
+          "Run a cluster of three nodes, each with:",
+          "rondo server --seeds HOST1:6379,HOST2:6379,HOST3:6379");
+    }
+    String text = "The quorum of %s has no replica to spare.".formatted(count(slots, "slot"));
+    return isByDesign
+        ? Check.NO_SPARE_REPLICA.found(
+            text,
+            "Each data centre needs three nodes, cluster-replicas of 3 or more, and default levels below ALL.",
+            "")
+        : Check.NO_SPARE_REPLICA.found(
+            text,
+            "Stop no other node until this command returns:",
+            "rondo doctor --may-stop NODE --wait");
+  }
+
+  private static Status statusOf(List<Finding> gravestFirst) {
+    return switch (gravestFirst.isEmpty() ? Severity.ADVICE : gravestFirst.get(0).severity()) {
+      case CRITICAL -> Status.CRITICAL;
+      case WARNING -> Status.WARNING;
+      case ADVICE -> Status.OK;
+    };
+  }
+
+  private static String summary(Status status, int lost, int atRisk) {
+    if (lost > 0) {
+      return "Failing: there is no quorum for %s.".formatted(count(lost, "slot"));
+    } else if (atRisk > 0) {
+      return "At risk: the next node that fails can take the quorum of some slots with it.";
+    }
+    return status == Status.OK
+        ? "Safe: any one node may fail, and every slot keeps its quorum."
+        : "Needs attention: any one node may still fail, and every slot keeps its quorum.";
+  }
+
+  private static OfNode ofNode(Survey survey, Node node, int slotsThatNeedIt) {
+    Layout layout = survey.layout();
+    Layout.Change change = layout.change();
+    boolean mayStop = false;
+    String reason;
+    if (layout.ranges().isEmpty()) {
+      reason = "The node that was asked has no ring.";
+    } else if (node.state() == State.DOWN && slotsThatNeedIt == 0) {
+      mayStop = true;
+      reason = "It is down already.";
+    } else if (slotsThatNeedIt > 0) {
+      reason = "The quorum of %s needs it.".formatted(count(slotsThatNeedIt, "slot"));
+    } else if (change != null && change.participants().contains(node.id())) {
+      reason = "The change of the ring (%s) needs it.".formatted(change.kind());
+    } else {
+      mayStop = true;
+      reason = "Its slots keep their quorum without it.";
+    }
+    return new OfNode(
+        node.id().toString(),
+        node.address(),
+        node.dataCentre(),
+        node.rack(),
+        survey.stateOf(node),
+        mayStop,
+        reason);
+  }
+}

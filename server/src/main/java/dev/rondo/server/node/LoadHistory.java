@@ -1,0 +1,74 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.health.History;
+import dev.rondo.server.metrics.LatencyDistribution;
+import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.store.StoreStatistics;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/** Takes the samples of this node's {@link History}; on one thread. */
+final class LoadHistory {
+  private static final double PERCENTILE = 99;
+  private static final long MINUTE_MILLIS = 60_000;
+
+  private record Totals(
+      LatencyDistribution latency, long errors, long reads, long diskReads, long diskBytes) {}
+
+  private final History history = new History();
+  private final CommandMetrics metrics;
+  private final RocksStore store;
+  private final InstantSource clock;
+  private Totals last;
+  private long lastPeriod;
+
+  LoadHistory(CommandMetrics metrics, RocksStore store, InstantSource clock) {
+    this.metrics = metrics;
+    this.store = store;
+    this.clock = clock;
+    this.last = totals();
+    this.lastPeriod = clock.millis() / History.PERIOD_MILLIS;
+  }
+
+  /** To be called several times a second. */
+  void tick() {
+    long period = clock.millis() / History.PERIOD_MILLIS;
+    if (period == lastPeriod) {
+      return;
+    }
+    Totals now = totals();
+    LatencyDistribution commands = now.latency().since(last.latency());
+    history.add(
+        new History.Sample(
+            period * History.PERIOD_MILLIS,
+            commands.count(),
+            Math.max(0, now.errors() - last.errors()),
+            TimeUnit.NANOSECONDS.toMicros(commands.percentileNanos(PERCENTILE)),
+            now.reads() - last.reads(),
+            now.diskReads() - last.diskReads(),
+            now.diskBytes()));
+    last = now;
+    lastPeriod = period;
+  }
+
+  private Totals totals() {
+    StoreStatistics statistics = store.statistics();
+    return new Totals(
+        metrics.commands().latency(),
+        metrics.server().figures().errorReplies(),
+        statistics.cacheHits() + statistics.cacheMisses(),
+        store.diskReads(),
+        statistics.diskBytes());
+  }
+
+  /** The samples after a moment; on any thread. */
+  History.Samples after(long millis) {
+    return history.after(millis);
+  }
+
+  /** The sum of a figure over the last minute; on any thread. */
+  long lastMinute(ToLongFunction<History.Sample> figure) {
+    return after(clock.millis() - MINUTE_MILLIS).samples().stream().mapToLong(figure).sum();
+  }
+}

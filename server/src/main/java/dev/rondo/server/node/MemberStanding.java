@@ -1,0 +1,189 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.membership.Member;
+import dev.rondo.cluster.membership.MembershipView;
+import dev.rondo.cluster.movement.MoveProgress;
+import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.repair.RepairStatus;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Topology;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.health.Facts;
+import dev.rondo.server.health.Layout;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.routing.DoctorQuestion;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.hint.HintStore;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The standing of a member of a cluster. */
+final class MemberStanding implements Standing {
+  private static final Comparator<Layout.Node> BY_ADDRESS =
+      Comparator.comparing(Layout.Node::dataCentre)
+          .thenComparing(Layout.Node::rack)
+          .thenComparing(node -> node.address().length())
+          .thenComparing(Layout.Node::address);
+
+  /** Each step of a change of the ring changes one of these figures. */
+  private record Progress(long epoch, long slots, long bytes) {}
+
+  private final Node node;
+  private final Config config;
+  private final HintStore hints;
+  private final InstantSource clock;
+  private final LongSupplier nanoClock;
+  private final long startedNanos;
+  private Progress progress = new Progress(0, 0, 0);
+  private volatile long progressNanos;
+
+  MemberStanding(
+      Node node, Config config, HintStore hints, InstantSource clock, LongSupplier nanoClock) {
+    this.node = node;
+    this.config = config;
+    this.hints = hints;
+    this.clock = clock;
+    this.nanoClock = nanoClock;
+    this.startedNanos = nanoClock.getAsLong();
+    this.progressNanos = startedNanos;
+  }
+
+  /** Notes the progress of a change of the ring; to be called regularly, on one thread. */
+  void tick() {
+    MoveProgress move = node.moveProgress();
+    Progress now = new Progress(node.state().epoch(), move.slotsDone(), move.bytesTaken());
+    if (!now.equals(progress)) {
+      progress = now;
+      progressNanos = nanoClock.getAsLong();
+    }
+  }
+
+  @Override
+  public Layout layout(Supplier<String> address) {
+    MembershipView view = node.members();
+    Topology topology = node.topology();
+    Map<NodeId, Long> clocks = node.clocks().offsetsMillis();
+    Map<NodeId, Layout.Node> nodes = new HashMap<>();
+    for (Member member : view.members()) {
+      if (!member.hasLeft() || member.id().equals(view.self().id())) {
+        nodes.put(member.id(), describe(member, view, clocks.getOrDefault(member.id(), 0L)));
+      }
+    }
+    if (topology != null) {
+      Stream.of(topology.origin(), topology.target())
+          .flatMap(ring -> ring.nodes().stream())
+          .forEach(
+              placed ->
+                  nodes.computeIfAbsent(
+                      placed.id(),
+                      id ->
+                          new Layout.Node(
+                              id,
+                              id.toString(),
+                              placed.dataCentre(),
+                              placed.rack(),
+                              Layout.State.DOWN,
+                              0,
+                              true)));
+    }
+    return new Layout(
+        view.self().id(),
+        nodes.values().stream().sorted(BY_ADDRESS).toList(),
+        topology == null ? List.of() : topology.ring().ranges(),
+        Stream.of(StorageSettings.CONSISTENCY_READ, StorageSettings.CONSISTENCY_WRITE)
+            .map(config::get)
+            .distinct()
+            .toList(),
+        topology == null ? null : change(topology));
+  }
+
+  private static Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {
+    Layout.State state =
+        switch (member.state()) {
+          case JOINING -> Layout.State.JOINING;
+          case CATCHING_UP -> Layout.State.CATCHING_UP;
+          case UP, LEAVING -> Layout.State.UP;
+          case LEFT -> Layout.State.DOWN;
+        };
+    return new Layout.Node(
+        member.id(),
+        member.clientAddress().toString(),
+        member.dataCentre(),
+        member.rack(),
+        view.isLive(member.id()) ? state : Layout.State.DOWN,
+        clockOffsetMillis,
+        member.isUpgraded());
+  }
+
+  private static Layout.@Nullable Change change(Topology topology) {
+    Plan plan = topology.plan();
+    return plan == null
+        ? null
+        : new Layout.Change(
+            Json.name(plan.kind()),
+            topology.participants(),
+            plan.phase() == Plan.Phase.PREPARE ? List.of() : plan.other().ranges());
+  }
+
+  @Override
+  public boolean isCaughtUp() {
+    return node.state().isCaughtUp(node.state().self());
+  }
+
+  @Override
+  public List<Facts.Hints> hints() {
+    return node.members().members().stream()
+        .filter(member -> !member.hasLeft())
+        .map(Member::id)
+        .map(
+            id ->
+                new Facts.Hints(
+                    id.toString(),
+                    hints.count(id.actor()),
+                    hints.bytes(id.actor()),
+                    hints.overflown(id.actor())))
+        .filter(kept -> kept.count() > 0 || kept.isOverflown())
+        .toList();
+  }
+
+  @Override
+  public Facts.Repair repair() {
+    RepairStatus status = node.repair().status();
+    return new Facts.Repair(
+        status.slotsDone(),
+        status.slots(),
+        status.urgent(),
+        status.differences(),
+        status.passes() == 0 ? millisSince(startedNanos) : clock.millis() - status.lastPassMillis(),
+        TimeUnit.SECONDS.toMillis(config.get(ClusterSettings.REPAIR_INTERVAL)));
+  }
+
+  @Override
+  public Facts.@Nullable Move move() {
+    Topology topology = node.topology();
+    MoveProgress move = node.moveProgress();
+    return topology == null || topology.plan() == null
+        ? null
+        : new Facts.Move(move.slotsDone(), move.slotsInAll(), millisSince(progressNanos));
+  }
+
+  private long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - nanos);
+  }
+
+  @Override
+  public void ask(NodeId other, List<String> words, Completion<String> done) {
+    DoctorQuestion.send(node.forwarder(), other, words, done);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.health.Doctor;
+import dev.rondo.server.health.Inquiry;
+import dev.rondo.server.health.Topic;
+import dev.rondo.server.health.Verdict;
+import dev.rondo.server.json.JsonReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link Doctor} with this node and with the others. Thread-safe. */
+final class NodeDoctor implements Inquiry {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeDoctor.class);
+  private static final int MAX_WAITING_QUESTIONS = 1024;
+
+  private final NodeId self;
+  private final Standing standing;
+  private final LoadHistory history;
+  private final NodeFacts facts;
+  private final NodeActivity activity;
+  private final Doctor doctor;
+
+  /** Of its own, so that neither a slow disk delays an event loop nor a SAVE an answer. */
+  private final ExecutorService thread =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MAX_WAITING_QUESTIONS),
+          task -> new Thread(task, "rondo-doctor"));
+
+  /**
+   * @param address where this node accepts clients
+   */
+  NodeDoctor(
+      NodeParts parts,
+      Supplier<CommandTable> commands,
+      Supplier<String> address,
+      BooleanSupplier isStopping) {
+    NodeBase base = parts.base();
+    this.self = new NodeId(base.store().actor());
+    this.standing = parts.others().standing();
+    this.history = new LoadHistory(parts.metrics(), base.store(), base.clock());
+    this.facts = new NodeFacts(parts, history, isStopping);
+    this.activity = new NodeActivity(parts, commands);
+    this.doctor =
+        new Doctor(() -> standing.layout(address), facts, this, base.clock(), System::nanoTime);
+    base.resources().add(thread, NodeBase::stop);
+  }
+
+  Doctor doctor() {
+    return doctor;
+  }
+
+  /** To be called several times a second, on one thread. */
+  void tick() {
+    history.tick();
+  }
+
+  /** Asks all nodes; returns at once. */
+  CompletableFuture<Verdict> verdict() {
+    return doctor.refresh().thenApplyAsync(asked -> Verdict.of(doctor.survey()), thread);
+  }
+
+  /** This node's own answer; returns at once. */
+  CompletableFuture<? extends Record> answer(Topic topic, List<String> arguments) {
+    return switch (topic) {
+      case FACTS -> later(facts);
+      case HISTORY -> later(() -> history.after(Long.parseLong(arguments.get(0))));
+      case KEYS -> later(activity::keys);
+      case SLOW -> later(activity::slowCommands);
+      case CLIENTS -> later(activity::clients);
+      case KEY ->
+          later(() -> activity.copy(Integer.parseInt(arguments.get(0)), arguments.get(1)))
+              .thenCompose(copy -> copy);
+    };
+  }
+
+  private <T> CompletableFuture<T> later(Supplier<T> work) {
+    try {
+      return CompletableFuture.supplyAsync(work, thread);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.failedFuture(new CommandException("ERR the doctor is busy"));
+    }
+  }
+
+  @Override
+  public <T extends Record> CompletableFuture<Optional<T>> ask(
+      NodeId node, Topic topic, List<String> arguments, Class<T> type) {
+    CompletableFuture<T> answer;
+    if (node.equals(self)) {
+      answer = answer(topic, arguments).thenApply(type::cast);
+    } else {
+      CompletableFuture<String> json = new CompletableFuture<>();
+      List<String> words = Stream.concat(Stream.of(topic.name()), arguments.stream()).toList();
+      standing.ask(node, words, Completions.of(json::complete, json::completeExceptionally));
+      answer = json.thenApplyAsync(text -> JsonReader.read(text, type), thread);
+    }
+    return answer
+        .thenApply(Optional::of)
+        .exceptionally(
+            cause -> {
+              LOG.debug("node {} gave no answer about {}", node, topic, cause);
+              return Optional.empty();
+            })
+        .completeOnTimeout(Optional.empty(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,137 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.EvictionSettings;
+import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.config.Version;
+import dev.rondo.server.health.Facts;
+import dev.rondo.server.health.History;
+import dev.rondo.server.metrics.NodeFigures;
+import dev.rondo.server.tls.Tls;
+import dev.rondo.server.tls.TlsReport;
+import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.store.StoreStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers this node's {@link Facts}. Thread-safe; it asks the disk, so not for event loops. */
+final class NodeFacts implements Supplier<Facts> {
+  /** Clients would notice a difference in these. Capacities, such as memory, may differ. */
+  private static final List<String> SAME_EVERYWHERE =
+      List.of(
+          "appendfsync",
+          "cluster-as-one-server",
+          "cluster-replicas",
+          "consistency-pattern",
+          "consistency-read",
+          "consistency-user",
+          "consistency-write",
+          "databases",
+          "maxmemory-pattern",
+          "maxmemory-policy",
+          "min-replicas-to-write",
+          "proto-max-bulk-len",
+          "repair-settle-age",
+          "reported-redis-version",
+          "sentinel-master-names",
+          "sloppy-quorum");
+
+  private final NodeParts parts;
+  private final Config config;
+  private final RocksStore store;
+  private final LoadHistory history;
+  private final BooleanSupplier isStopping;
+  private final long startedNanos = System.nanoTime();
+
+  NodeFacts(NodeParts parts, LoadHistory history, BooleanSupplier isStopping) {
+    this.parts = parts;
+    this.config = parts.base().config();
+    this.store = parts.base().store();
+    this.history = history;
+    this.isStopping = isStopping;
+  }
+
+  @Override
+  public Facts get() {
+    Standing standing = parts.others().standing();
+    return new Facts(
+        Version.TEXT,
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos),
+        standing.isCaughtUp() && !isStopping.getAsBoolean(),
+        IntStream.range(0, config.get(StorageSettings.DATABASES))
+            .mapToLong(parts.base().replica()::size)
+            .sum(),
+        parts.clients().sessions().count(),
+        disk(),
+        memory(),
+        standing.hints(),
+        standing.repair(),
+        standing.move(),
+        certificateExpiresMillis(),
+        parts.snapshots().lastBackup().millis(),
+        ClusterSettings.isCluster(config)
+            && config.get(ClusterSettings.SECRET).isEmpty()
+            && config.get(TlsSettings.CLUSTER) != TlsSettings.BetweenNodes.YES,
+        settings());
+  }
+
+  private Facts.Disk disk() {
+    StoreStatistics statistics = store.statistics();
+    return new Facts.Disk(
+        statistics.diskBytes(),
+        parts.base().directory().toFile().getUsableSpace(),
+        config.get(StorageSettings.MIN_FREE_DISK),
+        store.isDiskFull(),
+        statistics.writable());
+  }
+
+  private Facts.Memory memory() {
+    NodeFigures.StoredData data = parts.dataLimits().figures();
+    MemoryPlan plan = parts.base().memory();
+    boolean refuses =
+        data.isLimitInForce()
+            && data.maxmemoryPolicy().equals("noeviction")
+            && config.get(EvictionSettings.MAXMEMORY_PATTERN).isEmpty();
+    return new Facts.Memory(
+        data.bytes(),
+        plan.entryCacheBytes() + plan.blockCacheBytes(),
+        refuses ? data.maxmemory() : 0,
+        history.lastMinute(History.Sample::reads),
+        history.lastMinute(History.Sample::diskReads));
+  }
+
+  private @Nullable Long certificateExpiresMillis() {
+    Tls tls = parts.base().tls();
+    if (tls == null) {
+      return null;
+    }
+    TlsReport report = tls.report();
+    return Stream.concat(
+            Stream.of(report.server(), report.client()), Stream.ofNullable(report.authority()))
+        .mapToLong(certificate -> certificate.expiry().toEpochMilli())
+        .min()
+        .orElseThrow();
+  }
+
+  private Map<String, String> settings() {
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (String name : SAME_EVERYWHERE) {
+      settings.put(name, config.format(name).orElseThrow());
+    }
+    // not even a hash of the password leaves the node
+    settings.put(
+        "requirepass",
+        parts.clients().users().users().defaultAccount().needsNoPassword() ? "not set" : "set");
+    return settings;
+  }
+}

@@ -1,0 +1,334 @@
+package dev.rondo.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.server.health.Check;
+import dev.rondo.server.health.Finding;
+import dev.rondo.server.health.History;
+import dev.rondo.server.health.Verdict;
+import dev.rondo.server.json.Json;
+import dev.rondo.server.json.JsonReader;
+import dev.rondo.server.node.LocalNode.Ran;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Provokes the findings on whole nodes, and asks with {@code rondo doctor}. */
+class DoctorTest {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+
+  @TempDir static Path directory;
+
+  private static final List<LocalNode> CLUSTER = new ArrayList<>();
+  private static String seeds = "";
+
+  @BeforeAll
+  static void startCluster() throws IOException {
+    Stream.generate(() -> new LocalNode(directory)).limit(3).forEach(CLUSTER::add);
+    seeds = CLUSTER.stream().map(LocalNode::address).collect(Collectors.joining(","));
+    for (LocalNode node : CLUSTER) {
+      node.with("--seeds", seeds).start();
+    }
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    CLUSTER.parallelStream().forEach(LocalNode::close);
+  }
+
+  private final LocalNode first = CLUSTER.get(0);
+  private final LocalNode second = CLUSTER.get(1);
+  private final LocalNode third = CLUSTER.get(2);
+
+  private static Verdict verdict(LocalNode node) {
+    Ran ran = node.rondo("doctor", "--json");
+    assertThat(ran.err()).isEmpty();
+    Verdict verdict = JsonReader.read(ran.out().strip(), Verdict.class);
+    assertThat(ran.status())
+        .isEqualTo(
+            List.of(0, 3, 4).get(List.of(Verdict.Status.values()).indexOf(verdict.status())));
+    return verdict;
+  }
+
+  private static List<Finding> findings(LocalNode node, Check check) {
+    return verdict(node).findings().stream()
+        .filter(each -> each.finding().equals(Json.name(check)))
+        .toList();
+  }
+
+  private static Finding awaitFinding(LocalNode node, Check check) {
+    return await(check.name())
+        .atMost(LIMIT)
+        .until(() -> findings(node, check), found -> !found.isEmpty())
+        .get(0);
+  }
+
+  private Verdict awaitHealthy() {
+    return await()
+        .atMost(LIMIT)
+        .until(
+            () -> verdict(first),
+            now -> now.status() == Verdict.Status.OK && now.nodes().size() == 3);
+  }
+
+  private static String metrics(LocalNode node) throws IOException {
+    try (InputStream page =
+        URI.create("http://127.0.0.1:" + node.adminPort + "/metrics").toURL().openStream()) {
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void aHealthyClusterGetsOnlyAdvice() throws IOException {
+    Verdict verdict = awaitHealthy();
+
+    assertThat(verdict.safe()).isTrue();
+    assertThat(verdict.findings())
+        .extracting(Finding::finding)
+        .containsExactly("bus-without-secret", "backup-missing");
+    assertThat(first.rondo("doctor", "--wait").out())
+        .startsWith("Safe: any one node may fail")
+        .contains("rondo backup --all-nodes");
+    assertThat(metrics(first))
+        .contains(
+            "rondo_health_safe 1.0",
+            "rondo_health_findings{finding=\"backup-missing\",severity=\"advice\"} 1.0",
+            "rondo_health_findings{finding=\"no-quorum\",severity=\"critical\"} 0.0");
+    assertThat(second.send("INFO commandstats")).doesNotContain("doctor|node");
+    assertThat(second.send("DOCTOR NODE KEYS")).startsWith("-ERR only other nodes");
+  }
+
+  @Test
+  void findsANodeByIdOrAddress() {
+    String id = awaitHealthy().self();
+
+    for (String name :
+        List.of(
+            "self",
+            id,
+            id.repeat(3).substring(0, 40),
+            first.address(),
+            "localhost:" + first.port)) {
+      assertThat(first.rondo("doctor", "--may-stop", name, "--wait").out())
+          .startsWith(first.address() + " may be stopped.");
+    }
+    assertThat(first.rondo("doctor", "--may-stop", "127.0.0.1:1", "--wait"))
+        .satisfies(
+            ran -> assertThat(ran.status()).isEqualTo(1),
+            ran -> assertThat(ran.err()).contains("there is no node 127.0.0.1:1"));
+    assertThat(first.rondo("doctor", "--may-stop", "127.0.0.1").err())
+        .contains("several nodes fit");
+  }
+
+  @Test
+  void followsTheLossAndReturnOfNodes() throws Exception {
+    awaitHealthy();
+    third.close();
+
+    assertThat(awaitFinding(first, Check.NODE_DOWN).text())
+        .isEqualTo(third.address() + " is down.");
+    assertThat(awaitFinding(first, Check.NO_SPARE_REPLICA).text()).contains("16,384 slots");
+    assertThat(metrics(first)).contains("rondo_health_safe 0.0");
+    assertThat(first.rondo("doctor", "--may-stop", second.address()).status()).isEqualTo(3);
+    assertThat(
+            first
+                .rondo("doctor", "--may-stop", second.address(), "--wait", "--patience", "0")
+                .status())
+        .isEqualTo(3);
+    assertThat(first.rondo("doctor", "--may-stop", third.address()).status()).isZero();
+
+    first.send(IntStream.range(0, 10_000).mapToObj(i -> "SET {hinted}" + i + " v"));
+    assertThat(awaitFinding(second, Check.HINTS_PILE_UP).text())
+        .contains("hints", "for " + third.address());
+
+    CompletableFuture<Ran> waiting =
+        CompletableFuture.supplyAsync(
+            () -> first.rondo("doctor", "--may-stop", second.address(), "--wait"),
+            task -> new Thread(task).start());
+    second.close();
+    awaitFinding(first, Check.NO_QUORUM);
+
+    second.start();
+    third.start();
+    assertThat(waiting.get(LIMIT.toSeconds(), TimeUnit.SECONDS).status()).isZero();
+    awaitHealthy();
+  }
+
+  @Test
+  void aNodeThatIsAboutToStopIsNoReplicaToSpare() throws IOException {
+    awaitHealthy();
+    third.start("--shutdown-drain-time", "60000");
+    awaitHealthy();
+    CompletableFuture<Void> stopped;
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), third.port)) {
+      client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.UTF_8));
+      assertThat(client.getInputStream().read()).isEqualTo('+');
+      stopped = CompletableFuture.runAsync(third::close, task -> new Thread(task).start());
+
+      assertThat(awaitFinding(first, Check.NODE_CATCHING_UP).text()).startsWith(third.address());
+      assertThat(first.rondo("doctor", "--may-stop", "self").status()).isEqualTo(3);
+    }
+    stopped.join();
+    third.start();
+  }
+
+  @Test
+  void aNodeThatDoesNotAnswerIsSilent() {
+    awaitHealthy();
+    List<Finding> silent =
+        await()
+            .atMost(LIMIT)
+            .until(
+                () -> {
+                  try (Socket client = new Socket(InetAddress.getLoopbackAddress(), third.port)) {
+                    client
+                        .getOutputStream()
+                        .write("CLIENT PAUSE 1500\r\n".getBytes(StandardCharsets.UTF_8));
+                    assertThat(client.getInputStream().read()).isEqualTo('+');
+                    return findings(first, Check.NODE_SILENT);
+                  }
+                },
+                found -> !found.isEmpty());
+
+    assertThat(silent)
+        .extracting(Finding::text)
+        .contains(third.address() + " is connected, but does not answer.");
+  }
+
+  @Test
+  void comparesSettingsClocksAndDisks() throws IOException {
+    awaitHealthy();
+    third.clockOffset(Duration.ofSeconds(30));
+    third.start("--min-free-disk", "1000000gb", "--appendfsync", "no");
+    try {
+      assertThat(awaitFinding(first, Check.DISK_FULL).text()).contains(third.address());
+      assertThat(verdict(first).safe()).isFalse();
+      assertThat(awaitFinding(first, Check.CLOCK_OFFSET).text())
+          .matches("The clock of " + third.address() + " is off by \\+(29|30)\\.\\d s\\.");
+      assertThat(awaitFinding(first, Check.SETTINGS_DIFFER).text())
+          .startsWith("appendfsync is \"everysec\" on")
+          .endsWith("\"no\" on " + third.address() + ".");
+      assertThat(first.rondo("doctor", "--may-stop", "self").status()).isEqualTo(3);
+      assertThat(first.rondo("doctor", "--may-stop", third.address(), "--wait").status()).isZero();
+    } finally {
+      third.clockOffset(Duration.ZERO);
+      third.start();
+    }
+  }
+
+  @Test
+  void aChangeOfTheRingWaitsForANodeThatIsDown() throws IOException {
+    try (LocalNode founder = new LocalNode(directory).start("--cluster-enabled", "yes");
+        LocalNode joining = new LocalNode(directory)) {
+      await().atMost(LIMIT).until(() -> founder.send("SET k v").startsWith("+OK\n"));
+      founder.send(IntStream.range(0, 1000).mapToObj(i -> "SET k" + i + " " + "v".repeat(4000)));
+      joining.start("--seeds", founder.address(), "--move-bandwidth", "1kb");
+      await().atMost(LIMIT).until(() -> founder.send("CLUSTER PLAN").contains("move"));
+      joining.stop();
+
+      Finding stuck = awaitFinding(founder, Check.RING_CHANGE_STUCK);
+      assertThat(stuck.text())
+          .isEqualTo("The change of the ring (join) waits for " + joining.address() + ".");
+      assertThat(stuck.command()).isEqualTo("rondo cancel");
+    }
+  }
+
+  @Test
+  void repairWithoutBandwidthBecomesOverdue() throws IOException {
+    awaitHealthy();
+    third.start("--repair-interval", "1", "--repair-bandwidth", "0");
+    try {
+      assertThat(awaitFinding(first, Check.REPAIR_OVERDUE).text()).startsWith(third.address());
+    } finally {
+      third.start();
+    }
+  }
+
+  @Test
+  void aSingleNodeIsNeverSafe() throws IOException {
+    long free = directory.toFile().getUsableSpace();
+    try (LocalNode node =
+        new LocalNode(directory)
+            .start("--min-free-disk", "" + free / 4 * 3, "--maxmemory", "1kb")) {
+      node.send("SET k " + "v".repeat(1000));
+
+      assertThat(verdict(node).findings())
+          .extracting(Finding::finding)
+          .containsExactly("disk-low", "maxmemory-near", "no-spare-replica", "backup-missing");
+      assertThat(node.rondo("doctor", "--may-stop", "self").status()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void backupsAndCertificatesGrowOld() throws Exception {
+    Path tls = directory.resolve("tls");
+    assertThat(new ProcessBuilder("../scripts/certificates", tls.toString()).start().waitFor())
+        .isZero();
+    try (LocalNode node = new LocalNode(directory)) {
+      node.with(
+              "--backup-dir",
+              directory.resolve("backups").toString(),
+              "--tls-port",
+              "" + LocalNode.freePort(),
+              "--tls-cert-file",
+              tls + "/server.crt",
+              "--tls-key-file",
+              tls + "/server.key",
+              "--tls-ca-cert-file",
+              tls + "/ca.crt")
+          .start();
+      assertThat(node.rondo("backup").status()).isZero();
+      node.start();
+      assertThat(verdict(node).findings())
+          .extracting(Finding::finding)
+          .containsExactly("no-spare-replica");
+
+      node.clockOffset(Duration.ofDays(3));
+      assertThat(awaitFinding(node, Check.BACKUP_OLD).text()).endsWith("is 3 days old.");
+
+      try (InputStream file = Files.newInputStream(tls.resolve("server.crt"))) {
+        X509Certificate certificate =
+            (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file);
+        node.clockOffset(
+            Duration.between(Instant.now(), certificate.getNotAfter().toInstant())
+                .minusHours(5 * 24 + 12));
+      }
+      assertThat(awaitFinding(node, Check.CERTIFICATE_EXPIRES).text())
+          .endsWith("expires in 5 days.");
+    }
+  }
+
+  @Test
+  void noticesDataThatDoNotFitTheMemory() throws IOException {
+    try (LocalNode node = new LocalNode(directory).start()) {
+      node.send(IntStream.range(0, 2000).mapToObj(i -> "SETRANGE k" + i + " 60000 v"));
+      node.start();
+      node.send(IntStream.range(0, 2000).mapToObj(i -> "STRLEN k" + i));
+      node.clockOffset(Duration.ofMillis(History.PERIOD_MILLIS));
+
+      assertThat(awaitFinding(node, Check.MEMORY_TOO_SMALL).text())
+          .contains("of its reads wait for the disk");
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package dev.rondo.server.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.server.cli.RondoCli;
+import dev.rondo.server.config.ConfigSources;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** A whole node in the process of the test, with a machine's clock that the test can set. */
+final class LocalNode implements AutoCloseable {
+  private static final int FIRST_PORT = 7_500;
+  private static final int PORTS = 2_400;
+  private static final int BUS_OFFSET = 10_000;
+  private static final Set<Integer> TAKEN = ConcurrentHashMap.newKeySet();
+
+  final int port = freePort();
+  final int adminPort = freePort();
+  private final Path directory;
+  private List<String> options = List.of();
+  private @Nullable RondoServer server;
+  private volatile Duration clockOffset = Duration.ZERO;
+
+  /** What a command of the command line printed, and its exit status. */
+  record Ran(int status, String out, String err) {}
+
+  LocalNode(Path parent) {
+    directory = parent.resolve(Integer.toString(port));
+  }
+
+  /** A port that is free, and whose bus port is. */
+  static int freePort() {
+    return ThreadLocalRandom.current()
+        .ints(PORTS, FIRST_PORT, FIRST_PORT + PORTS)
+        .filter(port -> TAKEN.add(port) && isFree(port) && isFree(port + BUS_OFFSET))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+
+  String address() {
+    return "127.0.0.1:" + port;
+  }
+
+  void clockOffset(Duration offset) {
+    clockOffset = offset;
+  }
+
+  /** Sets the options of every start. */
+  LocalNode with(String... always) {
+    options = List.of(always);
+    return this;
+  }
+
+  /** Starts the node, or starts it again, with these options besides. */
+  LocalNode start(String... once) throws IOException {
+    close();
+    List<String> flags =
+        new ArrayList<>(
+            List.of(
+                "--bind",
+                "127.0.0.1",
+                "--port",
+                "" + port,
+                "--admin-port",
+                "" + adminPort,
+                "--dir",
+                directory.toString(),
+                "--node-memory",
+                "448mb",
+                "--min-free-disk",
+                "1mb",
+                "--io-threads",
+                "1",
+                "--shutdown-drain-time",
+                "0"));
+    flags.addAll(options);
+    flags.addAll(List.of(once));
+    server =
+        RondoServer.start(
+            new ConfigSources(Map.of(), flags).resolve(), () -> Instant.now().plus(clockOffset));
+    return this;
+  }
+
+  /** Runs a command of the command line against this node. */
+  Ran rondo(String... words) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    CommandLine line =
+        RondoCli.create(
+            config -> {
+              throw new IOException("no node is started here");
+            },
+            Map.of());
+    int status =
+        line.setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err))
+            .execute(
+                Stream.concat(
+                        Stream.of(words), Stream.of("--port", "" + port, "--timeout", "20000"))
+                    .toArray(String[]::new));
+    return new Ran(status, out.toString(), err.toString());
+  }
+
+  /** Sends inline commands over one connection, and returns all replies. */
+  String send(String... commands) throws IOException {
+    return send(Stream.of(commands));
+  }
+
+  String send(Stream<String> commands) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        BufferedReader in =
+            new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))) {
+      socket.setSoTimeout(60_000);
+      CompletableFuture<String> replies =
+          CompletableFuture.supplyAsync(
+              () -> in.lines().collect(Collectors.joining("\n")), task -> new Thread(task).start());
+      PrintWriter out = new PrintWriter(socket.getOutputStream(), false, UTF_8);
+      Stream.concat(commands, Stream.of("QUIT")).forEach(command -> out.print(command + "\r\n"));
+      out.flush();
+      return replies.join();
+    }
+  }
+
+  @Override
+  public void close() {
+    stop();
+  }
+
+  void stop() {
+    if (server != null) {
+      server.shutdown();
+      server = null;
+    }
+  }
+}
