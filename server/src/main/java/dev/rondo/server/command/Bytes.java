@@ -1,7 +1,9 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.text.Arguments;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -19,6 +21,11 @@ public final class Bytes {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
+  /** The arguments from a position on, each as {@link #text}. */
+  public static List<String> texts(byte[][] arguments, int from) {
+    return Arrays.stream(arguments, from, arguments.length).map(Bytes::text).toList();
+  }
+
   /** As {@link #text}, up to the first zero byte, where Redis's C strings end. */
   public static String textUntilZero(byte[] bytes) {
     String text = text(bytes);
@@ -29,9 +36,10 @@ public final class Bytes {
   /** Whether any argument starting at {@code from} is one of these words, ignoring case. */
   public static boolean containsWord(byte[][] arguments, int from, String... words) {
     for (int i = from; i < arguments.length; i++) {
-      String argument = text(arguments[i]);
-      if (Arrays.stream(words).anyMatch(argument::equalsIgnoreCase)) {
-        return true;
+      for (String word : words) {
+        if (Arguments.is(arguments[i], word)) {
+          return true;
+        }
       }
     }
     return false;

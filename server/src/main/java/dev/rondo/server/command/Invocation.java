@@ -12,6 +12,7 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -136,17 +137,7 @@ public final class Invocation {
 
   /** Whether an argument is this word, ignoring case. */
   public boolean argumentIs(int i, String word) {
-    byte[] argument = arguments()[i];
-    if (argument.length != word.length()) {
-      return false;
-    }
-    for (int at = 0; at < argument.length; at++) {
-      if (Character.toUpperCase((char) (argument[at] & 0xFF))
-          != Character.toUpperCase(word.charAt(at))) {
-        return false;
-      }
-    }
-    return true;
+    return Arguments.is(argument(i), word);
   }
 
   /**

@@ -2,6 +2,8 @@ package dev.rondo.server.command;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.text.Arguments;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.List;
@@ -49,12 +51,19 @@ public record Popped<T>(Key key, List<T> elements) {
       String lastEnd,
       Pop<T> pop,
       BiConsumer<List<T>, ReplyWriter> elements) {
-    NumberedKeys keys = NumberedKeys.ofPop(call, at);
-    PopOptions options = PopOptions.parse(call, keys.next(), firstEnd, lastEnd);
+    Arguments in = new Arguments(call.arguments(), at);
+    var unused =
+        in.next(Numbers.parseAtLeast(1, in.next(), "ERR numkeys should be greater than 0"));
+    boolean first = in.nextIs(firstEnd, lastEnd);
+    long count =
+        in.take("COUNT")
+            ? Numbers.parseAtLeast(1, in.next(), "ERR count should be greater than 0")
+            : 1;
+    Arguments.require(!in.hasNext());
     if (call.spec().waiting() != null) {
       WaitTimeout.check(call.argument(1));
     }
-    take(call, keys.keys(), pop, options, (popped, out) -> popped.write(elements, out));
+    take(call, call.keys(), pop, first, count, (popped, out) -> popped.write(elements, out));
   }
 
   /** Pops from the first non-empty key. If all are empty, blocks or replies with a null array. */
@@ -62,7 +71,8 @@ public record Popped<T>(Key key, List<T> elements) {
       Invocation call,
       List<Key> keys,
       Pop<T> pop,
-      PopOptions options,
+      boolean first,
+      long count,
       BiConsumer<Popped<T>, ReplyWriter> reply) {
     call.attempt(
         keys,
@@ -70,9 +80,7 @@ public record Popped<T>(Key key, List<T> elements) {
           for (Key key : keys) {
             if (view.read(key) != null) {
               List<T> taken =
-                  view.update(
-                      key,
-                      (current, nowMillis) -> pop.from(current, options.first(), options.count()));
+                  view.update(key, (current, nowMillis) -> pop.from(current, first, count));
               return Optional.of(new Popped<>(key, taken));
             }
           }

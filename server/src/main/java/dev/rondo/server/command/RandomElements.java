@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 import java.util.random.RandomGenerator;
 
 /**
@@ -16,18 +16,13 @@ public final class RandomElements {
 
   private RandomElements() {}
 
-  /**
-   * Reads a count.
-   *
-   * @throws CommandException if negating it would overflow
-   */
-  public static long parseCount(byte[] text) {
-    long count = Numbers.parseLong(text);
-    if (count == Long.MIN_VALUE) {
-      throw CommandException.outOfRange(
-          "value", "value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
+  /** Reads the flag after a key and its count, with which each element is returned as a pair. */
+  public static boolean asPairs(byte[][] arguments, long count, String flag) {
+    boolean asPairs = new Arguments(arguments, 3).takeLast(flag);
+    if (asPairs && Math.abs(count) > Long.MAX_VALUE / 2) {
+      throw CommandException.outOfRange("value");
     }
-    return count;
+    return asPairs;
   }
 
   /**

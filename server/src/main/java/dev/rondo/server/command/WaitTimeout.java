@@ -1,10 +1,10 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.text.LongDouble;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.key.Key;
 import java.math.BigInteger;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** The timeout of a blocking command: seconds with a fraction, rounded up to milliseconds. */
 public final class WaitTimeout {
@@ -33,6 +33,12 @@ public final class WaitTimeout {
     return millis.longValueExact();
   }
 
+  /** Reads a timeout that is given in whole milliseconds. */
+  public static long wholeMillis(byte[] argument) {
+    long millis = Numbers.parseLong(argument, "ERR timeout is not an integer or out of range");
+    return Numbers.atLeast(0, millis, "ERR timeout is negative");
+  }
+
   /**
    * Checks an argument.
    *
@@ -44,8 +50,7 @@ public final class WaitTimeout {
 
   /** Validates the timeout, which is the last argument, and returns the keys before it. */
   public static List<Key> keysBefore(Invocation call) {
-    int last = call.argumentCount() - 1;
-    check(call.argument(last));
-    return IntStream.range(1, last).mapToObj(call::key).toList();
+    check(call.argument(call.argumentCount() - 1));
+    return call.keys();
   }
 }

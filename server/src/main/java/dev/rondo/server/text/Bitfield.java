@@ -1,13 +1,9 @@
 package dev.rondo.server.text;
 
-import static dev.rondo.server.text.InvalidValueException.SYNTAX;
-
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,8 +84,28 @@ public final class Bitfield {
    * @throws InvalidValueException with Redis's text for a syntax error, a bad type, offset, number
    *     or overflow word
    */
-  public static Bitfield parse(List<byte[]> arguments, long maxValueBytes) {
-    return new Parser(arguments, maxValueBytes).parse();
+  public static Bitfield parse(Arguments in, long maxValueBytes) {
+    List<Operation> operations = new ArrayList<>();
+    Overflow overflow = Overflow.WRAP;
+    while (in.hasNext()) {
+      if (in.take("OVERFLOW", 1)) {
+        overflow = overflow(in);
+        continue;
+      }
+      boolean gets = in.take("GET", 2);
+      boolean sets = !gets && in.take("SET", 3);
+      Arguments.require(gets || sets || in.take("INCRBY", 3));
+      BitfieldType type = type(in.next());
+      long offset = offset(in.next(), type, maxValueBytes);
+      if (gets) {
+        operations.add(new Get(type, offset));
+      } else if (sets) {
+        operations.add(new Set(type, offset, in.nextLong(), overflow));
+      } else {
+        operations.add(new IncrBy(type, offset, in.nextLong(), overflow));
+      }
+    }
+    return new Bitfield(operations);
   }
 
   /** The steps, in the order they are taken. */
@@ -181,93 +197,33 @@ public final class Bitfield {
     return true;
   }
 
-  /** Reads arguments once, left to right, in the order Redis checks them. */
-  private static final class Parser {
-    private final List<byte[]> arguments;
-    private final long maxValueBytes;
-    private final List<Operation> operations = new ArrayList<>();
-    private Overflow overflow = Overflow.WRAP;
-    private int at;
-
-    Parser(List<byte[]> arguments, long maxValueBytes) {
-      this.arguments = arguments;
-      this.maxValueBytes = maxValueBytes;
+  private static Overflow overflow(Arguments in) {
+    Overflow overflow = in.take(Overflow.values());
+    if (overflow == null) {
+      throw new InvalidValueException("ERR Invalid OVERFLOW type specified");
     }
+    return overflow;
+  }
 
-    Bitfield parse() {
-      while (at < arguments.size()) {
-        String word = word(arguments.get(at++));
-        switch (word) {
-          case "GET" -> {
-            need(2);
-            BitfieldType type = type();
-            operations.add(new Get(type, offset(type)));
-          }
-          case "SET" -> {
-            need(3);
-            BitfieldType type = type();
-            operations.add(new Set(type, offset(type), number(), overflow));
-          }
-          case "INCRBY" -> {
-            need(3);
-            BitfieldType type = type();
-            operations.add(new IncrBy(type, offset(type), number(), overflow));
-          }
-          case "OVERFLOW" -> {
-            need(1);
-            overflow = overflow();
-          }
-          default -> throw new InvalidValueException(SYNTAX);
-        }
-      }
-      return new Bitfield(operations);
-    }
+  private static BitfieldType type(byte[] text) {
 
-    private void need(int count) {
-      if (arguments.size() - at < count) {
-        throw new InvalidValueException(SYNTAX);
-      }
+    BitfieldType type = BitfieldType.parse(text);
+    if (type == null) {
+      throw new InvalidValueException(BAD_TYPE);
     }
+    return type;
+  }
 
-    private Overflow overflow() {
-      return switch (word(arguments.get(at++))) {
-        case "WRAP" -> Overflow.WRAP;
-        case "SAT" -> Overflow.SAT;
-        case "FAIL" -> Overflow.FAIL;
-        default -> throw new InvalidValueException("ERR Invalid OVERFLOW type specified");
-      };
-    }
+  /**
+   * An offset in bits, or after a {@code #} in fields of the type. The product wraps, as it does in
+   * Redis.
+   */
+  private static long offset(byte[] text, BitfieldType type, long maxValueBytes) {
 
-    private BitfieldType type() {
-      byte[] text = arguments.get(at++);
-      BitfieldType type = BitfieldType.parse(text);
-      if (type == null) {
-        throw new InvalidValueException(BAD_TYPE);
-      }
-      return type;
-    }
+    boolean inFields = text.length > 0 && text[0] == '#';
+    byte[] digits = inFields ? Arrays.copyOfRange(text, 1, text.length) : text;
 
-    /**
-     * An offset in bits, or after a {@code #} in fields of the type. The product wraps, as it does
-     * in Redis.
-     */
-    private long offset(BitfieldType type) {
-      byte[] text = arguments.get(at++);
-      boolean inFields = text.length > 0 && text[0] == '#';
-      byte[] digits = inFields ? Arrays.copyOfRange(text, 1, text.length) : text;
-      if (!Numbers.isLong(digits)) {
-        throw new InvalidValueException(BAD_OFFSET);
-      }
-      long offset = Numbers.parseLong(digits) * (inFields ? type.bits() : 1);
-      return BitOps.checkOffset(offset, maxValueBytes);
-    }
-
-    private long number() {
-      return Numbers.parseLong(arguments.get(at++));
-    }
-
-    private static String word(byte[] argument) {
-      return new String(argument, StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
-    }
+    long offset = Numbers.parseLong(digits, BAD_OFFSET) * (inFields ? type.bits() : 1);
+    return BitOps.checkOffset(offset, maxValueBytes);
   }
 }

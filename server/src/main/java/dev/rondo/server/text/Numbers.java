@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * integer gives the value's bytes again.
  */
 public final class Numbers {
+  private static final String NOT_NEGATABLE =
+      "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE;
   private static final int MAX_LONG_DIGITS = 19;
   private static final byte[] HIGHEST = ascii("9223372036854775807");
   private static final byte[] LOWEST = ascii("9223372036854775808");
@@ -64,6 +66,50 @@ public final class Numbers {
     return negative ? value : -value;
   }
 
+  /** As {@link #parseLong(byte[])}, with another error. */
+  public static long parseLong(byte[] text, String error) {
+    if (!isLong(text)) {
+      throw new InvalidValueException(error);
+    }
+    return parseLong(text);
+  }
+
+  /** An integer from {@code least} on; any other text gets the error. */
+  public static long parseAtLeast(long least, byte[] text, String error) {
+    return atLeast(least, parseLong(text, error), error);
+  }
+
+  /** An integer from {@code least} to {@code most}; any other text gets the error. */
+  public static int parseWithin(int least, int most, byte[] text, String error) {
+    return within(least, most, parseLong(text, error), error);
+  }
+
+  /** A number of elements, from 0 on. */
+  public static long parseCount(byte[] text) {
+    return parseAtLeast(0, text, "ERR value is out of range, must be positive");
+  }
+
+  /** An integer that can be negated. */
+  public static long parseNegatable(byte[] text) {
+    return atLeast(-Long.MAX_VALUE, parseLong(text), NOT_NEGATABLE);
+  }
+
+  /** Returns a number, or refuses it with the error if it is too low. */
+  public static long atLeast(long least, long number, String error) {
+    if (number < least) {
+      throw new InvalidValueException(error);
+    }
+    return number;
+  }
+
+  /** Returns a number, or refuses it with the error if it is outside the bounds. */
+  public static int within(int least, int most, long number, String error) {
+    if (number < least || number > most) {
+      throw new InvalidValueException(error);
+    }
+    return (int) number;
+  }
+
   /** The accepted spelling of {@code value}, in a new array. */
   public static byte[] toBytes(long value) {
     if (value == Long.MIN_VALUE) {
@@ -92,6 +138,11 @@ public final class Numbers {
    * @throws InvalidValueException "ERR value is not a valid float"
    */
   public static double parseDouble(byte[] text) {
+    return parseDouble(text, NOT_A_FLOAT);
+  }
+
+  /** As {@link #parseDouble(byte[])}, with another error. */
+  public static double parseDouble(byte[] text, String error) {
     if (isLong(text)) {
       long whole = parseLong(text);
       if (Math.abs(whole) <= MAX_EXACT_DOUBLE && whole != Long.MIN_VALUE) {
@@ -100,11 +151,11 @@ public final class Numbers {
     }
     FloatText parsed = FloatText.parse(text);
     if (parsed == null || parsed.isNan()) {
-      throw new InvalidValueException(NOT_A_FLOAT);
+      throw new InvalidValueException(error);
     }
     double value = parsed.toDouble();
     if (isOutOfRange(parsed, value)) {
-      throw new InvalidValueException(NOT_A_FLOAT);
+      throw new InvalidValueException(error);
     }
     return value;
   }

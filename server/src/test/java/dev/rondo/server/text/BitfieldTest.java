@@ -123,7 +123,7 @@ class BitfieldTest {
     String replies;
     byte[] after = value;
     try {
-      Bitfield.Result result = Bitfield.parse(Tokens.list(fields[1]), MAX_VALUE_BYTES).apply(value);
+      Bitfield.Result result = Bitfield.parse(arguments(fields[1]), MAX_VALUE_BYTES).apply(value);
       replies = result.replies().toString();
       byte[] changed = result.newValue();
       after = changed == null ? value : changed;
@@ -150,20 +150,23 @@ class BitfieldTest {
 
   @Test
   void knowsWhetherItOnlyReads() {
-    assertThat(Bitfield.parse(Tokens.list("GET u8 0 OVERFLOW SAT"), MAX_VALUE_BYTES).isReadOnly())
+    assertThat(Bitfield.parse(arguments("GET u8 0 OVERFLOW SAT"), MAX_VALUE_BYTES).isReadOnly())
         .isTrue();
-    assertThat(Bitfield.parse(Tokens.list("GET u8 0 SET u8 0 1"), MAX_VALUE_BYTES).isReadOnly())
+    assertThat(Bitfield.parse(arguments("GET u8 0 SET u8 0 1"), MAX_VALUE_BYTES).isReadOnly())
         .isFalse();
-    assertThat(
-            Bitfield.parse(Tokens.list("GET u8 0"), MAX_VALUE_BYTES).apply(new byte[1]).newValue())
+    assertThat(Bitfield.parse(arguments("GET u8 0"), MAX_VALUE_BYTES).apply(new byte[1]).newValue())
         .isNull();
   }
 
   @Test
   void offsetsStayInsideTheLongestValue() {
-    assertThat(Bitfield.parse(Tokens.list("GET u8 79"), 10).operations()).hasSize(1);
-    assertThatThrownBy(() -> Bitfield.parse(Tokens.list("GET u8 80"), 10))
+    assertThat(Bitfield.parse(arguments("GET u8 79"), 10).operations()).hasSize(1);
+    assertThatThrownBy(() -> Bitfield.parse(arguments("GET u8 80"), 10))
         .isInstanceOf(InvalidValueException.class)
         .hasMessage("ERR bit offset is not an integer or out of range");
+  }
+
+  private static Arguments arguments(String line) {
+    return new Arguments(Tokens.list(line).toArray(byte[][]::new), 0);
   }
 }

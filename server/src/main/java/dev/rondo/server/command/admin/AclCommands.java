@@ -344,10 +344,7 @@ public final class AclCommands {
     if (!Users.isName(name)) {
       throw new CommandException("ERR Usernames can't contain spaces or null characters");
     }
-    List<String> rules =
-        Arrays.stream(call.arguments(), SUBJECT + 1, call.argumentCount())
-            .map(Bytes::text)
-            .toList();
+    List<String> rules = Bytes.texts(call.arguments(), SUBJECT + 1);
     try {
       users.change(name, rules, call.dispatcher().table().namesForRules());
     } catch (RuleException e) {
@@ -357,8 +354,7 @@ public final class AclCommands {
   }
 
   private void delete(Invocation call) {
-    List<String> names =
-        Arrays.stream(call.arguments(), SUBJECT, call.argumentCount()).map(Bytes::text).toList();
+    List<String> names = Bytes.texts(call.arguments(), SUBJECT);
     if (names.contains(User.DEFAULT)) {
       throw new CommandException("ERR The 'default' user cannot be removed");
     }

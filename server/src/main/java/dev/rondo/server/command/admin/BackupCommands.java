@@ -24,6 +24,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
@@ -111,20 +112,14 @@ public final class BackupCommands {
     String directory = "";
     int keep = 0;
     boolean full = false;
-    for (int i = 3; i < call.argumentCount(); i++) {
-      boolean hasValue = i + 1 < call.argumentCount();
-      if (call.argumentIs(i, "DIRECTORY") && hasValue) {
-        directory = call.text(++i);
-      } else if (call.argumentIs(i, "KEEP") && hasValue) {
-        long count = Numbers.parseLong(call.argument(++i));
-        if (count < 1 || count > Integer.MAX_VALUE) {
-          throw new CommandException("ERR KEEP must be 1 or more");
-        }
-        keep = (int) count;
-      } else if (call.argumentIs(i, "FULL")) {
-        full = true;
-      } else {
-        throw CommandException.syntaxError();
+    for (Arguments in = new Arguments(call.arguments(), 3); in.hasNext(); ) {
+      switch (in.nextWord()) {
+        case "DIRECTORY" -> directory = in.nextText();
+        case "KEEP" ->
+            keep =
+                Numbers.within(1, Integer.MAX_VALUE, in.nextLong(), "ERR KEEP must be 1 or more");
+        case "FULL" -> full = true;
+        default -> throw CommandException.syntaxError();
       }
     }
     return new NodeBackups.Wanted(directory, call.text(2), full, keep);
@@ -165,10 +160,7 @@ public final class BackupCommands {
   }
 
   private static void put(Invocation call) {
-    boolean replace = call.argumentCount() == 5 && call.argumentIs(4, "REPLACE");
-    if (call.argumentCount() > 4 && !replace) {
-      throw CommandException.syntaxError();
-    }
+    boolean replace = new Arguments(call.arguments(), 4).takeLast("REPLACE");
     Entry saved = decode(call.argument(3));
     call.update(
         call.key(2),

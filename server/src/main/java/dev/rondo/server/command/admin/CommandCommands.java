@@ -11,6 +11,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.GlobPattern;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** COMMAND and its subcommands, which describe the commands in the table. */
 public final class CommandCommands {
   private static final int FIRST_NAME = 2;
-  private static final int FILTERED_LIST_ARGUMENTS = 5;
+
   private static final String ANY_ORDER = "nondeterministic_output_order";
   private static final String EACH_COMMAND = "O(N) with N commands";
   private static final String EACH_NAMED = "O(N) with N commands asked for";
@@ -149,28 +150,24 @@ public final class CommandCommands {
   }
 
   private static void list(Invocation call) {
-    Predicate<CommandSpec> filter = spec -> true;
-    if (call.argumentCount() == FILTERED_LIST_ARGUMENTS && call.argumentIs(2, "FILTERBY")) {
-      filter = filter(call);
-    } else if (call.argumentCount() != FIRST_NAME) {
-      throw CommandException.syntaxError();
-    }
-    answerNames(call, filter);
+    Arguments in = new Arguments(call.arguments(), FIRST_NAME);
+    Arguments.require(!in.hasNext() || (in.take("FILTERBY") && in.remaining() == 2));
+    answerNames(call, in.hasNext() ? filter(in) : spec -> true);
   }
 
-  private static Predicate<CommandSpec> filter(Invocation call) {
-    if (call.argumentIs(3, "MODULE")) {
-      return spec -> false;
-    }
-    if (call.argumentIs(3, "ACLCAT")) {
-      String category = call.text(4).toLowerCase(Locale.ROOT);
-      return spec -> spec.categories().contains(category);
-    }
-    if (call.argumentIs(3, "PATTERN")) {
-      GlobPattern pattern = GlobPattern.compile(call.argument(4), true);
-      return spec -> pattern.matches(spec.name().getBytes(US_ASCII));
-    }
-    throw CommandException.syntaxError();
+  private static Predicate<CommandSpec> filter(Arguments in) {
+    return switch (in.nextWord()) {
+      case "MODULE" -> spec -> false;
+      case "ACLCAT" -> {
+        String category = in.nextText().toLowerCase(Locale.ROOT);
+        yield spec -> spec.categories().contains(category);
+      }
+      case "PATTERN" -> {
+        GlobPattern pattern = GlobPattern.compile(in.next(), true);
+        yield spec -> pattern.matches(spec.name().getBytes(US_ASCII));
+      }
+      default -> throw CommandException.syntaxError();
+    };
   }
 
   /** Answers with the names of some commands, subcommands too. */

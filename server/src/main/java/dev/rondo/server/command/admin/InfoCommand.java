@@ -4,9 +4,9 @@ import static dev.rondo.server.command.CommandFlag.LOADING;
 import static dev.rondo.server.command.CommandFlag.STALE;
 import static dev.rondo.server.command.CommandGroup.SERVER;
 
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -32,11 +32,7 @@ public final class InfoCommand {
   }
 
   private void info(Invocation call) {
-    List<String> sections = new ArrayList<>();
-    for (int i = 1; i < call.argumentCount(); i++) {
-      sections.add(call.text(i));
-    }
-    String text = report.apply(sections);
+    String text = report.apply(Bytes.texts(call.arguments(), 1));
     call.reply(out -> out.verbatim("txt", text));
   }
 }

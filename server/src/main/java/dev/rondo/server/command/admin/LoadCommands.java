@@ -6,15 +6,14 @@ import static dev.rondo.server.command.CommandFlag.STALE;
 import static dev.rondo.server.command.CommandGroup.RONDO;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.load.BigKeys;
 import dev.rondo.server.load.LoadMeter;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.key.Key;
 import java.util.List;
-import java.util.Locale;
 
 /** HOTSPOTS, a command of Rondo's own: where the load of this node is. */
 public final class LoadCommands {
@@ -42,16 +41,12 @@ public final class LoadCommands {
   }
 
   private void hotspots(Invocation call) {
-    int count = DEFAULT_COUNT;
-    if (call.argumentCount() == 3 && call.argumentIs(1, "COUNT")) {
-      long asked = Numbers.parseLong(call.argument(2));
-      if (asked < 1 || asked > MAX_COUNT) {
-        throw new CommandException("ERR COUNT must be 1 to " + MAX_COUNT);
-      }
-      count = (int) asked;
-    } else if (call.argumentCount() != 1) {
-      throw CommandException.syntaxError();
-    }
+    Arguments in = new Arguments(call.arguments(), 1);
+    Arguments.require(!in.hasNext() || (in.take("COUNT") && in.remaining() == 1));
+    int count =
+        in.hasNext()
+            ? Numbers.within(1, MAX_COUNT, in.nextLong(), "ERR COUNT must be 1 to " + MAX_COUNT)
+            : DEFAULT_COUNT;
     LoadMeter.Load load = meter.load(count);
     List<BigKeys.BigKey> big = bigKeys.largest(count);
     call.reply(out -> show(load, big, out));
@@ -83,7 +78,7 @@ public final class LoadCommands {
       out.map(5);
       key(key.key(), out);
       out.bulk("type");
-      out.bulk(key.type().name().toLowerCase(Locale.ROOT).replace("sorted_set", "zset"));
+      out.bulk(key.type().redisName());
       field("bytes", key.bytes(), out);
       field("elements", key.elements(), out);
     }

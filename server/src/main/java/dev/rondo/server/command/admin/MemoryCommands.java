@@ -6,14 +6,13 @@ import static dev.rondo.server.command.CommandFlag.STALE;
 import static dev.rondo.server.command.CommandGroup.SERVER;
 
 import dev.rondo.server.command.Background;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -122,13 +121,8 @@ public final class MemoryCommands {
   }
 
   private static void checkSamples(Invocation call) {
-    for (int i = SAMPLES_AT; i < call.argumentCount(); i += 2) {
-      if (!call.argumentIs(i, "SAMPLES") || i + 1 == call.argumentCount()) {
-        throw CommandException.syntaxError();
-      }
-      if (Numbers.parseLong(call.argument(i + 1)) < 0) {
-        throw CommandException.syntaxError();
-      }
+    for (Arguments in = new Arguments(call.arguments(), SAMPLES_AT); in.hasNext(); ) {
+      Arguments.require(in.take("SAMPLES") && in.nextLong() >= 0);
     }
   }
 }

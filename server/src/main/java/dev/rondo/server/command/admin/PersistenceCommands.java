@@ -12,6 +12,7 @@ import static dev.rondo.server.command.CommandGroup.SERVER;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import java.util.List;
 
 /**
@@ -62,10 +63,7 @@ public final class PersistenceCommands {
   }
 
   private void saveInBackground(Invocation call) {
-    if (call.argumentCount() > 2
-        || (call.argumentCount() == 2 && !call.argumentIs(1, "SCHEDULE"))) {
-      throw CommandException.syntaxError();
-    }
+    var unused = new Arguments(call.arguments(), 1).takeLast("SCHEDULE");
     if (!checkpoints.start(failure -> {})) {
       throw inProgress();
     }

@@ -13,6 +13,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -106,19 +107,13 @@ public final class ServerCommands {
       throw new CommandException("ERR FAILOVER not allowed in cluster mode.");
     }
     boolean abort = false;
-    int i = 1;
-    while (i < call.argumentCount()) {
-      int more = call.argumentCount() - 1 - i;
-      if (call.argumentIs(i, "TO") && more >= 2) {
-        i += 3;
-      } else if (call.argumentIs(i, "TIMEOUT") && more >= 1) {
-        Numbers.parseLong(call.argument(i + 1));
-        i += 2;
-      } else if (call.argumentIs(i, "FORCE") || call.argumentIs(i, "ABORT")) {
-        abort |= call.argumentIs(i, "ABORT");
-        i++;
-      } else {
-        throw CommandException.syntaxError();
+    for (Arguments in = new Arguments(call.arguments(), 1); in.hasNext(); ) {
+      switch (in.nextWord()) {
+        case "TO" -> in.next(2);
+        case "TIMEOUT" -> in.nextLong();
+        case "FORCE" -> {}
+        case "ABORT" -> abort = true;
+        default -> throw CommandException.syntaxError();
       }
     }
     throw new CommandException(
@@ -130,12 +125,7 @@ public final class ServerCommands {
       call.replyOk();
       return;
     }
-    byte[] port = call.argument(2);
-    if (!Numbers.isLong(port)
-        || Numbers.parseLong(port) < 0
-        || Numbers.parseLong(port) > MAX_PORT) {
-      throw new CommandException("ERR Invalid master port");
-    }
+    Numbers.parseWithin(0, MAX_PORT, call.argument(2), "ERR Invalid master port");
     throw new CommandException("ERR this server does not replicate as Redis does");
   }
 

@@ -11,7 +11,9 @@ import static dev.rondo.server.command.CommandGroup.SERVER;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import java.util.List;
+import java.util.Set;
 
 /**
  * SHUTDOWN. A node never waits for replicas and never loses an acknowledged write, so NOW, FORCE,
@@ -46,26 +48,10 @@ public final class ShutdownCommand {
   }
 
   private static boolean asksForAbort(Invocation call) {
-    boolean abort = false;
-    boolean save = false;
-    boolean noSave = false;
-    boolean other = false;
-    for (int i = 1; i < call.argumentCount(); i++) {
-      if (call.argumentIs(i, "ABORT")) {
-        abort = true;
-      } else if (call.argumentIs(i, "SAVE")) {
-        save = true;
-      } else if (call.argumentIs(i, "NOSAVE")) {
-        noSave = true;
-      } else if (call.argumentIs(i, "NOW") || call.argumentIs(i, "FORCE")) {
-        other = true;
-      } else {
-        throw CommandException.syntaxError();
-      }
-    }
-    if ((save && noSave) || (abort && (save || noSave || other))) {
-      throw CommandException.syntaxError();
-    }
-    return abort;
+    Arguments in = new Arguments(call.arguments(), 1);
+    Set<String> flags = in.takeFlags("ABORT", "SAVE", "NOSAVE", "NOW", "FORCE");
+    Arguments.require(!in.hasNext() && !flags.containsAll(Set.of("SAVE", "NOSAVE")));
+    Arguments.require(!flags.contains("ABORT") || flags.size() == 1);
+    return flags.contains("ABORT");
   }
 }

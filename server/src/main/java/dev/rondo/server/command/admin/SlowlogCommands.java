@@ -87,10 +87,7 @@ public final class SlowlogCommands {
   }
 
   private static long count(byte[] argument) {
-    if (!Numbers.isLong(argument) || Numbers.parseLong(argument) < ALL) {
-      throw new CommandException("ERR count should be greater than or equal to -1");
-    }
-    return Numbers.parseLong(argument);
+    return Numbers.parseAtLeast(ALL, argument, "ERR count should be greater than or equal to -1");
   }
 
   private static void write(SlowLog.Entry entry, ReplyWriter out) {

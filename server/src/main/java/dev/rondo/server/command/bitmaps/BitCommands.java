@@ -8,6 +8,7 @@ import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.Strings;
 import dev.rondo.server.command.strings.ValueLimit;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.BitOps;
 import dev.rondo.server.text.BitOps.Operator;
 import dev.rondo.storage.entry.Entry;
@@ -56,7 +57,10 @@ final class BitCommands {
 
   /** BITOP AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination key [key ...]. */
   static void bitop(Invocation call) {
-    Operator operator = operator(call);
+    Operator operator = new Arguments(call.arguments(), 1).take(Operator.values());
+    if (operator == null) {
+      throw CommandException.syntaxError();
+    }
     if (operator == Operator.NOT && call.argumentCount() != 4) {
       throw new CommandException("ERR BITOP NOT must be called with a single source key.");
     }
@@ -67,20 +71,11 @@ final class BitCommands {
       throw new CommandException(
           "ERR BITOP " + operator + " must be called with at least two source keys.");
     }
-    List<Key> keys = Strings.keys(call, 2, 1);
+    List<Key> keys = call.keys();
     call.transact(
         keys,
         view -> combine(view, operator, keys.get(0), keys.subList(1, keys.size())),
         (length, out) -> out.integer(length));
-  }
-
-  private static Operator operator(Invocation call) {
-    for (Operator operator : Operator.values()) {
-      if (call.argumentIs(1, operator.name())) {
-        return operator;
-      }
-    }
-    throw CommandException.syntaxError();
   }
 
   private static int combine(

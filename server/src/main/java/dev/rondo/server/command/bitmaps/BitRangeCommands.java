@@ -2,6 +2,7 @@ package dev.rondo.server.command.bitmaps;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.BitOps;
 import dev.rondo.server.text.BitOps.Unit;
 import dev.rondo.server.text.Numbers;
@@ -70,12 +71,7 @@ final class BitRangeCommands {
 
   /** The unit of the range; BYTE if it is omitted. */
   private static Unit unit(Invocation call, int i) {
-    if (i >= call.argumentCount() || call.argumentIs(i, "BYTE")) {
-      return Unit.BYTE;
-    }
-    if (call.argumentIs(i, "BIT")) {
-      return Unit.BIT;
-    }
-    throw CommandException.syntaxError();
+    Arguments in = new Arguments(call.arguments(), i);
+    return in.hasNext() && in.nextIs("BIT", "BYTE") ? Unit.BIT : Unit.BYTE;
   }
 }

@@ -7,9 +7,9 @@ import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.Strings;
 import dev.rondo.server.command.strings.ValueLimit;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Bitfield;
 import dev.rondo.storage.entry.Entry;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +44,7 @@ final class BitfieldCommand {
   }
 
   private Bitfield parse(Invocation call) {
-    List<byte[]> arguments = Arrays.asList(call.arguments());
-    return Bitfield.parse(arguments.subList(2, arguments.size()), limit.maxBytes());
+    return Bitfield.parse(new Arguments(call.arguments(), 2), limit.maxBytes());
   }
 
   private static void read(Invocation call, Bitfield program) {

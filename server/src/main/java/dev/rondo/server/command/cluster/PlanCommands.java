@@ -96,9 +96,7 @@ final class PlanCommands {
   }
 
   private static int weight(Invocation call) {
-    if (!Numbers.isLong(call.argument(3))) {
-      throw CommandException.notAnInteger();
-    }
+
     long weight = Numbers.parseLong(call.argument(3));
     return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, weight));
   }

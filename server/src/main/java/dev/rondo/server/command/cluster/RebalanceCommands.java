@@ -15,7 +15,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.load.RebalancePreview;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,13 +95,10 @@ public final class RebalanceCommands {
 
   private static Map<NodeId, Integer> weights(Invocation call) {
     Map<NodeId, Integer> weights = new LinkedHashMap<>();
-    for (int i = 2; i < call.argumentCount(); i += 3) {
-      if (!call.argumentIs(i, "WEIGHT") || i + 2 >= call.argumentCount()) {
-        throw CommandException.syntaxError();
-      }
+    for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
+      Arguments.require(in.take("WEIGHT", 2));
       weights.put(
-          nodeId(call.text(i + 1)),
-          (int) Math.min(Integer.MAX_VALUE, Math.max(0, Numbers.parseLong(call.argument(i + 2)))));
+          nodeId(in.nextText()), (int) Math.min(Integer.MAX_VALUE, Math.max(0, in.nextLong())));
     }
     return weights;
   }

@@ -1,11 +1,10 @@
 package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.repair.RepairStatus;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.Reply;
+import dev.rondo.server.text.Arguments;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -13,24 +12,22 @@ import java.util.Map;
  * pass.
  */
 final class RepairReplies {
-  private static final int BARE = 2;
 
   private RepairReplies() {}
 
   /** Runs CLUSTER REPAIR [START | RANGES]. */
   static void run(Invocation call, RepairControl repair) {
-    if (call.argumentCount() == BARE) {
+    Arguments in = new Arguments(call.arguments(), 2);
+    if (!in.hasNext()) {
       call.reply(figures(repair.status().get()));
       return;
     }
-    String word = call.text(BARE).toUpperCase(Locale.ROOT);
-    if (call.argumentCount() == BARE + 1 && word.equals("START")) {
+    Arguments.require(in.remaining() == 1);
+    if (in.nextIs("START", "RANGES")) {
       repair.begin().run();
       call.replyOk();
-    } else if (call.argumentCount() == BARE + 1 && word.equals("RANGES")) {
-      call.reply(ranges(repair.status().get()));
     } else {
-      throw new CommandException("ERR syntax error");
+      call.reply(ranges(repair.status().get()));
     }
   }
 

@@ -28,7 +28,7 @@ final class SlotKeys {
   }
 
   static void count(Invocation call) {
-    long slot = number(call.argument(2));
+    long slot = Numbers.parseLong(call.argument(2));
     if (isNoSlot(slot)) {
       throw new CommandException("ERR Invalid slot");
     }
@@ -37,8 +37,8 @@ final class SlotKeys {
   }
 
   static void get(Invocation call) {
-    long slot = number(call.argument(2));
-    long limit = number(call.argument(3));
+    long slot = Numbers.parseLong(call.argument(2));
+    long limit = Numbers.parseLong(call.argument(3));
     if (isNoSlot(slot) || limit < 0) {
       throw new CommandException("ERR Invalid slot or number of keys");
     }
@@ -55,13 +55,6 @@ final class SlotKeys {
           out.array(collector.keys.size());
           collector.keys.forEach(out::bulk);
         });
-  }
-
-  private static long number(byte[] argument) {
-    if (!Numbers.isLong(argument)) {
-      throw CommandException.notAnInteger();
-    }
-    return Numbers.parseLong(argument);
   }
 
   private static boolean isNoSlot(long slot) {

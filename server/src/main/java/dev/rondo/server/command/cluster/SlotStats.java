@@ -5,6 +5,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.keys.PageChain;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
@@ -46,15 +47,16 @@ record SlotStats(int first, int last, int order, int limit) {
   }
 
   private static SlotStats parse(Invocation call) {
-    if (call.argumentIs(2, "ORDERBY")) {
-      return parseOrder(call);
+    Arguments in = new Arguments(call.arguments(), 2);
+    if (in.take("ORDERBY")) {
+      return parseOrder(in);
     }
-    if (!call.argumentIs(2, "SLOTSRANGE") || call.argumentCount() != 5) {
+    if (!in.take("SLOTSRANGE") || in.remaining() != 2) {
       throw CommandException.subcommandSyntax("cluster", call.argument(1));
     }
     String invalid = "ERR Invalid or out of range slot";
-    int first = between(0, Slots.COUNT - 1, call.argument(3), invalid);
-    int last = between(0, Slots.COUNT - 1, call.argument(4), invalid);
+    int first = Numbers.parseWithin(0, Slots.COUNT - 1, in.next(), invalid);
+    int last = Numbers.parseWithin(0, Slots.COUNT - 1, in.next(), invalid);
     if (first > last) {
       throw new CommandException(
           "ERR Start slot number " + first + " is greater than end slot number " + last);
@@ -62,27 +64,25 @@ record SlotStats(int first, int last, int order, int limit) {
     return new SlotStats(first, last, 0, Slots.COUNT);
   }
 
-  private static SlotStats parseOrder(Invocation call) {
-    if (!call.argumentIs(3, KEY_COUNT)) {
+  private static SlotStats parseOrder(Arguments in) {
+    if (!in.take(KEY_COUNT)) {
       throw new CommandException("ERR Unrecognized sort metric for ORDERBY.");
     }
     int order = 0;
     int limit = 0;
-    for (int i = 4; i < call.argumentCount(); i++) {
+    while (in.hasNext()) {
       boolean isRepeated;
-      if (call.argumentIs(i, "LIMIT") && i + 1 < call.argumentCount()) {
+      if (in.take("LIMIT")) {
         isRepeated = limit != 0;
         limit =
-            between(
+            Numbers.parseWithin(
                 1,
                 Slots.COUNT,
-                call.argument(++i),
+                in.next(),
                 "ERR Limit has to lie in between 1 and 16384 (maximum number of slots).");
-      } else if (call.argumentIs(i, "ASC") || call.argumentIs(i, "DESC")) {
-        isRepeated = order != 0;
-        order = call.argumentIs(i, "ASC") ? 1 : -1;
       } else {
-        throw CommandException.syntaxError();
+        isRepeated = order != 0;
+        order = in.nextIs("ASC", "DESC") ? 1 : -1;
       }
       if (isRepeated) {
         throw new CommandException("ERR Multiple filters of the same type are disallowed.");
@@ -90,14 +90,6 @@ record SlotStats(int first, int last, int order, int limit) {
     }
     return new SlotStats(
         0, Slots.COUNT - 1, order == 0 ? -1 : order, limit == 0 ? DEFAULT_LIMIT : limit);
-  }
-
-  private static int between(int least, int most, byte[] text, String error) {
-    long number = Numbers.isLong(text) ? Numbers.parseLong(text) : -1;
-    if (number < least || number > most) {
-      throw new CommandException(error);
-    }
-    return (int) number;
   }
 
   private void write(ClusterReport report, long[] counts, ReplyWriter out) {

@@ -2,8 +2,10 @@ package dev.rondo.server.command.connection;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.WaitTimeout;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.ClientPause.Mode;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.time.InstantSource;
 
@@ -24,29 +26,17 @@ final class ClientFlow {
   /** {@code CLIENT PAUSE timeout-milliseconds [WRITE|ALL]}. */
   void pause(Invocation call) {
     checkArgumentCount(call);
-    Mode mode = call.argumentCount() == MAX_ARGUMENTS ? mode(call) : Mode.ALL;
+    Arguments in = new Arguments(call.arguments(), 3);
+    Mode mode = in.take("WRITE") ? Mode.WRITE : Mode.ALL;
+    if (in.hasNext() && !in.take("ALL")) {
+      throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
+    }
     pause.pause(mode, untilMillis(call.argument(2)));
     call.replyOk();
   }
 
-  private static Mode mode(Invocation call) {
-    if (call.argumentIs(3, "WRITE")) {
-      return Mode.WRITE;
-    }
-    if (call.argumentIs(3, "ALL")) {
-      return Mode.ALL;
-    }
-    throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
-  }
-
   private long untilMillis(byte[] timeout) {
-    if (!Numbers.isLong(timeout)) {
-      throw new CommandException("ERR timeout is not an integer or out of range");
-    }
-    long millis = Numbers.parseLong(timeout);
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
+    long millis = WaitTimeout.wholeMillis(timeout);
     long nowMillis = clock.millis();
     if (millis > Long.MAX_VALUE - nowMillis) {
       throw new CommandException("ERR timeout is out of range");
@@ -62,12 +52,12 @@ final class ClientFlow {
   /** {@code CLIENT UNBLOCK id [TIMEOUT|ERROR]}. */
   void unblock(Invocation call) {
     checkArgumentCount(call);
-    if (call.argumentCount() == MAX_ARGUMENTS
-        && !call.argumentIs(3, "TIMEOUT")
-        && !call.argumentIs(3, "ERROR")) {
+    Arguments in = new Arguments(call.arguments(), 3);
+    boolean withError = in.take("ERROR");
+    if (in.hasNext() && !in.take("TIMEOUT")) {
       throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
     }
-    boolean withError = call.argumentCount() == MAX_ARGUMENTS && call.argumentIs(3, "ERROR");
+
     boolean ended = unblocking.unblock(Numbers.parseLong(call.argument(2)), withError);
     call.reply(out -> out.integer(ended ? 1 : 0));
   }

@@ -2,11 +2,12 @@ package dev.rondo.server.command.connection;
 
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.Users;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.time.InstantSource;
 import java.util.function.Predicate;
@@ -43,73 +44,46 @@ final class ClientKill {
   private Predicate<Session> filters(Invocation call) {
     Predicate<Session> chosen = session -> true;
     boolean skipMe = true;
-    for (int i = 2; i < call.argumentCount(); i += 2) {
-      if (i + 1 == call.argumentCount()) {
-        throw CommandException.syntaxError();
-      }
-      if (call.argumentIs(i, "SKIPME")) {
-        skipMe = isYes(call, i + 1);
+    for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
+      if (in.take("SKIPME")) {
+        skipMe = in.nextIs("YES", "NO");
       } else {
-        chosen = chosen.and(filter(call, i));
+        chosen = chosen.and(filter(call, in.nextWord(), in.next()));
       }
     }
     return skipMe ? chosen.and(session -> session != call.session()) : chosen;
   }
 
-  private Predicate<Session> filter(Invocation call, int at) {
-    String value = call.text(at + 1);
-    if (call.argumentIs(at, "ID")) {
-      long id = id(call.argument(at + 1));
-      return session -> session.id() == id;
-    }
-    if (call.argumentIs(at, "TYPE")) {
-      return ClientType.parse(value)::includes;
-    }
-    if (call.argumentIs(at, "ADDR")) {
-      return hasRemoteAddress(value);
-    }
-    if (call.argumentIs(at, "LADDR")) {
-      return session -> session.connection().localAddress().equals(value);
-    }
-    if (call.argumentIs(at, "MAXAGE")) {
-      call.usesNewOption();
-      long seconds = maxAge(call.argument(at + 1));
-      long nowMillis = clock.millis();
-      return session -> (nowMillis - session.createdMillis()) / 1000 >= seconds;
-    }
-    if (call.argumentIs(at, "USER")) {
-      Account account = users.find(value);
-      if (account == null) {
-        throw new CommandException("ERR No such user '" + value + "'");
+  private Predicate<Session> filter(Invocation call, String name, byte[] value) {
+    String text = Bytes.text(value);
+    return switch (name) {
+      case "ID" -> {
+        long id = Numbers.parseAtLeast(1, value, "ERR client-id should be greater than 0");
+        yield session -> session.id() == id;
       }
-      return session -> session.account() == account;
-    }
-    throw CommandException.syntaxError();
+      case "TYPE" -> ClientType.parse(text)::includes;
+      case "ADDR" -> hasRemoteAddress(text);
+      case "LADDR" -> session -> session.connection().localAddress().equals(text);
+      case "MAXAGE" -> {
+        call.usesNewOption();
+        long seconds = Numbers.parseLong(value, "ERR maxage is not an integer or out of range");
+        Numbers.atLeast(1, seconds, "ERR maxage should be greater than 0");
+        long nowMillis = clock.millis();
+        yield session -> (nowMillis - session.createdMillis()) / 1000 >= seconds;
+      }
+      case "USER" -> {
+        Account account = users.find(text);
+        if (account == null) {
+          throw new CommandException("ERR No such user '" + text + "'");
+        }
+        yield session -> session.account() == account;
+      }
+      default -> throw CommandException.syntaxError();
+    };
   }
 
   private static Predicate<Session> hasRemoteAddress(String address) {
     return session -> session.connection().remoteAddress().equals(address);
-  }
-
-  private static long id(byte[] argument) {
-    if (!Numbers.isLong(argument) || Numbers.parseLong(argument) < 1) {
-      throw new CommandException("ERR client-id should be greater than 0");
-    }
-    return Numbers.parseLong(argument);
-  }
-
-  private static long maxAge(byte[] argument) {
-    if (!Numbers.isLong(argument)) {
-      throw new CommandException("ERR maxage is not an integer or out of range");
-    }
-    return Counts.atLeast(1, argument, "maxage should be greater than 0");
-  }
-
-  private static boolean isYes(Invocation call, int at) {
-    if (!call.argumentIs(at, "YES") && !call.argumentIs(at, "NO")) {
-      throw CommandException.syntaxError();
-    }
-    return call.argumentIs(at, "YES");
   }
 
   /**

@@ -1,26 +1,25 @@
 package dev.rondo.server.command.connection;
 
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** CLIENT LIST and CLIENT INFO. Clients are listed in the order they connected. */
 final class ClientList {
-  private static final int FIRST_OPTION = 2;
 
   private final Sessions sessions;
   private final InstantSource clock;
@@ -35,16 +34,14 @@ final class ClientList {
   }
 
   void list(Invocation call) {
-    int arguments = call.argumentCount();
-    if (arguments == FIRST_OPTION) {
+    Arguments in = new Arguments(call.arguments(), 2);
+    if (!in.hasNext()) {
       answer(inOrder(), call);
-    } else if (arguments == FIRST_OPTION + 2 && call.argumentIs(FIRST_OPTION, "TYPE")) {
-      ClientType type = ClientType.parse(call.text(FIRST_OPTION + 1));
-      answer(inOrder().stream().filter(type::includes).toList(), call);
-    } else if (arguments > FIRST_OPTION + 1 && call.argumentIs(FIRST_OPTION, "ID")) {
-      answer(byId(call), call);
+    } else if (in.remaining() == 2 && in.take("TYPE")) {
+      answer(inOrder().stream().filter(ClientType.parse(in.nextText())::includes).toList(), call);
     } else {
-      throw CommandException.syntaxError();
+      Arguments.require(in.take("ID", 1));
+      answer(byId(in.rest()), call);
     }
   }
 
@@ -53,18 +50,11 @@ final class ClientList {
   }
 
   /** The clients with the given ids, in argument order; unknown ids are skipped. */
-  private List<Session> byId(Invocation call) {
-    List<Session> found = new ArrayList<>();
-    for (int i = FIRST_OPTION + 1; i < call.argumentCount(); i++) {
-      if (!Numbers.isLong(call.argument(i))) {
-        throw new CommandException("ERR Invalid client ID");
-      }
-      Session session = sessions.find(Numbers.parseLong(call.argument(i)));
-      if (session != null) {
-        found.add(session);
-      }
-    }
-    return found;
+  private List<Session> byId(List<byte[]> ids) {
+    return ids.stream()
+        .map(id -> sessions.find(Numbers.parseLong(id, "ERR Invalid client ID")))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private void answer(List<Session> shown, Invocation call) {

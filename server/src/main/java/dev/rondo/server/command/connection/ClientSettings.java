@@ -1,9 +1,11 @@
 package dev.rondo.server.command.connection;
 
+import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
+import dev.rondo.server.text.Arguments;
 import java.util.Locale;
 
 /** The CLIENT subcommands that set a connection's attributes and modes. */
@@ -56,10 +58,7 @@ final class ClientSettings {
   }
 
   private static boolean isOn(Invocation call) {
-    if (!call.argumentIs(2, "ON") && !call.argumentIs(2, "OFF")) {
-      throw CommandException.syntaxError();
-    }
-    return call.argumentIs(2, "ON");
+    return new Arguments(call.arguments(), 2).nextIs("ON", "OFF");
   }
 
   /**
@@ -68,19 +67,13 @@ final class ClientSettings {
    */
   static void reply(Invocation call) {
     Session session = call.session();
-    if (call.argumentIs(2, "ON")) {
-      session.replyMode(ReplyMode.ON);
-      call.replyOk();
-    } else if (call.argumentIs(2, "OFF")) {
-      session.replyMode(ReplyMode.OFF);
-      call.reply(out -> {});
-    } else if (call.argumentIs(2, "SKIP")) {
-      if (session.replyMode() != ReplyMode.OFF) {
-        session.replyMode(ReplyMode.SKIP_NEXT);
-      }
-      call.reply(out -> {});
-    } else {
-      throw CommandException.syntaxError();
-    }
+    session.replyMode(
+        switch (new Arguments(call.arguments(), 2).nextWord()) {
+          case "ON" -> ReplyMode.ON;
+          case "OFF" -> ReplyMode.OFF;
+          case "SKIP" -> session.replyMode() == ReplyMode.OFF ? ReplyMode.OFF : ReplyMode.SKIP_NEXT;
+          default -> throw CommandException.syntaxError();
+        });
+    call.reply(session.replyMode() == ReplyMode.ON ? ReplyWriter::ok : out -> {});
   }
 }

@@ -6,10 +6,13 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.TrackingOptions;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.server.tracking.TrackedKeys;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,7 @@ final class ClientTracking {
   void tracking(Invocation call) {
     TrackingOptions asked = parse(call);
     Session session = call.session();
-    if (call.argumentIs(2, "ON")) {
+    if (new Arguments(call.arguments(), 2).nextIs("ON", "OFF")) {
       TrackingOptions before = session.tracking();
       check(asked, before);
       TrackingOptions options = before == null ? withAllKeys(asked) : joined(asked, before);
@@ -38,43 +41,38 @@ final class ClientTracking {
         tracked.enable(session, options, () -> {});
         call.replyOk();
       }
-    } else if (call.argumentIs(2, "OFF")) {
+    } else {
       tracked.disable(session);
       call.replyOk();
-    } else {
-      throw CommandException.syntaxError();
     }
   }
 
   private TrackingOptions parse(Invocation call) {
     long redirect = 0;
-    boolean broadcast = false;
-    boolean optIn = false;
-    boolean optOut = false;
-    boolean noLoop = false;
+    Set<String> flags = new HashSet<>();
     List<String> prefixes = new ArrayList<>();
-    for (int i = 3; i < call.argumentCount(); i++) {
-      boolean hasValue = i + 1 < call.argumentCount();
-      if (call.argumentIs(i, "REDIRECT") && hasValue) {
-        if (redirect != 0) {
-          throw new CommandException("ERR A client can only redirect to a single other client");
+    for (Arguments in = new Arguments(call.arguments(), 3); in.hasNext(); ) {
+      String word = in.nextWord();
+      switch (word) {
+        case "REDIRECT" -> {
+          byte[] id = in.next();
+          if (redirect != 0) {
+            throw new CommandException("ERR A client can only redirect to a single other client");
+          }
+          redirect = redirection(id);
         }
-        redirect = redirection(call.argument(++i));
-      } else if (call.argumentIs(i, "PREFIX") && hasValue) {
-        prefixes.add(call.text(++i));
-      } else if (call.argumentIs(i, "BCAST")) {
-        broadcast = true;
-      } else if (call.argumentIs(i, "OPTIN")) {
-        optIn = true;
-      } else if (call.argumentIs(i, "OPTOUT")) {
-        optOut = true;
-      } else if (call.argumentIs(i, "NOLOOP")) {
-        noLoop = true;
-      } else {
-        throw CommandException.syntaxError();
+        case "PREFIX" -> prefixes.add(in.nextText());
+        case "BCAST", "OPTIN", "OPTOUT", "NOLOOP" -> flags.add(word);
+        default -> throw CommandException.syntaxError();
       }
     }
-    return new TrackingOptions(redirect, broadcast, optIn, optOut, noLoop, prefixes);
+    return new TrackingOptions(
+        redirect,
+        flags.contains("BCAST"),
+        flags.contains("OPTIN"),
+        flags.contains("OPTOUT"),
+        flags.contains("NOLOOP"),
+        prefixes);
   }
 
   private long redirection(byte[] text) {
@@ -166,12 +164,10 @@ final class ClientTracking {
           "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
               + " OPTOUT mode enabled");
     }
-    if (call.argumentIs(2, "YES")) {
+    if (new Arguments(call.arguments(), 2).nextIs("YES", "NO")) {
       requireMode(options.optIn(), "YES", "OPTIN");
-    } else if (call.argumentIs(2, "NO")) {
-      requireMode(options.optOut(), "NO", "OPTOUT");
     } else {
-      throw CommandException.syntaxError();
+      requireMode(options.optOut(), "NO", "OPTOUT");
     }
     call.session().cachingGiven(true);
     call.replyOk();

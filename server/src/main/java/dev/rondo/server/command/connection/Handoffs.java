@@ -8,6 +8,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Handoff;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.text.Arguments;
 import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +36,13 @@ public final class Handoffs {
   }
 
   private static Handoff wanted(Invocation call) {
-    boolean isOn = call.argumentIs(2, "ON");
-    if (call.argumentCount() == 3 && (isOn || call.argumentIs(2, "OFF"))) {
+    Arguments in = new Arguments(call.arguments(), 2);
+    boolean isOn = in.nextIs("ON", "OFF");
+    if (!in.hasNext()) {
       return isOn ? Handoff.TO_ADDRESS : Handoff.OFF;
     }
-    if (!isOn || call.argumentCount() != 5 || !call.argumentIs(3, "MOVING-ENDPOINT-TYPE")) {
-      throw CommandException.syntaxError();
-    }
-    return switch (call.text(4).toLowerCase(Locale.ROOT)) {
+    Arguments.require(isOn && in.take("MOVING-ENDPOINT-TYPE") && in.remaining() == 1);
+    return switch (in.nextText().toLowerCase(Locale.ROOT)) {
       case "internal-ip", "internal-fqdn", "external-ip", "external-fqdn" -> Handoff.TO_ADDRESS;
       case "none" -> Handoff.TO_OWN_ADDRESS;
       default -> throw CommandException.syntaxError();

@@ -2,14 +2,15 @@ package dev.rondo.server.command.connection;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** HELLO: chooses the protocol, and may log in and name the connection in the same call. */
@@ -35,12 +36,9 @@ final class HelloCommand {
   /** The positions of the user name and password after AUTH. */
   static List<Integer> secrets(byte[][] arguments) {
     List<Integer> secrets = new ArrayList<>();
-    for (int i = 2; i < arguments.length; i++) {
-      if (Bytes.text(arguments[i]).equalsIgnoreCase("AUTH")) {
-        for (int at = i + 1; at <= Math.min(i + 2, arguments.length - 1); at++) {
-          secrets.add(at);
-        }
-        i += 2;
+    for (Arguments in = new Arguments(arguments, Math.min(2, arguments.length)); in.hasNext(); ) {
+      if (in.nextWord().equals("AUTH")) {
+        IntStream.range(in.skip(2), in.position()).forEach(secrets::add);
       }
     }
     return secrets;
@@ -91,30 +89,25 @@ final class HelloCommand {
    */
   private record Options(@Nullable RespVersion version, int userAt, @Nullable String name) {
     static Options parse(Invocation call) {
-      RespVersion version = call.argumentCount() > 1 ? version(call.argument(1)) : null;
+      Arguments in = new Arguments(call.arguments(), 1);
+      RespVersion version = in.hasNext() ? version(in.next()) : null;
       int userAt = 0;
       String name = null;
-      int at = 2;
-      while (at < call.argumentCount()) {
-        int following = call.argumentCount() - at - 1;
-        if (call.argumentIs(at, "AUTH") && following >= 2) {
-          userAt = at + 1;
-          at += 3;
-        } else if (call.argumentIs(at, "SETNAME") && following >= 1) {
-          name = ClientAttribute.name(call.text(at + 1));
-          at += 2;
+      while (in.hasNext()) {
+        if (in.take("AUTH", 2)) {
+          userAt = in.skip(2);
+        } else if (in.take("SETNAME", 1)) {
+          name = ClientAttribute.name(in.nextText());
         } else {
-          throw new CommandException("ERR Syntax error in HELLO option '" + call.text(at) + "'");
+          throw new CommandException("ERR Syntax error in HELLO option '" + in.nextText() + "'");
         }
       }
       return new Options(version, userAt, name);
     }
 
     private static RespVersion version(byte[] argument) {
-      if (!Numbers.isLong(argument)) {
-        throw new CommandException("ERR Protocol version is not an integer or out of range");
-      }
-      long number = Numbers.parseLong(argument);
+      long number =
+          Numbers.parseLong(argument, "ERR Protocol version is not an integer or out of range");
       for (RespVersion version : RespVersion.values()) {
         if (version.number() == number) {
           return version;

@@ -18,6 +18,7 @@ import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.consistency.ConsistencyPolicy.Decision;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.text.Arguments;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -96,22 +97,18 @@ public final class ConsistencyCommands {
   }
 
   private static ConsistencyChoice chosen(Invocation call) {
-    ConsistencyChoice choice = call.session().ownConsistency();
-    if (call.argumentCount() == 2) {
-      Level level = levelOrDefault(1, call);
+    Arguments in = new Arguments(call.arguments(), 1);
+    if (in.remaining() == 1) {
+      Level level = levelOrDefault(in, call);
       return new ConsistencyChoice(level, level);
     }
-    if (call.argumentCount() % 2 == 0) {
-      throw CommandException.syntaxError();
-    }
-    for (int i = 1; i < call.argumentCount(); i += 2) {
-      if (call.argumentIs(i, "READ")) {
-        choice = choice.withRead(levelOrDefault(i + 1, call));
-      } else if (call.argumentIs(i, "WRITE")) {
-        choice = choice.withWrite(levelOrDefault(i + 1, call));
-      } else {
-        throw CommandException.syntaxError();
-      }
+    Arguments.require(in.remaining() % 2 == 0);
+    ConsistencyChoice choice = call.session().ownConsistency();
+    while (in.hasNext()) {
+      choice =
+          in.nextIs("READ", "WRITE")
+              ? choice.withRead(levelOrDefault(in, call))
+              : choice.withWrite(levelOrDefault(in, call));
     }
     return choice;
   }
@@ -158,8 +155,8 @@ public final class ConsistencyCommands {
     throw new IllegalArgumentException("no source sets the level");
   }
 
-  private static @Nullable Level levelOrDefault(int argument, Invocation call) {
-    return call.argumentIs(argument, DEFAULT) ? null : level(call.text(argument), call);
+  private static @Nullable Level levelOrDefault(Arguments in, Invocation call) {
+    return in.take(DEFAULT) ? null : level(in.nextText(), call);
   }
 
   /**

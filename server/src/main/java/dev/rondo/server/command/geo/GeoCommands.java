@@ -12,9 +12,9 @@ import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.command.KeySpec.Keyword;
 import dev.rondo.server.command.KeySpec.Range;
 import dev.rondo.server.command.KeyUse;
+import dev.rondo.server.text.Arguments;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -118,10 +118,10 @@ public final class GeoCommands {
    */
   private static List<KeyUse> keyUses(byte[][] arguments, int options) {
     int target = 0;
-    for (int i = options; i + 1 < arguments.length; i++) {
-      switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
-        case "STORE", "STOREDIST" -> target = ++i;
-        case "COUNT" -> i++;
+    for (Arguments in = new Arguments(arguments, options); in.remaining() > 1; ) {
+      switch (in.nextWord()) {
+        case "STORE", "STOREDIST" -> target = in.skip(1);
+        case "COUNT" -> in.skip(1);
         default -> {}
       }
     }

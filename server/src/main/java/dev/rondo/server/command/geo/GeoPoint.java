@@ -1,5 +1,10 @@
 package dev.rondo.server.command.geo;
 
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.text.Arguments;
+import dev.rondo.server.text.Numbers;
+import java.util.Locale;
+
 /**
  * A place on the earth, in degrees.
  *
@@ -27,5 +32,31 @@ record GeoPoint(double longitude, double latitude) {
   double metersInLatitude(GeoPoint other) {
     return EARTH_RADIUS_METERS
         * Math.abs(Math.toRadians(other.latitude) - Math.toRadians(latitude));
+  }
+
+  /**
+   * Parses a longitude followed by a latitude.
+   *
+   * @throws CommandException if they are out of range
+   */
+  static GeoPoint parse(Arguments in) {
+    GeoPoint point = new GeoPoint(Numbers.parseDouble(in.next()), Numbers.parseDouble(in.next()));
+    if (!Geohash.covers(point)) {
+      throw new CommandException(
+          String.format(
+              Locale.ROOT,
+              "ERR invalid longitude,latitude pair %s,%s",
+              fixed(point.longitude()),
+              fixed(point.latitude())));
+    }
+    return point;
+  }
+
+  /** As C's {@code %f}. */
+  private static String fixed(double number) {
+    if (Double.isInfinite(number)) {
+      return number > 0 ? "inf" : "-inf";
+    }
+    return FixedPoint.format(number, 6);
   }
 }

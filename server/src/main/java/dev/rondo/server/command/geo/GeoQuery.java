@@ -3,8 +3,8 @@ package dev.rondo.server.command.geo;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.sortedsets.SortedSet;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
-import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class GeoQuery {
     FARTHEST_FIRST
   }
 
-  private final byte[][] arguments;
+  private final Arguments in;
   private final GeoForm form;
   private final SortedSet places;
 
@@ -41,7 +41,7 @@ final class GeoQuery {
   private boolean storesDistance;
 
   private GeoQuery(byte[][] arguments, GeoForm form, SortedSet places) {
-    this.arguments = arguments;
+    this.in = new Arguments(arguments, 2);
     this.form = form;
     this.places = places;
   }
@@ -55,23 +55,24 @@ final class GeoQuery {
   static GeoQuery parse(byte[][] arguments, GeoForm form, SortedSet places) {
     GeoQuery query = new GeoQuery(arguments, form, places);
     query.readFixedArguments();
-    for (int at = form.options(); at < arguments.length; ) {
-      at += query.readOption(at);
+    query.in.skip(form.options() - query.in.position());
+    while (query.in.hasNext()) {
+      query.readOption();
     }
-    query.refuseConflicts();
+    query.refuseConflicts(Bytes.text(arguments[0]));
     return query;
   }
 
   private void readFixedArguments() {
     switch (form) {
       case GEORADIUS, GEORADIUS_RO -> {
-        center = GeoArguments.point(arguments, 2);
-        readCircle(4);
+        center = GeoPoint.parse(in);
+        readCircle();
       }
       case GEORADIUSBYMEMBER, GEORADIUSBYMEMBER_RO -> {
         if (!places.isEmpty()) {
-          center = pointOf(arguments[2]);
-          readCircle(3);
+          center = pointOf(in.next());
+          readCircle();
         }
       }
       case GEOSEARCH -> {}
@@ -79,9 +80,23 @@ final class GeoQuery {
     }
   }
 
-  private void readCircle(int at) {
-    shape = GeoArguments.circle(arguments, at);
-    unitMeters = GeoUnit.parse(arguments[at + 1]).meters();
+  private void readCircle() {
+    double radius = Numbers.parseDouble(in.next(), "ERR need numeric radius");
+    if (radius < 0) {
+      throw new CommandException("ERR radius cannot be negative");
+    }
+    unitMeters = GeoUnit.parse(in).meters();
+    shape = new GeoShape.Circle(radius * unitMeters);
+  }
+
+  private void readBox() {
+    double width = Numbers.parseDouble(in.next(), "ERR need numeric width");
+    double height = Numbers.parseDouble(in.next(), "ERR need numeric height");
+    if (width < 0 || height < 0) {
+      throw new CommandException("ERR height or width cannot be negative");
+    }
+    unitMeters = GeoUnit.parse(in).meters();
+    shape = new GeoShape.Box(width * unitMeters, height * unitMeters);
   }
 
   private GeoPoint pointOf(byte[] member) {
@@ -92,10 +107,8 @@ final class GeoQuery {
     return Geohash.point(score.getAsDouble());
   }
 
-  /** Reads one option; returns how many arguments it takes. */
-  private int readOption(int at) {
-    String word = Bytes.text(arguments[at]).toUpperCase(Locale.ROOT);
-    int values = arguments.length - at - 1;
+  private void readOption() {
+    String word = in.nextWord();
     switch (word) {
       case "WITHDIST" -> withDistance = true;
       case "WITHHASH" -> withHash = true;
@@ -103,85 +116,53 @@ final class GeoQuery {
       case "ANY" -> any = true;
       case "ASC" -> order = Order.NEAREST_FIRST;
       case "DESC" -> order = Order.FARTHEST_FIRST;
-      case "COUNT" -> {
-        require(values >= 1);
-        count = count(arguments[at + 1]);
-        return 2;
-      }
-      case "STORE", "STOREDIST" -> {
-        return readStore(at, word.equals("STOREDIST"), values);
-      }
-      default -> {
-        require(form.isSearch());
-        return readShape(at, word, values);
-      }
+      case "COUNT" -> count = Numbers.atLeast(1, in.nextLong(), "ERR COUNT must be > 0");
+      case "STORE", "STOREDIST" -> readStore(word.equals("STOREDIST"));
+      default -> readShape(word);
     }
-    return 1;
   }
 
-  private int readStore(int at, boolean distance, int values) {
-    if (form == GeoForm.GEOSEARCHSTORE && distance) {
-      storesDistance = true;
-      return 1;
-    }
-    require(form.mayStore() && values >= 1);
-    target = OptionalInt.of(at + 1);
+  private void readStore(boolean distance) {
     storesDistance = distance;
-    return 2;
+    if (form != GeoForm.GEOSEARCHSTORE || !distance) {
+      Arguments.require(form.mayStore() && in.hasNext());
+      target = OptionalInt.of(in.skip(1));
+    }
   }
 
-  private int readShape(int at, String word, int values) {
+  private void readShape(String word) {
+    Arguments.require(form.isSearch());
     switch (word) {
       case "FROMMEMBER" -> {
-        require(values >= 1 && !fromPoint);
+        Arguments.require(!fromPoint);
         fromMember = true;
-        if (!places.isEmpty()) {
-          center = pointOf(arguments[at + 1]);
-        }
-        return 2;
+        byte[] member = in.next();
+        center = places.isEmpty() ? null : pointOf(member);
       }
       case "FROMLONLAT" -> {
-        require(values >= 2 && !fromMember);
+        Arguments.require(in.remaining() >= 2 && !fromMember);
         fromPoint = true;
-        center = GeoArguments.point(arguments, at + 1);
-        return 3;
+        center = GeoPoint.parse(in);
       }
       case "BYRADIUS" -> {
-        require(values >= 2 && !(shape instanceof GeoShape.Box));
-        readCircle(at + 1);
-        return 3;
+        Arguments.require(in.remaining() >= 2 && !(shape instanceof GeoShape.Box));
+        readCircle();
       }
       case "BYBOX" -> {
-        require(values >= 3 && !(shape instanceof GeoShape.Circle));
-        shape = GeoArguments.box(arguments, at + 1);
-        unitMeters = GeoUnit.parse(arguments[at + 3]).meters();
-        return 4;
+        Arguments.require(in.remaining() >= 3 && !(shape instanceof GeoShape.Circle));
+        readBox();
       }
       default -> throw CommandException.syntaxError();
     }
   }
 
-  private static void require(boolean isRight) {
-    if (!isRight) {
-      throw CommandException.syntaxError();
-    }
-  }
-
-  private static long count(byte[] text) {
-    long count = Numbers.parseLong(text);
-    if (count <= 0) {
-      throw new CommandException("ERR COUNT must be > 0");
-    }
-    return count;
-  }
-
-  private void refuseConflicts() {
+  private void refuseConflicts(String command) {
     if (target.isPresent() && (withDistance || withHash || withPoint)) {
       String what = form.isSearch() ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS";
       throw new CommandException(
           "ERR " + what + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
     }
-    String command = Bytes.text(arguments[0]);
+
     if (form.isSearch() && !fromMember && !fromPoint) {
       throw new CommandException(
           "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for " + command);

@@ -1,8 +1,7 @@
 package dev.rondo.server.command.geo;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import java.util.Locale;
+import dev.rondo.server.text.Arguments;
 
 /** Units of length. */
 enum GeoUnit {
@@ -26,13 +25,11 @@ enum GeoUnit {
    *
    * @throws CommandException when there is no such unit
    */
-  static GeoUnit parse(byte[] text) {
-    String name = Bytes.text(text).toUpperCase(Locale.ROOT);
-    for (GeoUnit unit : values()) {
-      if (unit.name().equals(name)) {
-        return unit;
-      }
+  static GeoUnit parse(Arguments in) {
+    GeoUnit unit = in.take(values());
+    if (unit == null) {
+      throw new CommandException("ERR unsupported unit provided. please use M, KM, FT, MI");
     }
-    throw new CommandException("ERR unsupported unit provided. please use M, KM, FT, MI");
+    return unit;
   }
 }

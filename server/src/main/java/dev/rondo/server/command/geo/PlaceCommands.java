@@ -1,34 +1,31 @@
 package dev.rondo.server.command.geo;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.sortedsets.ScoredMember;
 import dev.rondo.server.command.sortedsets.SortedSet;
 import dev.rondo.server.command.sortedsets.ZaddOptions;
 import dev.rondo.server.command.sortedsets.ZaddUpdate;
+import dev.rondo.server.text.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.Set;
 
 /** Commands on individual places, by member name. */
 final class PlaceCommands {
   private PlaceCommands() {}
 
   static void geoadd(Invocation call) {
-    int first = 2;
-    while (first < call.argumentCount() && isOption(call, first)) {
-      first++;
-    }
-    int rest = call.argumentCount() - first;
-    if (rest == 0 || rest % 3 != 0 || bothConditions(call, first)) {
-      throw CommandException.syntaxError();
-    }
-    ZaddOptions options = ZaddOptions.parse(call.arguments(), 2, first - 2);
-    List<ScoredMember> members = new ArrayList<>(rest / 3);
-    for (int i = first; i < call.argumentCount(); i += 3) {
-      GeoPoint point = GeoArguments.point(call.arguments(), i);
-      members.add(new ScoredMember(call.argument(i + 2), Geohash.score(point)));
+    Arguments in = new Arguments(call.arguments(), 2);
+    Set<String> flags = in.takeFlags("NX", "XX", "CH");
+    Arguments.require(in.hasNext() && in.remaining() % 3 == 0);
+    Arguments.require(!flags.contains("NX") || !flags.contains("XX"));
+    ZaddOptions options = ZaddOptions.of(flags);
+    List<ScoredMember> members = new ArrayList<>(in.remaining() / 3);
+    while (in.hasNext()) {
+      GeoPoint point = GeoPoint.parse(in);
+      members.add(new ScoredMember(in.next(), Geohash.score(point)));
     }
     call.update(
         call.key(1),
@@ -36,25 +33,10 @@ final class PlaceCommands {
         (result, out) -> out.integer(result.count(options)));
   }
 
-  private static boolean isOption(Invocation call, int at) {
-    return call.argumentIs(at, "NX") || call.argumentIs(at, "XX") || call.argumentIs(at, "CH");
-  }
-
-  private static boolean bothConditions(Invocation call, int end) {
-    boolean onlyNew = false;
-    boolean onlyPresent = false;
-    for (int i = 2; i < end; i++) {
-      onlyNew |= call.argumentIs(i, "NX");
-      onlyPresent |= call.argumentIs(i, "XX");
-    }
-    return onlyNew && onlyPresent;
-  }
-
   static void geodist(Invocation call) {
-    if (call.argumentCount() > 5) {
-      throw CommandException.syntaxError();
-    }
-    GeoUnit unit = call.argumentCount() == 5 ? GeoUnit.parse(call.argument(4)) : GeoUnit.M;
+    Arguments in = new Arguments(call.arguments(), 4);
+    Arguments.require(in.remaining() <= 1);
+    GeoUnit unit = in.hasNext() ? GeoUnit.parse(in) : GeoUnit.M;
     call.read(
         call.key(1),
         (entry, out) -> {

@@ -2,12 +2,12 @@ package dev.rondo.server.command.hashes;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Invocation;
-import java.util.Arrays;
+import dev.rondo.server.text.Arguments;
+import dev.rondo.server.text.Numbers;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * order.
  */
 final class FieldOptions {
+  private static final Set<String> TIMES = Set.of("EX", "PX", "EXAT", "PXAT");
+
   private final Invocation call;
   private final boolean sets;
   private @Nullable List<byte[]> block;
@@ -68,67 +70,60 @@ final class FieldOptions {
   }
 
   private FieldOptions parse(long nowMillis) {
-    for (int i = 2; i < call.argumentCount(); i++) {
-      String word = call.text(i).toUpperCase(Locale.ROOT);
-      switch (word) {
-        case "FIELDS" -> i = parseBlock(i + 1);
-        case "EX", "PX", "EXAT", "PXAT" -> {
-          requireFirstExpiry();
-          if (++i == call.argumentCount()) {
-            throw new CommandException("ERR missing expire time");
-          }
-          long baseMillis = word.endsWith("AT") ? 0 : nowMillis;
-          int unitMillis = word.startsWith("P") ? 1 : 1000;
-          expireAtMillis = OptionalLong.of(FieldExpiry.time(call, i, baseMillis, unitMillis));
-        }
-        case "PERSIST", "KEEPTTL" -> {
-          if (!word.equals(timelessOption())) {
-            throw unknown(i);
-          }
-          requireFirstExpiry();
-          hasTimelessOption = true;
-        }
-        case "FNX", "FXX" -> {
-          if (!sets) {
-            throw unknown(i);
-          }
-          if (needsAbsent || needsPresent) {
-            throw new CommandException("ERR Only one of FXX or FNX arguments can be specified");
-          }
-          needsAbsent = word.equals("FNX");
-          needsPresent = !needsAbsent;
-        }
-        default -> throw unknown(i);
+    for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
+      if (in.take("FIELDS")) {
+        parseBlock(in);
+      } else if (in.take(timelessOption())) {
+        requireFirstExpiry();
+        hasTimelessOption = true;
+      } else {
+        parseOption(in, nowMillis);
       }
     }
     var unused = block();
     return this;
   }
 
-  /** Returns the position of the block's last argument. */
-  private int parseBlock(int countAt) {
+  private void parseOption(Arguments in, long nowMillis) {
+    int at = in.position();
+    String word = in.nextWord();
+    if (TIMES.contains(word)) {
+      requireFirstExpiry();
+      if (!in.hasNext()) {
+        throw new CommandException("ERR missing expire time");
+      }
+      long baseMillis = word.endsWith("AT") ? 0 : nowMillis;
+      int unitMillis = word.startsWith("P") ? 1 : 1000;
+      expireAtMillis = OptionalLong.of(FieldExpiry.time(call, in, baseMillis, unitMillis));
+    } else if (sets && (word.equals("FNX") || word.equals("FXX"))) {
+      if (needsAbsent || needsPresent) {
+        throw new CommandException("ERR Only one of FXX or FNX arguments can be specified");
+      }
+      needsAbsent = word.equals("FNX");
+      needsPresent = !needsAbsent;
+    } else {
+      throw new CommandException("ERR unknown argument: " + Bytes.textUntilZero(call.argument(at)));
+    }
+  }
+
+  private void parseBlock(Arguments in) {
     if (block != null) {
       throw new CommandException("ERR FIELDS keyword specified multiple times");
     }
-    if (countAt == call.argumentCount()) {
+    if (!in.hasNext()) {
       throw CommandException.wrongArity(call.spec().name());
     }
-    long words =
-        Counts.positiveInt(call.argument(countAt), "invalid number of fields") * (sets ? 2L : 1L);
-    if (countAt + words >= call.argumentCount()) {
+    int fields =
+        Numbers.parseWithin(1, Integer.MAX_VALUE, in.next(), "ERR invalid number of fields");
+    long words = fields * (sets ? 2L : 1L);
+    if (words > in.remaining()) {
       throw new CommandException("ERR wrong number of arguments");
     }
-    int last = countAt + (int) words;
-    block = Arrays.asList(call.arguments()).subList(countAt + 1, last + 1);
-    return last;
+    block = in.next(words);
   }
 
   private String timelessOption() {
     return sets ? "KEEPTTL" : "PERSIST";
-  }
-
-  private CommandException unknown(int at) {
-    return new CommandException("ERR unknown argument: " + Bytes.textUntilZero(call.argument(at)));
   }
 
   private void requireFirstExpiry() {

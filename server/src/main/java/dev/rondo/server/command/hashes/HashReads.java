@@ -2,12 +2,12 @@ package dev.rondo.server.command.hashes;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.LongReply;
 import dev.rondo.server.command.RandomElements;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.server.command.keys.ElementScan;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
@@ -108,14 +108,8 @@ final class HashReads {
       read(call, (hash, out) -> writeOne(hash, draws, out));
       return;
     }
-    long count = RandomElements.parseCount(call.argument(2));
-    boolean withValues = call.argumentCount() == 4 && call.argumentIs(3, "WITHVALUES");
-    if (call.argumentCount() > 3 && !withValues) {
-      throw CommandException.syntaxError();
-    }
-    if (withValues && Math.abs(count) > Long.MAX_VALUE / 2) {
-      throw CommandException.outOfRange("value");
-    }
+    long count = Numbers.parseNegatable(call.argument(2));
+    boolean withValues = RandomElements.asPairs(call.arguments(), count, "WITHVALUES");
     read(
         call,
         (hash, out) ->

@@ -102,11 +102,9 @@ final class HashWrites {
   }
 
   private static long plus(byte @Nullable [] text, long increment) {
-    if (text != null && !Numbers.isLong(text)) {
-      throw new CommandException("ERR hash value is not an integer");
-    }
+    long old = text == null ? 0 : Numbers.parseLong(text, "ERR hash value is not an integer");
     try {
-      return Math.addExact(text == null ? 0 : Numbers.parseLong(text), increment);
+      return Math.addExact(old, increment);
     } catch (ArithmeticException e) {
       throw new CommandException("ERR increment or decrement would overflow");
     }

@@ -95,7 +95,7 @@ public final class HyperLogLogCommands {
           call.key(1), (entry, out) -> out.integer(orEmpty(entry, maxSparseBytes).estimate()));
       return;
     }
-    List<Key> keys = Strings.keys(call, 1, 1);
+    List<Key> keys = call.keys();
     Transaction<Long> work =
         view -> {
           byte[] all = new byte[Registers.COUNT];
@@ -115,7 +115,7 @@ public final class HyperLogLogCommands {
 
   private void pfmerge(Invocation call) {
     long maxSparseBytes = hllSparseMaxBytes.getAsLong();
-    List<Key> keys = Strings.keys(call, 1, 1);
+    List<Key> keys = call.keys();
     Transaction<Boolean> work =
         view -> {
           byte[] all = new byte[Registers.COUNT];

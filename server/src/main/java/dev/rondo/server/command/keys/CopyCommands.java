@@ -11,12 +11,12 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.command.Reply;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.List;
@@ -80,14 +80,21 @@ final class CopyCommands {
   }
 
   private void copy(Invocation call) {
-    CopyOptions options =
-        CopyOptions.parse(call.arguments(), 3, call.session().database(), databases);
+    int database = call.session().database();
+    boolean replace = false;
+    for (Arguments in = new Arguments(call.arguments(), 3); in.hasNext(); ) {
+      if (in.nextIs("REPLACE", "DB")) {
+        replace = true;
+      } else {
+        database = DatabaseIndex.parse(in.next(), databases);
+      }
+    }
     Key source = call.key(1);
-    Key target = call.key(2).inDatabase(options.database());
+    Key target = call.key(2).inDatabase(database);
     requireDifferent(source, target);
     transfer(
         call,
-        new KeyTransfer(KeyTransfer.Kind.COPY, source, target, options.replace()),
+        new KeyTransfer(KeyTransfer.Kind.COPY, source, target, replace),
         CopyCommands::oneOrZero);
   }
 
@@ -129,9 +136,9 @@ final class CopyCommands {
 
   private int databaseOfCopy(byte[][] arguments) {
     int database = DatabaseIndex.NONE;
-    for (int i = 3; i + 1 < arguments.length; i++) {
-      if (Bytes.text(arguments[i]).equalsIgnoreCase("DB")) {
-        database = DatabaseIndex.find(arguments[++i], databases);
+    for (Arguments in = new Arguments(arguments, 3); in.remaining() > 1; ) {
+      if (in.nextWord().equals("DB")) {
+        database = DatabaseIndex.find(in.next(), databases);
       }
     }
     return database;

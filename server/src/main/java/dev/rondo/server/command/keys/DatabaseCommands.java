@@ -8,10 +8,10 @@ import static dev.rondo.server.command.CommandFlag.WRITE;
 import static dev.rondo.server.command.CommandGroup.SERVER;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -77,13 +77,9 @@ final class DatabaseCommands {
 
   /** ASYNC and SYNC are accepted and mean the same: space is always reclaimed in the background. */
   private static void checkFlushOptions(Invocation call) {
-    boolean known =
-        call.argumentCount() == 1
-            || (call.argumentCount() == 2
-                && (call.argumentIs(1, "ASYNC") || call.argumentIs(1, "SYNC")));
-    if (!known) {
-      throw CommandException.syntaxError();
-    }
+    Arguments in = new Arguments(call.arguments(), 1);
+    var unused = in.take("ASYNC") || in.take("SYNC");
+    Arguments.require(!in.hasNext());
   }
 
   private void swap(Invocation call) {

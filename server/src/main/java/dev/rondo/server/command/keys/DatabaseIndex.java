@@ -37,14 +37,8 @@ public final class DatabaseIndex {
 
   /** The database an argument of SWAPDB names; {@code which} is "first" or "second". */
   static int parse(byte[] argument, String which) {
-    if (!Numbers.isLong(argument)) {
-      throw new CommandException("ERR invalid " + which + " DB index");
-    }
-    long index = Numbers.parseLong(argument);
-    if (index != (int) index) {
-      throw new CommandException("ERR invalid " + which + " DB index");
-    }
-    return (int) index;
+    return Numbers.parseWithin(
+        Integer.MIN_VALUE, Integer.MAX_VALUE, argument, "ERR invalid " + which + " DB index");
   }
 
   /** Checks that there is such a database. */

@@ -16,7 +16,6 @@ import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -75,11 +74,7 @@ public final class EntryCommand {
     boolean isDeleted = entry.isTombstone();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("state", state(entry, nowMillis));
-    fields.put(
-        "type",
-        isDeleted
-            ? "none"
-            : entry.type().name().toLowerCase(Locale.ROOT).replace("sorted_set", "zset"));
+    fields.put("type", isDeleted ? "none" : entry.type().redisName());
     fields.put("version", entry.clock().toString());
     fields.put("bytes", isDeleted ? 0L : entry.elements().weightBytes());
     fields.put("created", isDeleted ? NONE : entry.createdMillis());

@@ -13,7 +13,6 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -103,10 +102,7 @@ final class ExistenceCommands {
   /** Applies an update to the keys atomically, and counts those for which it returns true. */
   private static void count(
       Invocation call, Update<Boolean> update, BiConsumer<Integer, ReplyWriter> reply) {
-    List<Key> keys = new ArrayList<>(call.argumentCount() - 1);
-    for (int i = 1; i < call.argumentCount(); i++) {
-      keys.add(call.key(i));
-    }
+    List<Key> keys = call.keys();
     call.transact(
         keys,
         view -> {

@@ -1,9 +1,9 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.Entry;
-import java.util.Locale;
+import java.util.Set;
 
 /**
  * The conditions of EXPIRE and its variants (Redis command page EXPIRE). A key without an expiry
@@ -24,31 +24,23 @@ record ExpireCondition(
    * @throws CommandException for an unknown option first, then for options that exclude each other
    */
   static ExpireCondition parse(byte[][] arguments, int from) {
-    if (from == arguments.length) {
+    Arguments in = new Arguments(arguments, from);
+    if (!in.hasNext()) {
       return ALWAYS;
     }
-    boolean nx = false;
-    boolean xx = false;
-    boolean gt = false;
-    boolean lt = false;
-    for (int i = from; i < arguments.length; i++) {
-      String option = Bytes.text(arguments[i]);
-      switch (option.toUpperCase(Locale.ROOT)) {
-        case "NX" -> nx = true;
-        case "XX" -> xx = true;
-        case "GT" -> gt = true;
-        case "LT" -> lt = true;
-        default -> throw new CommandException("ERR Unsupported option " + option);
-      }
+    Set<String> flags = in.takeFlags("NX", "XX", "GT", "LT");
+    if (in.hasNext()) {
+      throw new CommandException("ERR Unsupported option " + in.nextText());
     }
-    if (nx && (xx || gt || lt)) {
+    if (flags.contains("NX") && flags.size() > 1) {
       throw new CommandException(
           "ERR NX and XX, GT or LT options at the same time are not compatible");
     }
-    if (gt && lt) {
+    if (flags.contains("GT") && flags.contains("LT")) {
       throw new CommandException("ERR GT and LT options at the same time are not compatible");
     }
-    return new ExpireCondition(nx, xx, gt, lt);
+    return new ExpireCondition(
+        flags.contains("NX"), flags.contains("XX"), flags.contains("GT"), flags.contains("LT"));
   }
 
   /** Whether a key may get this expiry, in milliseconds since 1970. */

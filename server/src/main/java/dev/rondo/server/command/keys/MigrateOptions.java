@@ -3,10 +3,10 @@ package dev.rondo.server.command.keys;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.KeyUse;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
@@ -37,27 +37,19 @@ record MigrateOptions(
     boolean replace = false;
     List<byte[]> login = List.of();
     List<Integer> keys = List.of(KEY);
-    for (int i = OPTIONS; i < arguments.length; i++) {
-      int more = arguments.length - 1 - i;
-      switch (word(arguments[i])) {
+    for (Arguments in = new Arguments(arguments, OPTIONS); in.hasNext(); ) {
+      switch (in.nextWord()) {
         case "COPY" -> copy = true;
         case "REPLACE" -> replace = true;
-        case "AUTH" -> {
-          login = login(arguments, i, 1, more);
-          i++;
-        }
-        case "AUTH2" -> {
-          login = login(arguments, i, 2, more);
-          i += 2;
-        }
+        case "AUTH" -> login = List.of(Bytes.of("AUTH"), in.next());
+        case "AUTH2" -> login = List.of(Bytes.of("AUTH"), in.next(), in.next());
         case "KEYS" -> {
           if (arguments[KEY].length != 0) {
             throw new CommandException(
                 "ERR When using MIGRATE KEYS option, the key argument must be set to the empty"
                     + " string");
           }
-          keys = from(i + 1, arguments);
-          i = arguments.length;
+          keys = positions(in, in.remaining());
         }
         default -> throw CommandException.syntaxError();
       }
@@ -75,27 +67,16 @@ record MigrateOptions(
         keys);
   }
 
-  private static List<byte[]> login(byte[][] arguments, int at, int words, int more) {
-    if (more < words) {
-      throw CommandException.syntaxError();
-    }
-    List<byte[]> login = new ArrayList<>(List.of(Bytes.of("AUTH")));
-    for (int i = 1; i <= words; i++) {
-      login.add(arguments[at + i]);
-    }
-    return login;
-  }
-
   /**
    * The keys of a call; none if KEYS is combined with a non-empty key argument, which is an error.
    */
   static List<KeyUse> keyUses(byte[][] arguments) {
-    for (int i = OPTIONS; i < arguments.length; i++) {
-      switch (word(arguments[i])) {
-        case "AUTH" -> i++;
-        case "AUTH2" -> i += 2;
+    for (Arguments in = new Arguments(arguments, OPTIONS); in.hasNext(); ) {
+      switch (in.nextWord()) {
+        case "AUTH" -> in.skip(1);
+        case "AUTH2" -> in.skip(2);
         case "KEYS" -> {
-          return arguments[KEY].length == 0 ? uses(from(i + 1, arguments)) : List.of();
+          return arguments[KEY].length == 0 ? uses(positions(in, in.remaining())) : List.of();
         }
         default -> {}
       }
@@ -106,14 +87,11 @@ record MigrateOptions(
   /** The positions of passwords in a call. */
   static List<Integer> secrets(byte[][] arguments) {
     List<Integer> secrets = new ArrayList<>();
-    for (int i = OPTIONS; i < arguments.length; i++) {
-      String word = word(arguments[i]);
-      if (word.equals("KEYS")) {
-        break;
-      }
-      int words = word.equals("AUTH") ? 1 : word.equals("AUTH2") ? 2 : 0;
-      for (int each = 0; each < words && i + 1 < arguments.length; each++) {
-        secrets.add(++i);
+    for (Arguments in = new Arguments(arguments, OPTIONS); in.hasNext() && !in.take("KEYS"); ) {
+      switch (in.nextWord()) {
+        case "AUTH" -> secrets.addAll(positions(in, 1));
+        case "AUTH2" -> secrets.addAll(positions(in, 2));
+        default -> {}
       }
     }
     return secrets;
@@ -123,11 +101,7 @@ record MigrateOptions(
     return positions.stream().map(at -> new KeyUse(at, USE)).toList();
   }
 
-  private static List<Integer> from(int first, byte[][] arguments) {
-    return IntStream.range(first, arguments.length).boxed().toList();
-  }
-
-  private static String word(byte[] argument) {
-    return Bytes.text(argument).toUpperCase(Locale.ROOT);
+  private static List<Integer> positions(Arguments in, int count) {
+    return IntStream.range(in.skip(count), in.position()).boxed().toList();
   }
 }

@@ -1,9 +1,7 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.server.command.Bytes;
-import dev.rondo.server.command.CommandException;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
-import java.util.Locale;
 
 /**
  * The options of RESTORE.
@@ -14,7 +12,7 @@ import java.util.Locale;
  * @param frequency FREQ; -1 without it
  */
 record RestoreOptions(boolean replace, boolean absoluteTime, long idleMillis, int frequency) {
-  private static final long MAX_FREQUENCY = 255;
+  private static final int MAX_FREQUENCY = 255;
 
   /** Reads options from position {@code from} to the end; IDLETIME and FREQ exclude each other. */
   static RestoreOptions parse(byte[][] arguments, int from) {
@@ -22,44 +20,22 @@ record RestoreOptions(boolean replace, boolean absoluteTime, long idleMillis, in
     boolean absoluteTime = false;
     long idleMillis = -1;
     int frequency = -1;
-    for (int i = from; i < arguments.length; i++) {
-      boolean hasValue = i + 1 < arguments.length;
-      switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
-        case "REPLACE" -> replace = true;
-        case "ABSTTL" -> absoluteTime = true;
-        case "IDLETIME" -> {
-          require(hasValue && frequency < 0);
-          idleMillis = idleMillis(arguments[++i]);
-        }
-        case "FREQ" -> {
-          require(hasValue && idleMillis < 0);
-          frequency = frequency(arguments[++i]);
-        }
-        default -> throw CommandException.syntaxError();
+    for (Arguments in = new Arguments(arguments, from); in.hasNext(); ) {
+      if (in.take("REPLACE")) {
+        replace = true;
+      } else if (in.take("ABSTTL")) {
+        absoluteTime = true;
+      } else if (frequency < 0 && in.take("IDLETIME")) {
+        long seconds =
+            Numbers.atLeast(0, in.nextLong(), "ERR Invalid IDLETIME value, must be >= 0");
+        idleMillis = Math.min(seconds, Long.MAX_VALUE / 1000) * 1000;
+      } else {
+        Arguments.require(idleMillis < 0 && in.take("FREQ"));
+        frequency =
+            Numbers.within(
+                0, MAX_FREQUENCY, in.nextLong(), "ERR Invalid FREQ value, must be >= 0 and <= 255");
       }
     }
     return new RestoreOptions(replace, absoluteTime, idleMillis, frequency);
-  }
-
-  private static void require(boolean allowed) {
-    if (!allowed) {
-      throw CommandException.syntaxError();
-    }
-  }
-
-  private static long idleMillis(byte[] argument) {
-    long seconds = Numbers.parseLong(argument);
-    if (seconds < 0) {
-      throw new CommandException("ERR Invalid IDLETIME value, must be >= 0");
-    }
-    return Math.min(seconds, Long.MAX_VALUE / 1000) * 1000;
-  }
-
-  private static int frequency(byte[] argument) {
-    long frequency = Numbers.parseLong(argument);
-    if (frequency < 0 || frequency > MAX_FREQUENCY) {
-      throw new CommandException("ERR Invalid FREQ value, must be >= 0 and <= 255");
-    }
-    return (int) frequency;
   }
 }

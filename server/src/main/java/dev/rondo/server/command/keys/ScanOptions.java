@@ -1,8 +1,7 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.store.ScanPage;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -35,40 +34,23 @@ record ScanOptions(KeyFilter filter, long count, @Nullable String typeName, bool
     long count = DEFAULT_COUNT;
     String typeName = null;
     boolean withValues = true;
-    for (int i = from; i < arguments.length; i++) {
-      String option = Bytes.text(arguments[i]).toUpperCase(Locale.ROOT);
-      if (option.equals("NOVALUES")) {
+    for (Arguments in = new Arguments(arguments, from); in.hasNext(); ) {
+      if (in.take("MATCH")) {
+        filter = KeyFilter.matching(in.next());
+      } else if (in.take("COUNT")) {
+        count = in.nextLong();
+        Arguments.require(count >= 1);
+      } else if (mayHaveType && in.take("TYPE")) {
+        typeName = in.nextText().toLowerCase(Locale.ROOT);
+      } else {
+        Arguments.require(in.take("NOVALUES"));
         if (!mayOmitValues) {
           throw new CommandException("ERR NOVALUES option can only be used in HSCAN");
         }
         withValues = false;
-        continue;
-      }
-      if (++i == arguments.length) {
-        throw CommandException.syntaxError();
-      }
-      byte[] value = arguments[i];
-      switch (option) {
-        case "MATCH" -> filter = KeyFilter.matching(value);
-        case "COUNT" -> count = parseCount(value);
-        case "TYPE" -> {
-          if (!mayHaveType) {
-            throw CommandException.syntaxError();
-          }
-          typeName = Bytes.text(value).toLowerCase(Locale.ROOT);
-        }
-        default -> throw CommandException.syntaxError();
       }
     }
     return new ScanOptions(filter, count, typeName, withValues);
-  }
-
-  private static long parseCount(byte[] value) {
-    long count = Numbers.parseLong(value);
-    if (count < 1) {
-      throw CommandException.syntaxError();
-    }
-    return count;
   }
 
   boolean shows(ScanPage.Row row) {

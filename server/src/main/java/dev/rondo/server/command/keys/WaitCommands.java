@@ -4,9 +4,9 @@ import static dev.rondo.server.command.CommandFlag.BLOCKING;
 import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.CommandGroup.GENERIC;
 
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.WaitTimeout;
 import dev.rondo.server.text.Numbers;
 import java.time.InstantSource;
 import java.util.List;
@@ -51,7 +51,7 @@ final class WaitCommands {
 
   private void waitForReplicas(Invocation call) {
     long replicas = Numbers.parseLong(call.argument(1));
-    long timeoutMillis = timeoutMillis(call.argument(2));
+    long timeoutMillis = WaitTimeout.wholeMillis(call.argument(2));
     if (call.mayWait() && call.keyspace().replicas() > 1) {
       new ReplicaWait(call, timer, clock, Math.max(0, replicas), timeoutMillis).ask();
       return;
@@ -65,12 +65,14 @@ final class WaitCommands {
   }
 
   private void waitForLogs(Invocation call) {
-    long local = Numbers.parseLong(call.argument(1));
-    if (local < 0 || local > 1) {
-      throw new CommandException("ERR value is out of range, value must between 0 and 1");
-    }
-    long replicas = replicaCount(call.argument(2));
-    long timeoutMillis = timeoutMillis(call.argument(3));
+    long local =
+        Numbers.within(
+            0,
+            1,
+            Numbers.parseLong(call.argument(1)),
+            "ERR value is out of range, value must between 0 and 1");
+    long replicas = Numbers.parseCount(call.argument(2));
+    long timeoutMillis = WaitTimeout.wholeMillis(call.argument(3));
     LogWait wait = new LogWait(call, log.isSynced());
     boolean enough = (local == 0 || wait.synced) && replicas <= REPLICAS_IN_STEP;
     if (enough || !call.mayWait()) {
@@ -115,23 +117,5 @@ final class WaitCommands {
             });
       }
     }
-  }
-
-  private static long replicaCount(byte[] argument) {
-    if (!Numbers.isLong(argument) || argument[0] == '-') {
-      throw new CommandException("ERR value is out of range, must be positive");
-    }
-    return Numbers.parseLong(argument);
-  }
-
-  private static long timeoutMillis(byte[] argument) {
-    if (!Numbers.isLong(argument)) {
-      throw new CommandException("ERR timeout is not an integer or out of range");
-    }
-    long millis = Numbers.parseLong(argument);
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
-    return millis;
   }
 }

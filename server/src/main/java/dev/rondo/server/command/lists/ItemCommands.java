@@ -7,6 +7,7 @@ import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.LongReply;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.server.text.Ranges;
 import dev.rondo.storage.entry.DataType;
@@ -109,10 +110,7 @@ final class ItemCommands {
   }
 
   static void linsert(Invocation call) {
-    boolean before = call.argumentIs(2, "BEFORE");
-    if (!before && !call.argumentIs(2, "AFTER")) {
-      throw CommandException.syntaxError();
-    }
+    boolean before = new Arguments(call.arguments(), 2).nextIs("BEFORE", "AFTER");
     call.update(
         call.key(1),
         (current, nowMillis) ->

@@ -6,13 +6,13 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.PopOptions;
 import dev.rondo.server.command.Popped;
 import dev.rondo.server.command.WaitTimeout;
+import dev.rondo.server.text.Arguments;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -99,7 +99,7 @@ public final class ListPops {
         throw CommandException.wrongArity(call.spec().name());
       }
       boolean counted = call.argumentCount() == 3;
-      long count = counted ? Counts.positive(call.argument(2)) : 1;
+      long count = counted ? Numbers.parseCount(call.argument(2)) : 1;
       call.update(
           call.key(1),
           (current, nowMillis) -> popOrNothing(current, left, count),
@@ -153,7 +153,8 @@ public final class ListPops {
             call,
             WaitTimeout.keysBefore(call),
             ListPops::pop,
-            new PopOptions(left, 1),
+            left,
+            1,
             (popped, out) -> {
               out.array(2);
               out.bulk(popped.key().bytes());
@@ -181,16 +182,8 @@ public final class ListPops {
     move(call, false, true);
   }
 
-  /**
-   * Reads LEFT or RIGHT.
-   *
-   * @throws CommandException a syntax error for anything else
-   */
-  public static boolean isLeft(Invocation call, int at) {
-    if (!call.argumentIs(at, "LEFT") && !call.argumentIs(at, "RIGHT")) {
-      throw CommandException.syntaxError();
-    }
-    return call.argumentIs(at, "LEFT");
+  private static boolean isLeft(Invocation call, int at) {
+    return new Arguments(call.arguments(), at).nextIs("LEFT", "RIGHT");
   }
 
   private static void move(Invocation call, boolean fromLeft, boolean toLeft) {

@@ -1,13 +1,11 @@
 package dev.rondo.server.command.lists;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The options of LPOS.
@@ -21,15 +19,12 @@ record PositionQuery(long rank, long count, long maxCompared) {
     long rank = 1;
     long count = -1;
     long maxCompared = 0;
-    for (int i = from; i < arguments.length; i += 2) {
-      if (i + 1 == arguments.length) {
-        throw CommandException.syntaxError();
-      }
-      byte[] value = arguments[i + 1];
-      switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
-        case "RANK" -> rank = rank(value);
-        case "COUNT" -> count = Counts.atLeast(0, value, "COUNT can't be negative");
-        case "MAXLEN" -> maxCompared = Counts.atLeast(0, value, "MAXLEN can't be negative");
+    for (Arguments in = new Arguments(arguments, from); in.hasNext(); ) {
+      switch (in.nextWord()) {
+        case "RANK" -> rank = rank(in.next());
+        case "COUNT" -> count = Numbers.parseAtLeast(0, in.next(), "ERR COUNT can't be negative");
+        case "MAXLEN" ->
+            maxCompared = Numbers.parseAtLeast(0, in.next(), "ERR MAXLEN can't be negative");
         default -> throw CommandException.syntaxError();
       }
     }
@@ -37,14 +32,7 @@ record PositionQuery(long rank, long count, long maxCompared) {
   }
 
   private static long rank(byte[] text) {
-    long rank = Numbers.parseLong(text);
-    if (rank == Long.MIN_VALUE) {
-      throw new CommandException(
-          "ERR value is out of range, value must between "
-              + -Long.MAX_VALUE
-              + " and "
-              + Long.MAX_VALUE);
-    }
+    long rank = Numbers.parseNegatable(text);
     if (rank == 0) {
       throw new CommandException(
           "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or"

@@ -26,7 +26,6 @@ import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.text.GlobPattern;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -183,7 +182,7 @@ public final class PubSubCommands {
   private void subscribe(SubscriptionKind kind, Invocation call) {
     requireOwnLoop(call);
     Session session = call.session();
-    List<String> names = names(call);
+    List<String> names = Bytes.texts(call.arguments(), 1);
     int[] counts = new int[names.size()];
     for (int i = 0; i < counts.length; i++) {
       subscriptions.add(session, kind, names.get(i));
@@ -201,7 +200,8 @@ public final class PubSubCommands {
     requireOwnLoop(call);
     Session session = call.session();
     OwnSubscriptions own = session.subscriptions();
-    List<String> names = call.argumentCount() == 1 ? own.names(kind) : names(call);
+    List<String> names =
+        call.argumentCount() == 1 ? own.names(kind) : Bytes.texts(call.arguments(), 1);
     int[] counts = new int[names.size()];
     for (int i = 0; i < counts.length; i++) {
       subscriptions.remove(session, kind, names.get(i));
@@ -220,10 +220,6 @@ public final class PubSubCommands {
             out.integer(left);
           }
         });
-  }
-
-  private static List<String> names(Invocation call) {
-    return Arrays.stream(call.arguments(), 1, call.argumentCount()).map(Bytes::text).toList();
   }
 
   private static void confirm(String word, String name, int count, ReplyWriter out) {
@@ -266,8 +262,7 @@ public final class PubSubCommands {
   }
 
   private void subscriberCounts(SubscriptionKind kind, Invocation call) {
-    List<String> names =
-        Arrays.stream(call.arguments(), 2, call.argumentCount()).map(Bytes::text).toList();
+    List<String> names = Bytes.texts(call.arguments(), 2);
     if (names.isEmpty()) {
       call.reply(out -> out.array(0));
       return;

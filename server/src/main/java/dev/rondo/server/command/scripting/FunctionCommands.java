@@ -17,6 +17,7 @@ import dev.rondo.server.script.ScriptThread;
 import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.shared.Exchange;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.GlobPattern;
 import dev.rondo.storage.Completion;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.Optional;
 /** The subcommands of FUNCTION. */
 final class FunctionCommands {
   private static final String ENGINE = "LUA";
-  private static final String FLUSH_POLICY = "flush";
 
   private final ScriptThreads scriptThreads;
   private final ScriptTransactions transactions;
@@ -57,15 +57,15 @@ final class FunctionCommands {
   }
 
   void load(Invocation call) {
+    Arguments in = new Arguments(call.arguments(), 2);
     boolean replace = false;
-    int last = call.argumentCount() - 1;
-    for (int i = 2; i < last; i++) {
-      if (!call.argumentIs(i, "replace")) {
-        throw new CommandException("ERR Unknown option given: " + call.text(i));
-      }
+    while (in.take("REPLACE", 1)) {
       replace = true;
     }
-    LibrarySource source = LibrarySource.of(call.argument(last));
+    if (in.remaining() > 1) {
+      throw new CommandException("ERR Unknown option given: " + in.nextText());
+    }
+    LibrarySource source = LibrarySource.of(in.next());
     boolean inPlace = replace;
     change(
         call,
@@ -95,7 +95,8 @@ final class FunctionCommands {
     if (call.argumentCount() > 3) {
       throw unknown(call);
     }
-    if (call.argumentCount() == 3 && !call.argumentIs(2, "sync") && !call.argumentIs(2, "async")) {
+    Arguments in = new Arguments(call.arguments(), 2);
+    if (in.hasNext() && !in.take("SYNC") && !in.take("ASYNC")) {
       throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
     }
     change(call, Edit::flush, ReplyWriter::ok);
@@ -123,15 +124,13 @@ final class FunctionCommands {
   }
 
   private static Edit.Policy policy(Invocation call) {
-    if (call.argumentCount() == 3 || call.argumentIs(3, "append")) {
-      return Edit.Policy.APPEND;
-    } else if (call.argumentIs(3, "replace")) {
-      return Edit.Policy.REPLACE;
-    } else if (call.argumentIs(3, FLUSH_POLICY)) {
-      return Edit.Policy.FLUSH;
+    Arguments in = new Arguments(call.arguments(), 3);
+    Edit.Policy policy = in.hasNext() ? in.take(Edit.Policy.values()) : Edit.Policy.APPEND;
+    if (policy == null) {
+      throw new CommandException(
+          "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
     }
-    throw new CommandException(
-        "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
+    return policy;
   }
 
   private static CommandException unknown(Invocation call) {
@@ -181,17 +180,16 @@ final class FunctionCommands {
   void list(Invocation call) {
     boolean withCode = false;
     GlobPattern pattern = null;
-    for (int i = 2; i < call.argumentCount(); i++) {
-      if (!withCode && call.argumentIs(i, "withcode")) {
+    for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
+      if (!withCode && in.take("WITHCODE")) {
         withCode = true;
-      } else if (pattern == null && call.argumentIs(i, "libraryname")) {
-        i++;
-        if (i == call.argumentCount()) {
+      } else if (pattern == null && in.take("LIBRARYNAME")) {
+        if (!in.hasNext()) {
           throw new CommandException("ERR library name argument was not given");
         }
-        pattern = GlobPattern.compile(call.argument(i), true);
+        pattern = GlobPattern.compile(in.next(), true);
       } else {
-        throw new CommandException("ERR Unknown argument " + call.text(i));
+        throw new CommandException("ERR Unknown argument " + in.nextText());
       }
     }
     GlobPattern wanted = pattern;

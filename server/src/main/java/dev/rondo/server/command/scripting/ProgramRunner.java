@@ -55,18 +55,11 @@ final class ProgramRunner {
 
   /** How many keys a call names. */
   static int keyCount(Invocation call, String notANumber) {
-    byte[] argument = call.argument(KEY_COUNT);
-    if (!Numbers.isLong(argument)) {
-      throw new CommandException(notANumber);
-    }
-    long count = Numbers.parseLong(argument);
+    long count = Numbers.parseLong(call.argument(KEY_COUNT), notANumber);
     if (count > call.argumentCount() - FIRST_KEY) {
       throw new CommandException("ERR Number of keys can't be greater than number of args");
     }
-    if (count < 0) {
-      throw new CommandException("ERR Number of keys can't be negative");
-    }
-    return (int) count;
+    return (int) Numbers.atLeast(0, count, "ERR Number of keys can't be negative");
   }
 
   /**

@@ -23,6 +23,7 @@ import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.shared.Exchange;
+import dev.rondo.server.text.Arguments;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -222,11 +223,9 @@ public final class ScriptingCommands {
   }
 
   private void flush(Invocation call) {
-    boolean isKnown =
-        call.argumentCount() == 2
-            || (call.argumentCount() == 3
-                && (call.argumentIs(2, "sync") || call.argumentIs(2, "async")));
-    if (!isKnown) {
+    Arguments in = new Arguments(call.arguments(), 2);
+    var unused = in.take("SYNC") || in.take("ASYNC");
+    if (in.hasNext()) {
       throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
     }
     cache.clear();

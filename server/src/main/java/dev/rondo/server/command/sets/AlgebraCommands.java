@@ -7,12 +7,12 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +23,7 @@ final class AlgebraCommands {
   /** SINTER, SUNION and SDIFF: key [key ...]. */
   static Handler answering(SetAlgebra.Operation operation) {
     return call -> {
-      List<Key> sources = keys(call, 1, call.argumentCount());
+      List<Key> sources = call.keys();
       call.transact(
           sources,
           view -> operation.of(read(view, sources)),
@@ -37,10 +37,11 @@ final class AlgebraCommands {
   /** SINTERSTORE, SUNIONSTORE and SDIFFSTORE: destination key [key ...]. */
   static Handler storing(SetAlgebra.Operation operation, KeyEvent event) {
     return call -> {
-      Key target = call.key(1);
-      List<Key> sources = keys(call, 2, call.argumentCount());
+      List<Key> keys = call.keys();
+      Key target = keys.get(0);
+      List<Key> sources = keys.subList(1, keys.size());
       call.transact(
-          keys(call, 1, call.argumentCount()),
+          keys,
           view -> store(view, target, operation.of(read(view, sources)), event),
           (size, out) -> out.integer(size));
     };
@@ -61,40 +62,23 @@ final class AlgebraCommands {
 
   /** SINTERCARD numkeys key [key ...] [LIMIT limit]. */
   static void sintercard(Invocation call) {
-    long count = positiveOr(call.argument(1), 1, "ERR numkeys should be greater than 0");
-    if (count > call.argumentCount() - 2) {
+    Arguments in = new Arguments(call.arguments(), 1);
+    long count = Numbers.parseAtLeast(1, in.next(), "ERR numkeys should be greater than 0");
+    if (count > in.remaining()) {
       throw new CommandException("ERR Number of keys can't be greater than number of args");
     }
-    int end = 2 + (int) count;
+    in.skip((int) count);
     long limit = 0;
-    for (int i = end; i < call.argumentCount(); i += 2) {
-      if (!call.argumentIs(i, "LIMIT") || i + 1 == call.argumentCount()) {
-        throw CommandException.syntaxError();
-      }
-      limit = positiveOr(call.argument(i + 1), 0, "ERR LIMIT can't be negative");
+    while (in.hasNext()) {
+      Arguments.require(in.take("LIMIT"));
+      limit = Numbers.parseAtLeast(0, in.next(), "ERR LIMIT can't be negative");
     }
     int most = limit == 0 ? Integer.MAX_VALUE : (int) Math.min(limit, Integer.MAX_VALUE);
-    List<Key> sources = keys(call, 2, end);
+    List<Key> sources = call.keys();
     call.transact(
         sources,
         view -> SetAlgebra.intersection(read(view, sources), most).size(),
         (size, out) -> out.integer(size));
-  }
-
-  private static long positiveOr(byte[] text, long least, String error) {
-    long number = Numbers.isLong(text) ? Numbers.parseLong(text) : -1;
-    if (number < least) {
-      throw new CommandException(error);
-    }
-    return number;
-  }
-
-  private static List<Key> keys(Invocation call, int from, int to) {
-    List<Key> keys = new ArrayList<>(to - from);
-    for (int i = from; i < to; i++) {
-      keys.add(call.key(i));
-    }
-    return keys;
   }
 
   private static List<Optional<MapElements>> read(Transaction.View view, List<Key> sources) {

@@ -1,10 +1,10 @@
 package dev.rondo.server.command.sets;
 
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.RandomElements;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -29,7 +29,7 @@ final class RandomMembers {
 
   /** SPOP key [count]. */
   void spop(Invocation call) {
-    requireAtMostOneOption(call);
+    Arguments.require(call.argumentCount() <= 3);
     long seed = random.nextLong();
     if (call.argumentCount() == 2) {
       call.update(
@@ -44,7 +44,7 @@ final class RandomMembers {
           });
       return;
     }
-    long count = parsePopCount(call.argument(2));
+    long count = Numbers.parseCount(call.argument(2));
     call.update(
         call.key(1),
         (current, nowMillis) -> take(current, count, seed),
@@ -52,14 +52,6 @@ final class RandomMembers {
           out.set(taken.size());
           taken.forEach(out::bulk);
         });
-  }
-
-  private static long parsePopCount(byte[] text) {
-    long count = Numbers.isLong(text) ? Numbers.parseLong(text) : -1;
-    if (count < 0) {
-      throw CommandException.outOfRange("value", "must be positive");
-    }
-    return count;
   }
 
   private static Change<List<byte[]>> take(@Nullable Entry current, long count, long seed) {
@@ -86,8 +78,8 @@ final class RandomMembers {
           });
       return;
     }
-    requireAtMostOneOption(call);
-    long count = RandomElements.parseCount(call.argument(2));
+    Arguments.require(call.argumentCount() <= 3);
+    long count = Numbers.parseNegatable(call.argument(2));
     call.read(
         call.key(1),
         (entry, out) -> {
@@ -105,11 +97,5 @@ final class RandomMembers {
         RandomElements.draw(
             count, members.size(), members.weightBytes(), new SplittableRandom(seed));
     return Arrays.stream(places).mapToObj(members::key).toList();
-  }
-
-  private static void requireAtMostOneOption(Invocation call) {
-    if (call.argumentCount() > 3) {
-      throw CommandException.syntaxError();
-    }
   }
 }

@@ -10,7 +10,6 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandGroup;
 import dev.rondo.server.command.CommandSpec;
@@ -20,6 +19,7 @@ import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.command.KeySpec.Unknown;
 import dev.rondo.server.command.KeyUse;
 import dev.rondo.server.command.lists.ListItems;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -28,7 +28,6 @@ import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -94,11 +93,11 @@ public final class SortCommands {
   /** The source key and the STORE key; if STORE is repeated, the last one wins. */
   private static List<KeyUse> keyUses(byte[][] arguments) {
     int target = 0;
-    for (int i = 2; i + 1 < arguments.length; i++) {
-      switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
-        case "LIMIT" -> i += 2;
-        case "BY", "GET" -> i++;
-        case "STORE" -> target = ++i;
+    for (Arguments in = new Arguments(arguments, 2); in.remaining() > 1; ) {
+      switch (in.nextWord()) {
+        case "LIMIT" -> in.skip(2);
+        case "BY", "GET" -> in.skip(1);
+        case "STORE" -> target = in.skip(1);
         default -> {}
       }
     }
@@ -109,15 +108,15 @@ public final class SortCommands {
 
   /** BY with a pattern, and any GET, read keys derived from the source's items. */
   private static Optional<String> optionReadingOtherKeys(byte[][] arguments) {
-    for (int i = 2; i + 1 < arguments.length; i++) {
-      switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
-        case "LIMIT" -> i += 2;
-        case "STORE" -> i++;
+    for (Arguments in = new Arguments(arguments, 2); in.remaining() > 1; ) {
+      switch (in.nextWord()) {
+        case "LIMIT" -> in.skip(2);
+        case "STORE" -> in.skip(1);
         case "GET" -> {
           return Optional.of("GET");
         }
         case "BY" -> {
-          if (new SortPattern(arguments[++i]).hasStar()) {
+          if (new SortPattern(in.next()).hasStar()) {
             return Optional.of("BY");
           }
         }

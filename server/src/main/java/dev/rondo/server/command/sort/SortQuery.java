@@ -1,11 +1,9 @@
 package dev.rondo.server.command.sort;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,41 +42,30 @@ record SortQuery(
     boolean keepsOrder = false;
     List<SortPattern> get = new ArrayList<>();
     int target = 0;
-    for (int i = 2; i < arguments.length; i++) {
-      int values = arguments.length - i - 1;
-      switch (Bytes.text(arguments[i]).toUpperCase(Locale.ROOT)) {
+    for (Arguments in = new Arguments(arguments, 2); in.hasNext(); ) {
+      switch (in.nextWord()) {
         case "ASC" -> descending = false;
         case "DESC" -> descending = true;
         case "ALPHA" -> alphabetic = true;
         case "LIMIT" -> {
-          require(values >= 2);
-          offset = Numbers.parseLong(arguments[++i]);
-          count = Numbers.parseLong(arguments[++i]);
+          Arguments.require(in.remaining() >= 2);
+          offset = in.nextLong();
+          count = in.nextLong();
         }
         case "STORE" -> {
-          require(mayStore && values >= 1);
-          target = ++i;
+          Arguments.require(mayStore && in.hasNext());
+          target = in.skip(1);
         }
         case "BY" -> {
-          require(values >= 1);
-          by = new SortPattern(arguments[++i]);
+          by = new SortPattern(in.next());
           keepsOrder |= !by.hasStar();
         }
-        case "GET" -> {
-          require(values >= 1);
-          get.add(new SortPattern(arguments[++i]));
-        }
+        case "GET" -> get.add(new SortPattern(in.next()));
         default -> throw CommandException.syntaxError();
       }
     }
     return new SortQuery(
         descending, alphabetic, offset, count, by, keepsOrder, List.copyOf(get), target);
-  }
-
-  private static void require(boolean isRight) {
-    if (!isRight) {
-      throw CommandException.syntaxError();
-    }
   }
 
   boolean isStored() {

@@ -5,9 +5,8 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.NumberedKeys;
 import dev.rondo.server.command.sortedsets.CombineOptions.Kind;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Commands that make one sorted set of several: unions, intersections, differences. */
 final class CombineCommands {
@@ -29,19 +29,16 @@ final class CombineCommands {
   /** A command that returns the combination. */
   static Handler show(Combination combination, Kind kind) {
     return call -> {
-      NumberedKeys keys = keys(call, 1);
+      List<Key> keys = keys(call, 1);
       // Redis checks the types of the keys before the options.
       Transaction<Shown> work =
           view -> {
-            List<ScoreSource> sources = sources(view, keys.keys());
-            CombineOptions options =
-                CombineOptions.parse(call.arguments(), keys.next(), keys.keys().size(), kind);
+            List<ScoreSource> sources = sources(view, keys);
+            CombineOptions options = CombineOptions.parse(call.arguments(), 2, keys.size(), kind);
             return new Shown(sorted(combination.of(sources, options)), options.withScores());
           };
       call.transact(
-          keys.keys(),
-          work,
-          (shown, out) -> ScoredReplies.write(shown.members, shown.withScores, out));
+          keys, work, (shown, out) -> ScoredReplies.write(shown.members, shown.withScores, out));
     };
   }
 
@@ -54,15 +51,14 @@ final class CombineCommands {
   /** A command that stores the combination in its first key. */
   static Handler store(Combination combination, Kind kind, KeyEvent event) {
     return call -> {
-      NumberedKeys keys = keys(call, 2);
+      List<Key> keys = keys(call, 2);
       Key target = call.key(1);
-      List<Key> all = new ArrayList<>(keys.keys());
+      List<Key> all = new ArrayList<>(keys);
       all.add(target);
       Transaction<Integer> work =
           view -> {
-            List<ScoreSource> sources = sources(view, keys.keys());
-            CombineOptions options =
-                CombineOptions.parse(call.arguments(), keys.next(), keys.keys().size(), kind);
+            List<ScoreSource> sources = sources(view, keys);
+            CombineOptions options = CombineOptions.parse(call.arguments(), 3, keys.size(), kind);
             List<ScoredMember> members = combination.of(sources, options);
             return view.update(target, SortedSet.storing(SortedSet.putting(members), event));
           };
@@ -71,24 +67,27 @@ final class CombineCommands {
   }
 
   static void zintercard(Invocation call) {
-    NumberedKeys keys = keys(call, 1);
+    List<Key> keys = keys(call, 1);
     Transaction<Integer> work =
         view -> {
-          List<ScoreSource> sources = sources(view, keys.keys());
+          List<ScoreSource> sources = sources(view, keys);
           CombineOptions options =
-              CombineOptions.parse(call.arguments(), keys.next(), keys.keys().size(), Kind.COUNT);
+              CombineOptions.parse(call.arguments(), 2, keys.size(), Kind.COUNT);
           return intersection(sources, options).size();
         };
-    call.transact(keys.keys(), work, (count, out) -> out.integer(count));
+    call.transact(keys, work, (count, out) -> out.integer(count));
   }
 
-  private static NumberedKeys keys(Invocation call, int at) {
-    long count = Numbers.parseLong(call.argument(at));
+  /** Checks {@code numkeys key [key ...]} at a position, and returns these keys. */
+  private static List<Key> keys(Invocation call, int at) {
+    Arguments in = new Arguments(call.arguments(), at);
+    long count = in.nextLong();
     if (count < 1) {
       throw new CommandException(
           "ERR at least 1 input key is needed for '" + call.spec().name() + "' command");
     }
-    return NumberedKeys.of(call, at, count);
+    Arguments.require(count <= in.remaining());
+    return IntStream.range(in.skip((int) count), in.position()).mapToObj(call::key).toList();
   }
 
   private static List<ScoreSource> sources(Transaction.View view, List<Key> keys) {

@@ -1,12 +1,9 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
-import dev.rondo.server.text.InvalidValueException;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.function.DoubleBinaryOperator;
 
 /**
@@ -42,48 +39,31 @@ record CombineOptions(
     }
   }
 
-  /** Reads options from a position on. */
-  static CombineOptions parse(byte[][] arguments, int from, int keys, Kind kind) {
+  /** Reads the options after the keys. */
+  static CombineOptions parse(byte[][] arguments, int firstKey, int keys, Kind kind) {
     double[] weights = new double[keys];
     Arrays.fill(weights, 1);
     DoubleBinaryOperator aggregate = CombineOptions::sum;
     boolean withScores = false;
     long limit = 0;
-    int at = from;
-    while (at < arguments.length) {
-      String word = Bytes.text(arguments[at]).toUpperCase(Locale.ROOT);
-      int values = arguments.length - at - 1;
-      if (word.equals("WEIGHTS") && kind.hasScores() && values >= keys) {
-        for (int i = 0; i < keys; i++) {
-          weights[i] = weight(arguments[at + 1 + i]);
-        }
-        at += 1 + keys;
-      } else if (word.equals("AGGREGATE") && kind.hasScores() && values >= 1) {
-        aggregate = aggregate(arguments[at + 1]);
-        at += 2;
-      } else if (word.equals("WITHSCORES") && kind.isShown()) {
+    for (Arguments in = new Arguments(arguments, firstKey + keys); in.hasNext(); ) {
+      if (kind.hasScores() && in.take("WEIGHTS", keys)) {
+        Arrays.setAll(
+            weights, i -> Numbers.parseDouble(in.next(), "ERR weight value is not a float"));
+      } else if (kind.hasScores() && in.take("AGGREGATE")) {
+        aggregate = aggregate(in.nextWord());
+      } else if (kind.isShown() && in.take("WITHSCORES")) {
         withScores = true;
-        at++;
-      } else if (word.equals("LIMIT") && kind == Kind.COUNT && values >= 1) {
-        limit = Counts.atLeast(0, arguments[at + 1], "LIMIT can't be negative");
-        at += 2;
       } else {
-        throw CommandException.syntaxError();
+        Arguments.require(kind == Kind.COUNT && in.take("LIMIT"));
+        limit = Numbers.parseAtLeast(0, in.next(), "ERR LIMIT can't be negative");
       }
     }
     return new CombineOptions(weights, aggregate, withScores, limit);
   }
 
-  private static double weight(byte[] text) {
-    try {
-      return Numbers.parseDouble(text);
-    } catch (InvalidValueException e) {
-      throw new CommandException("ERR weight value is not a float");
-    }
-  }
-
-  private static DoubleBinaryOperator aggregate(byte[] word) {
-    return switch (Bytes.text(word).toUpperCase(Locale.ROOT)) {
+  private static DoubleBinaryOperator aggregate(String word) {
+    return switch (word) {
       case "SUM" -> CombineOptions::sum;
       case "MIN" -> (one, other) -> other < one ? other : one;
       case "MAX" -> (one, other) -> other > one ? other : one;

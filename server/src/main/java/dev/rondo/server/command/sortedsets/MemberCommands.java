@@ -9,6 +9,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.RandomElements;
 import dev.rondo.server.command.keys.ElementScan;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -31,18 +33,16 @@ final class MemberCommands {
   }
 
   static void zadd(Invocation call) {
-    int optionCount = ZaddOptions.count(call.arguments(), 2);
-    int first = 2 + optionCount;
-    int rest = call.argumentCount() - first;
-    if (rest == 0 || rest % 2 != 0) {
-      throw CommandException.syntaxError();
-    }
-    ZaddOptions options = ZaddOptions.parse(call.arguments(), 2, optionCount);
+    Arguments in = new Arguments(call.arguments(), 2);
+    Set<String> flags = in.takeFlags("NX", "XX", "GT", "LT", "CH", "INCR");
+    int rest = in.remaining();
+    Arguments.require(rest > 0 && rest % 2 == 0);
+    ZaddOptions options = ZaddOptions.of(flags);
     if (options.increment() && rest > 2) {
       throw new CommandException("ERR INCR option supports a single increment-element pair");
     }
     List<ScoredMember> members = new ArrayList<>(rest / 2);
-    for (int i = first; i < call.argumentCount(); i += 2) {
+    for (int i = in.position(); i < call.argumentCount(); i += 2) {
       members.add(scored(call, i));
     }
     add(call, options, members);
@@ -121,10 +121,7 @@ final class MemberCommands {
       if (call.argumentCount() > 4) {
         throw CommandException.wrongArity(call.spec().name());
       }
-      boolean withScore = call.argumentCount() == 4;
-      if (withScore && !call.argumentIs(3, "WITHSCORE")) {
-        throw CommandException.syntaxError();
-      }
+      boolean withScore = new Arguments(call.arguments(), 3).takeLast("WITHSCORE");
       call.read(
           call.key(1),
           (entry, out) ->
@@ -158,14 +155,8 @@ final class MemberCommands {
       call.read(call.key(1), (entry, out) -> writeOne(SortedSet.of(entry), draws, out));
       return;
     }
-    long count = RandomElements.parseCount(call.argument(2));
-    boolean withScores = call.argumentCount() == 4 && call.argumentIs(3, "WITHSCORES");
-    if (call.argumentCount() > 3 && !withScores) {
-      throw CommandException.syntaxError();
-    }
-    if (withScores && Math.abs(count) > Long.MAX_VALUE / 2) {
-      throw CommandException.outOfRange("value");
-    }
+    long count = Numbers.parseNegatable(call.argument(2));
+    boolean withScores = RandomElements.asPairs(call.arguments(), count, "WITHSCORES");
     call.read(
         call.key(1),
         (entry, out) -> {

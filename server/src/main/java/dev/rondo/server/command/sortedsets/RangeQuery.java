@@ -1,10 +1,7 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Numbers;
-import java.util.Locale;
-import java.util.Set;
+import dev.rondo.server.text.Arguments;
 
 /**
  * The parsed arguments of a command of the ZRANGE family.
@@ -24,30 +21,21 @@ record RangeQuery(
     MEMBER
   }
 
-  /** The options that may follow the bounds. */
-  enum Option {
-    WITHSCORES,
-    LIMIT,
-    REV,
-    BYSCORE,
-    BYLEX
-  }
-
   /**
    * A form of the command.
    *
-   * @param options the options that it allows
    * @param kind the default kind of range
    * @param reverse the default direction
+   * @param isFixed whether no option changes these two
+   * @param isStored whether WITHSCORES is refused
    */
-  record Form(Set<Option> options, Kind kind, boolean reverse) {
-    static final Form ZRANGE = new Form(Set.of(Option.values()), Kind.RANK, false);
-    static final Form ZRANGESTORE =
-        new Form(Set.of(Option.LIMIT, Option.REV, Option.BYSCORE, Option.BYLEX), Kind.RANK, false);
+  record Form(Kind kind, boolean reverse, boolean isFixed, boolean isStored) {
+    static final Form ZRANGE = new Form(Kind.RANK, false, false, false);
+    static final Form ZRANGESTORE = new Form(Kind.RANK, false, false, true);
 
     /** A legacy command with a fixed range kind and direction. */
     static Form fixed(Kind kind, boolean reverse) {
-      return new Form(Set.of(Option.WITHSCORES, Option.LIMIT), kind, reverse);
+      return new Form(kind, reverse, true, false);
     }
   }
 
@@ -57,97 +45,49 @@ record RangeQuery(
    * @param from the position of the first bound
    */
   static RangeQuery parse(byte[][] arguments, int from, Form form) {
-    return new Parser(form).parse(arguments, from);
+    Kind kind = form.kind;
+    boolean reverse = form.reverse;
+    boolean withScores = false;
+    long offset = 0;
+    long count = -1;
+    for (Arguments in = new Arguments(arguments, from + 2); in.hasNext(); ) {
+      if (in.take("LIMIT", 2)) {
+        offset = in.nextLong();
+        count = in.nextLong();
+      } else if (!form.isStored && in.take("WITHSCORES")) {
+        withScores = true;
+      } else if (!form.isFixed && !reverse && in.take("REV")) {
+        reverse = true;
+      } else {
+        Arguments.require(!form.isFixed && kind == Kind.RANK);
+        kind = in.nextIs("BYSCORE", "BYLEX") ? Kind.SCORE : Kind.MEMBER;
+      }
+    }
+    if (count != -1 && kind == Kind.RANK) {
+      throw new CommandException(
+          "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+    }
+    if (withScores && kind == Kind.MEMBER) {
+      throw new CommandException(
+          "ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+    }
+    SortedSetRange range = range(kind, reverse, arguments[from], arguments[from + 1]);
+    // For rank ranges Redis accepts LIMIT with an unlimited count, and ignores the offset.
+    return new RangeQuery(range, reverse, kind == Kind.RANK ? 0 : offset, count, withScores);
+  }
+
+  private static SortedSetRange range(Kind kind, boolean reverse, byte[] first, byte[] second) {
+    byte[] min = reverse ? second : first;
+    byte[] max = reverse ? first : second;
+    return switch (kind) {
+      case RANK -> SortedSetRange.ByRank.parse(first, second, reverse);
+      case SCORE -> SortedSetRange.ByScore.parse(min, max);
+      case MEMBER -> SortedSetRange.ByMember.parse(min, max);
+    };
   }
 
   /** The ranks that this query selects in a sorted set. */
   RankSpan in(SortedSet set) {
     return range.in(set).limited(reverse, offset, count);
-  }
-
-  private static final class Parser {
-    private final Form form;
-    private Kind kind;
-    private boolean reverse;
-    private boolean withScores;
-    private long offset;
-    private long count = -1;
-
-    Parser(Form form) {
-      this.form = form;
-      this.kind = form.kind;
-      this.reverse = form.reverse;
-    }
-
-    RangeQuery parse(byte[][] arguments, int from) {
-      for (int i = from + 2; i < arguments.length; i++) {
-        Option option = option(arguments[i]);
-        if (option == Option.LIMIT) {
-          if (i + 2 >= arguments.length) {
-            throw CommandException.syntaxError();
-          }
-          offset = Numbers.parseLong(arguments[++i]);
-          count = Numbers.parseLong(arguments[++i]);
-        } else {
-          accept(option);
-        }
-      }
-      refuseConflicts();
-      boolean swapped = reverse && kind != Kind.RANK;
-      byte[] min = arguments[swapped ? from + 1 : from];
-      byte[] max = arguments[swapped ? from : from + 1];
-      // For rank ranges Redis accepts LIMIT with an unlimited count, and ignores the offset.
-      long skipped = kind == Kind.RANK ? 0 : offset;
-      return new RangeQuery(range(min, max), reverse, skipped, count, withScores);
-    }
-
-    private Option option(byte[] word) {
-      String text = Bytes.text(word).toUpperCase(Locale.ROOT);
-      for (Option option : form.options) {
-        if (option.name().equals(text)) {
-          return option;
-        }
-      }
-      throw CommandException.syntaxError();
-    }
-
-    private void accept(Option option) {
-      boolean twice =
-          switch (option) {
-            case REV -> reverse;
-            case BYSCORE, BYLEX -> kind != Kind.RANK;
-            case WITHSCORES, LIMIT -> false;
-          };
-      if (twice) {
-        throw CommandException.syntaxError();
-      }
-      switch (option) {
-        case REV -> reverse = true;
-        case BYSCORE -> kind = Kind.SCORE;
-        case BYLEX -> kind = Kind.MEMBER;
-        case WITHSCORES -> withScores = true;
-        case LIMIT -> throw new IllegalArgumentException("LIMIT has values");
-      }
-    }
-
-    private void refuseConflicts() {
-      if (count != -1 && kind == Kind.RANK) {
-        throw new CommandException(
-            "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or"
-                + " BYLEX");
-      }
-      if (withScores && kind == Kind.MEMBER) {
-        throw new CommandException(
-            "ERR syntax error, WITHSCORES not supported in combination with BYLEX");
-      }
-    }
-
-    private SortedSetRange range(byte[] min, byte[] max) {
-      return switch (kind) {
-        case RANK -> SortedSetRange.ByRank.parse(min, max, reverse);
-        case SCORE -> SortedSetRange.ByScore.parse(min, max);
-        case MEMBER -> SortedSetRange.ByMember.parse(min, max);
-      };
-    }
   }
 }

@@ -3,13 +3,13 @@ package dev.rondo.server.command.sortedsets;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.PopOptions;
 import dev.rondo.server.command.Popped;
 import dev.rondo.server.command.WaitTimeout;
+import dev.rondo.server.text.Arguments;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import java.util.ArrayList;
@@ -42,11 +42,9 @@ public final class SortedSetPops {
   /** ZPOPMIN or ZPOPMAX. */
   static Handler zpop(boolean lowest) {
     return call -> {
-      if (call.argumentCount() > 3) {
-        throw CommandException.syntaxError();
-      }
+      Arguments.require(call.argumentCount() <= 3);
       boolean counted = call.argumentCount() == 3;
-      long count = counted ? Counts.positive(call.argument(2)) : 1;
+      long count = counted ? Numbers.parseCount(call.argument(2)) : 1;
       call.update(
           call.key(1),
           (current, nowMillis) -> pop(current, lowest, count),
@@ -78,7 +76,8 @@ public final class SortedSetPops {
             call,
             WaitTimeout.keysBefore(call),
             SortedSetPops::pop,
-            new PopOptions(lowest, 1),
+            lowest,
+            1,
             (popped, out) -> {
               out.array(3);
               out.bulk(popped.key().bytes());

@@ -1,8 +1,7 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import java.util.Locale;
+import java.util.Set;
 
 /**
  * The options of ZADD.
@@ -34,45 +33,14 @@ public record ZaddOptions(
     }
   }
 
-  /** The number of consecutive options starting at {@code from}. */
-  static int count(byte[][] arguments, int from) {
-    int at = from;
-    while (at < arguments.length && isOption(word(arguments[at]))) {
-      at++;
-    }
-    return at - from;
-  }
-
-  /** Parses {@code count} options. */
-  public static ZaddOptions parse(byte[][] arguments, int from, int count) {
-    boolean onlyNew = false;
-    boolean onlyPresent = false;
-    boolean onlyGreater = false;
-    boolean onlyLess = false;
-    boolean countChanges = false;
-    boolean increment = false;
-    for (int i = from; i < from + count; i++) {
-      switch (word(arguments[i])) {
-        case "NX" -> onlyNew = true;
-        case "XX" -> onlyPresent = true;
-        case "GT" -> onlyGreater = true;
-        case "LT" -> onlyLess = true;
-        case "CH" -> countChanges = true;
-        case "INCR" -> increment = true;
-        default -> throw CommandException.syntaxError();
-      }
-    }
-    return new ZaddOptions(onlyNew, onlyPresent, onlyGreater, onlyLess, countChanges, increment);
-  }
-
-  private static boolean isOption(String word) {
-    return switch (word) {
-      case "NX", "XX", "GT", "LT", "CH", "INCR" -> true;
-      default -> false;
-    };
-  }
-
-  private static String word(byte[] argument) {
-    return Bytes.text(argument).toUpperCase(Locale.ROOT);
+  /** The options that these flags name. */
+  public static ZaddOptions of(Set<String> flags) {
+    return new ZaddOptions(
+        flags.contains("NX"),
+        flags.contains("XX"),
+        flags.contains("GT"),
+        flags.contains("LT"),
+        flags.contains("CH"),
+        flags.contains("INCR"));
   }
 }

@@ -2,8 +2,10 @@ package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.stream.StreamId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param trim how to trim the stream
  * @param create whether XADD creates a missing stream
  * @param id the id given to XADD; null to generate one
- * @param next the position of the first argument after options and id
+ * @param fieldsAndValues the arguments after options and id
  */
-record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int next) {
+record AddOptions(
+    Trim trim, boolean create, StreamIds.@Nullable Partial id, List<byte[]> fieldsAndValues) {
   /** Reads the options of XADD up to the id. */
   static AddOptions ofAdd(Invocation call) {
     return new Parser(call, true).parse();
@@ -28,7 +31,7 @@ record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int
   private static final class Parser {
     private final Invocation call;
     private final boolean adds;
-    private int at = 2;
+    private final Arguments in;
     private boolean create = true;
     private boolean trims;
     private boolean approximate;
@@ -41,36 +44,33 @@ record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int
     Parser(Invocation call, boolean adds) {
       this.call = call;
       this.adds = adds;
+      this.in = new Arguments(call.arguments(), 2);
     }
 
     AddOptions parse() {
       StreamIds.Partial id = null;
-      for (; at < call.argumentCount(); at++) {
-        boolean more = at + 1 < call.argumentCount();
-        if (adds && call.argumentIs(at, "*")) {
-          break;
-        } else if (call.argumentIs(at, "MAXLEN") && more) {
-          beginTrim();
-          maxLength = natural("MAXLEN");
-        } else if (call.argumentIs(at, "MINID") && more) {
-          beginTrim();
-          minId = StreamIds.parse(call.argument(++at));
-        } else if (call.argumentIs(at, "LIMIT") && more) {
-          limited = true;
-          limit = natural("LIMIT");
-        } else if (references == null && References.at(call, at) != null) {
+      while (id == null && in.hasNext() && !(adds && in.take("*"))) {
+        References named = references == null ? in.take(References.values()) : null;
+        if (named != null) {
           call.usesNewOption();
-          references = References.at(call, at);
-        } else if (adds && call.argumentIs(at, "NOMKSTREAM")) {
+          references = named;
+        } else if (in.take("MAXLEN", 1)) {
+          beginTrim();
+          maxLength = Numbers.atLeast(0, in.nextLong(), "ERR The MAXLEN argument must be >= 0.");
+        } else if (in.take("MINID", 1)) {
+          beginTrim();
+          minId = StreamIds.parse(in.next());
+        } else if (in.take("LIMIT", 1)) {
+          limited = true;
+          limit = Numbers.atLeast(0, in.nextLong(), "ERR The LIMIT argument must be >= 0.");
+        } else if (adds && in.take("NOMKSTREAM")) {
           create = false;
-        } else if (adds) {
-          id = StreamIds.parsePartial(call.argument(at));
-          break;
         } else {
-          throw CommandException.syntaxError();
+          Arguments.require(adds);
+          id = StreamIds.parsePartial(in.next());
         }
       }
-      return new AddOptions(trim(), create, id, at + 1);
+      return new AddOptions(trim(), create, id, in.rest());
     }
 
     private void beginTrim() {
@@ -78,19 +78,8 @@ record AddOptions(Trim trim, boolean create, StreamIds.@Nullable Partial id, int
         throw syntaxError("MAXLEN and MINID options at the same time are not compatible");
       }
       trims = true;
-      boolean more = at + 2 < call.argumentCount();
-      approximate = more && call.argumentIs(at + 1, "~");
-      if (approximate || (more && call.argumentIs(at + 1, "="))) {
-        at++;
-      }
-    }
-
-    private long natural(String option) {
-      long value = Numbers.parseLong(call.argument(++at));
-      if (value < 0) {
-        throw new CommandException("ERR The " + option + " argument must be >= 0.");
-      }
-      return value;
+      approximate = in.take("~", 1);
+      var unused = approximate || in.take("=", 1);
     }
 
     private Trim trim() {

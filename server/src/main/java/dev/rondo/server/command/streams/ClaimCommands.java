@@ -5,6 +5,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Pending;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamGroup;
@@ -87,24 +88,18 @@ final class ClaimCommands {
       StreamId from = StreamIds.start(call.argument(5));
       long count = DEFAULT_COUNT;
       boolean justId = false;
-      for (int i = 6; i < call.argumentCount(); i++) {
-        if (call.argumentIs(i, "COUNT") && i + 1 < call.argumentCount()) {
-          count = count(call.argument(++i));
-        } else if (call.argumentIs(i, "JUSTID")) {
+      for (Arguments in = new Arguments(call.arguments(), 6); in.hasNext(); ) {
+        if (in.nextIs("JUSTID", "COUNT")) {
           justId = true;
         } else {
-          throw CommandException.syntaxError();
+          String error = "ERR COUNT must be > 0";
+          count = Numbers.parseAtLeast(1, in.next(), error);
+          if (count > MAX_COUNT) {
+            throw new CommandException(error);
+          }
         }
       }
       return new Sweep(minIdleMillis, from, count, justId);
-    }
-
-    private static long count(byte[] text) {
-      long count = Numbers.isLong(text) ? Numbers.parseLong(text) : 0;
-      if (count < 1 || count > MAX_COUNT) {
-        throw new CommandException("ERR COUNT must be > 0");
-      }
-      return count;
     }
   }
 

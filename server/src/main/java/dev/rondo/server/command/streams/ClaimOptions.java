@@ -3,11 +3,12 @@ package dev.rondo.server.command.streams;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamId;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,37 +42,33 @@ record ClaimOptions(
    */
   static ClaimOptions parse(Invocation call, long nowMillis) {
     long minIdleMillis = minIdleMillis(call, "XCLAIM");
-    List<StreamId> ids = new ArrayList<>();
-    int at = 5;
-    for (; at < call.argumentCount(); at++) {
-      StreamId id = StreamIds.parseOrNull(call.argument(at), 0);
-      if (id == null) {
-        break;
-      }
-      ids.add(id);
-    }
+    List<StreamId> ids =
+        new Arguments(call.arguments(), 5)
+            .rest().stream()
+                .map(text -> StreamIds.parseOrNull(text, 0))
+                .takeWhile(Objects::nonNull)
+                .toList();
     long delivered = -1;
     long deliveries = -1;
     boolean force = false;
     boolean justId = false;
     StreamId lastId = StreamId.MIN;
-    for (; at < call.argumentCount(); at++) {
-      boolean more = at + 1 < call.argumentCount();
-      if (call.argumentIs(at, "FORCE")) {
+    for (Arguments in = new Arguments(call.arguments(), 5 + ids.size()); in.hasNext(); ) {
+      if (in.take("FORCE")) {
         force = true;
-      } else if (call.argumentIs(at, "JUSTID")) {
+      } else if (in.take("JUSTID")) {
         justId = true;
-      } else if (more && call.argumentIs(at, "IDLE")) {
-        delivered = nowMillis - number(call, ++at, "Invalid IDLE option argument for XCLAIM");
-      } else if (more && call.argumentIs(at, "TIME")) {
-        delivered = number(call, ++at, "Invalid TIME option argument for XCLAIM");
-      } else if (more && call.argumentIs(at, "RETRYCOUNT")) {
-        deliveries = number(call, ++at, "Invalid RETRYCOUNT option argument for XCLAIM");
-      } else if (more && call.argumentIs(at, "LASTID")) {
-        lastId = StreamIds.parse(call.argument(++at));
+      } else if (in.take("IDLE", 1)) {
+        delivered = nowMillis - number(in, "IDLE");
+      } else if (in.take("TIME", 1)) {
+        delivered = number(in, "TIME");
+      } else if (in.take("RETRYCOUNT", 1)) {
+        deliveries = number(in, "RETRYCOUNT");
+      } else if (in.take("LASTID", 1)) {
+        lastId = StreamIds.parse(in.next());
       } else {
         throw new CommandException(
-            "ERR Unrecognized XCLAIM option '" + Bytes.textUntilZero(call.argument(at)) + "'");
+            "ERR Unrecognized XCLAIM option '" + Bytes.textUntilZero(in.next()) + "'");
       }
     }
     return new ClaimOptions(minIdleMillis, ids, delivered, deliveries, force, justId, lastId);
@@ -79,15 +76,12 @@ record ClaimOptions(
 
   /** Reads the fifth argument of XCLAIM or XAUTOCLAIM. */
   static long minIdleMillis(Invocation call, String command) {
-    String error = "Invalid min-idle-time argument for " + command;
-    return Math.max(0, number(call, 4, error));
+    String error = "ERR Invalid min-idle-time argument for " + command;
+    return Math.max(0, Numbers.parseLong(call.argument(4), error));
   }
 
-  private static long number(Invocation call, int at, String error) {
-    if (!Numbers.isLong(call.argument(at))) {
-      throw new CommandException("ERR " + error);
-    }
-    return Numbers.parseLong(call.argument(at));
+  private static long number(Arguments in, String option) {
+    return Numbers.parseLong(in.next(), "ERR Invalid " + option + " option argument for XCLAIM");
   }
 
   /** Whether a pending entry is claimed. */

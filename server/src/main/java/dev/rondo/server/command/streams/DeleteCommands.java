@@ -4,11 +4,11 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.stream.StreamId;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
@@ -31,21 +31,19 @@ final class DeleteCommands {
     static Options parse(Invocation call, int from) {
       References references = null;
       List<byte[]> ids = null;
-      for (int i = from; i < call.argumentCount(); i++) {
-        References named = References.at(call, i);
-        if (named != null && references == null) {
-          references = named;
-        } else if (call.argumentIs(i, "IDS") && i + 1 < call.argumentCount()) {
+      for (Arguments in = new Arguments(call.arguments(), from); in.hasNext(); ) {
+        if (in.take("IDS")) {
           long count =
-              Counts.atLeast(1, call.argument(++i), "Number of IDs must be a positive integer");
-          if (count >= call.argumentCount() - i) {
+              Numbers.parseAtLeast(1, in.next(), "ERR Number of IDs must be a positive integer");
+          if (count > in.remaining()) {
             throw new CommandException(
                 "ERR The `numids` parameter must match the number of arguments");
           }
-          ids = Arrays.asList(call.arguments()).subList(i + 1, i + 1 + (int) count);
-          i += ids.size();
+          ids = in.next(count);
         } else {
-          throw CommandException.syntaxError();
+          Arguments.require(references == null);
+          references = in.take(References.values());
+          Arguments.require(references != null);
         }
       }
       if (ids == null) {

@@ -7,11 +7,10 @@ import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.LongReply;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +20,7 @@ final class EntryCommands {
 
   static void xadd(Invocation call) {
     AddOptions options = AddOptions.ofAdd(call);
-    int fields = call.argumentCount() - options.next();
+    int fields = options.fieldsAndValues().size();
     if (fields < 2 || fields % 2 != 0) {
       throw CommandException.wrongArity(call.spec().name());
     }
@@ -29,8 +28,7 @@ final class EntryCommands {
     if (id != null && id.hasSequence() && id.id().equals(StreamId.MIN)) {
       throw new CommandException("ERR The ID specified in XADD must be greater than 0-0");
     }
-    List<byte[]> fieldsAndValues =
-        Arrays.asList(call.arguments()).subList(options.next(), call.argumentCount());
+
     call.<Optional<StreamId>>update(
         call.key(1),
         (current, nowMillis) -> {
@@ -39,7 +37,7 @@ final class EntryCommands {
             return Change.keep(Optional.empty());
           }
           StreamEdits edits = new StreamEdits(stream);
-          StreamId added = edits.add(id, fieldsAndValues, nowMillis);
+          StreamId added = edits.add(id, options.fieldsAndValues(), nowMillis);
           edits.trim(options.trim());
           return edits.change(Optional.of(added));
         },
@@ -87,11 +85,7 @@ final class EntryCommands {
 
   /** The ids from a position to the end. */
   static List<StreamId> ids(Invocation call, int from) {
-    List<StreamId> ids = new ArrayList<>();
-    for (int i = from; i < call.argumentCount(); i++) {
-      ids.add(StreamIds.parse(call.argument(i)));
-    }
-    return ids;
+    return new Arguments(call.arguments(), from).rest().stream().map(StreamIds::parse).toList();
   }
 
   /** XRANGE or, from the end, XREVRANGE. */
@@ -100,11 +94,9 @@ final class EntryCommands {
       StreamId from = StreamIds.start(call.argument(reversed ? 3 : 2));
       StreamId to = StreamIds.end(call.argument(reversed ? 2 : 3));
       long count = -1;
-      for (int i = 4; i < call.argumentCount(); i += 2) {
-        if (!call.argumentIs(i, "COUNT") || i + 1 == call.argumentCount()) {
-          throw CommandException.syntaxError();
-        }
-        count = Math.max(0, Numbers.parseLong(call.argument(i + 1)));
+      for (Arguments in = new Arguments(call.arguments(), 4); in.hasNext(); ) {
+        Arguments.require(in.take("COUNT"));
+        count = Math.max(0, in.nextLong());
       }
       long wanted = count;
       call.readLong(
@@ -125,21 +117,15 @@ final class EntryCommands {
     StreamId id = StreamIds.parse(call.argument(2));
     long entriesAdded = -1;
     StreamId maxDeletedId = StreamId.MIN;
-    for (int i = 3; i < call.argumentCount(); i += 2) {
-      boolean more = i + 1 < call.argumentCount();
-      if (more && call.argumentIs(i, "ENTRIESADDED")) {
-        entriesAdded = Numbers.parseLong(call.argument(i + 1));
-        if (entriesAdded < 0) {
-          throw new CommandException("ERR entries_added must be positive");
-        }
-      } else if (more && call.argumentIs(i, "MAXDELETEDID")) {
-        maxDeletedId = StreamIds.parse(call.argument(i + 1));
+    for (Arguments in = new Arguments(call.arguments(), 3); in.hasNext(); ) {
+      if (in.nextIs("ENTRIESADDED", "MAXDELETEDID")) {
+        entriesAdded = Numbers.atLeast(0, in.nextLong(), "ERR entries_added must be positive");
+      } else {
+        maxDeletedId = StreamIds.parse(in.next());
         if (id.isBefore(maxDeletedId)) {
           throw new CommandException(
               "ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id");
         }
-      } else {
-        throw CommandException.syntaxError();
       }
     }
     StreamFigures asked = new StreamFigures(id, entriesAdded, maxDeletedId);

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamConsumer;
@@ -54,14 +55,15 @@ final class GroupCommands {
     static Options parse(Invocation call, boolean mayMakeStream) {
       boolean makeStream = false;
       long entriesRead = StreamGroup.UNKNOWN;
-      for (int i = 5; i < call.argumentCount(); i++) {
-        if (mayMakeStream && call.argumentIs(i, "MKSTREAM")) {
+      for (Arguments in = new Arguments(call.arguments(), 5); in.hasNext(); ) {
+        if (mayMakeStream && in.take("MKSTREAM")) {
           makeStream = true;
-        } else if (call.argumentIs(i, "ENTRIESREAD") && i + 1 < call.argumentCount()) {
-          entriesRead = Numbers.parseLong(call.argument(++i));
-          if (entriesRead < 0 && entriesRead != StreamGroup.UNKNOWN) {
-            throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
-          }
+        } else if (in.take("ENTRIESREAD", 1)) {
+          entriesRead =
+              Numbers.atLeast(
+                  StreamGroup.UNKNOWN,
+                  in.nextLong(),
+                  "ERR value for ENTRIESREAD must be positive or -1");
         } else {
           throw CommandException.subcommandSyntax("xgroup", call.argument(1));
         }

@@ -7,7 +7,7 @@ import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Consumer;
 import dev.rondo.server.command.streams.GroupView.Pending;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamFigures;
@@ -66,12 +66,11 @@ final class InfoCommands {
   }
 
   private static long countOfFull(Invocation call) {
-    int arguments = call.argumentCount();
-    boolean counted = arguments == 6 && call.argumentIs(4, "COUNT");
-    if (!call.argumentIs(3, "FULL") || (arguments != 4 && !counted)) {
+    Arguments in = new Arguments(call.arguments(), 3);
+    if (!in.take("FULL") || (in.hasNext() && !(in.take("COUNT") && in.remaining() == 1))) {
       throw CommandException.subcommandSyntax("xinfo", call.argument(1));
     }
-    long count = counted ? Numbers.parseLong(call.argument(5)) : DEFAULT_COUNT;
+    long count = in.hasNext() ? in.nextLong() : DEFAULT_COUNT;
     return count < 0 ? DEFAULT_COUNT : count;
   }
 

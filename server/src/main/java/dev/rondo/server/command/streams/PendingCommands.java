@@ -5,6 +5,7 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Pending;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.stream.StreamId;
 import java.time.InstantSource;
@@ -36,20 +37,13 @@ final class PendingCommands {
   private record Query(
       StreamId from, StreamId to, long count, long minIdleMillis, byte @Nullable [] consumer) {
     static Query parse(Invocation call) {
-      int at = 3;
-      long minIdleMillis = 0;
-      if (call.argumentIs(at, "IDLE")) {
-        minIdleMillis = Numbers.parseLong(call.argument(at + 1));
-        if (call.argumentCount() < MIN_ARGUMENTS + 2) {
-          throw CommandException.syntaxError();
-        }
-        at += 2;
-      }
-      long count = Math.max(0, Numbers.parseLong(call.argument(at + 2)));
-      StreamId from = StreamIds.start(call.argument(at));
-      StreamId to = StreamIds.end(call.argument(at + 1));
-      byte[] consumer = at + 3 < call.argumentCount() ? call.argument(at + 3) : null;
-      return new Query(from, to, count, minIdleMillis, consumer);
+      Arguments in = new Arguments(call.arguments(), 3);
+      long minIdleMillis = in.take("IDLE") ? in.nextLong() : 0;
+      byte[] from = in.next();
+      byte[] to = in.next();
+      long count = Math.max(0, in.nextLong());
+      byte[] consumer = in.hasNext() ? in.next() : null;
+      return new Query(StreamIds.start(from), StreamIds.end(to), count, minIdleMillis, consumer);
     }
 
     List<Pending> of(GroupView group, long nowMillis) {
@@ -70,9 +64,7 @@ final class PendingCommands {
           call.key(1), (entry, out) -> writeSummary(requireGroup(call, StreamView.of(entry)), out));
       return;
     }
-    if (arguments < MIN_ARGUMENTS || arguments > MAX_ARGUMENTS) {
-      throw CommandException.syntaxError();
-    }
+    Arguments.require(arguments >= MIN_ARGUMENTS && arguments <= MAX_ARGUMENTS);
     Query query = Query.parse(call);
     call.read(
         call.key(1), (entry, out) -> write(requireGroup(call, StreamView.of(entry)), query, out));

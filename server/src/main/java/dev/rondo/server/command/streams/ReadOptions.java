@@ -1,13 +1,12 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.KeyUse;
+import dev.rondo.server.command.WaitTimeout;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,38 +63,40 @@ record ReadOptions(
     Reader reader = null;
     boolean acknowledged = false;
     long claimIdleMillis = NO_CLAIM;
-    int firstKey = 0;
-    for (int i = 1; i < arguments.length && firstKey == 0; i++) {
-      int more = arguments.length - i - 1;
-      String option = more < 1 && !is(arguments[i], "NOACK") ? "" : word(arguments[i]);
-      switch (option) {
-        case "BLOCK" -> timeoutMillis = timeout(arguments[++i]);
-        case "COUNT" -> count = Math.max(0, Numbers.parseLong(arguments[++i]));
-        case "STREAMS" -> firstKey = i + 1;
-        case "CLAIM" -> {
-          requireGroup(ofGroup, "CLAIM");
-          claimIdleMillis = minIdleMillis(arguments[++i]);
-        }
-        case "NOACK" -> {
-          requireGroup(ofGroup, "NOACK");
-          acknowledged = true;
-        }
-        case "GROUP" -> {
-          if (more < 2) {
-            throw CommandException.syntaxError();
-          }
-          requireGroup(ofGroup, "GROUP");
-          reader = new Reader(arguments[++i], arguments[++i]);
-        }
-        default -> throw CommandException.syntaxError();
+    Arguments in = new Arguments(arguments, 1);
+    while (!in.take("STREAMS", 1)) {
+      if (in.take("BLOCK")) {
+        timeoutMillis = WaitTimeout.wholeMillis(in.next());
+      } else if (in.take("COUNT")) {
+        count = Math.max(0, in.nextLong());
+      } else if (in.take("CLAIM", 1)) {
+        requireGroup(ofGroup, "CLAIM");
+        claimIdleMillis = minIdleMillis(in.next());
+      } else if (in.take("NOACK")) {
+        requireGroup(ofGroup, "NOACK");
+        acknowledged = true;
+      } else {
+        Arguments.require(in.take("GROUP", 2));
+        requireGroup(ofGroup, "GROUP");
+        reader = new Reader(in.next(), in.next());
       }
     }
-    int streams = streams(arguments, firstKey);
+    if (in.remaining() % 2 != 0) {
+      throw new CommandException(
+          "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be"
+              + " specified.");
+    }
     if (ofGroup && reader == null) {
       throw new CommandException("ERR Missing GROUP option for XREADGROUP");
     }
     return new ReadOptions(
-        count, timeoutMillis, reader, acknowledged, claimIdleMillis, firstKey, streams);
+        count,
+        timeoutMillis,
+        reader,
+        acknowledged,
+        claimIdleMillis,
+        in.position(),
+        in.remaining() / 2);
   }
 
   /**
@@ -103,51 +104,22 @@ record ReadOptions(
    * STREAMS.
    */
   static List<KeyUse> keyUses(byte[][] arguments) {
-    int firstKey = arguments.length;
-    for (int i = 1; i < arguments.length && firstKey == arguments.length; i++) {
-      switch (word(arguments[i])) {
-        case "BLOCK", "CLAIM", "COUNT" -> i++;
-        case "GROUP" -> i += 2;
-        case "STREAMS" -> firstKey = i + 1;
+    Arguments in = new Arguments(arguments, 1);
+    while (in.hasNext() && !in.take("STREAMS")) {
+      switch (in.nextWord()) {
+        case "BLOCK", "CLAIM", "COUNT" -> in.skip(1);
+        case "GROUP" -> in.skip(2);
         default -> {}
       }
     }
-    List<KeyUse> uses = new ArrayList<>();
-    for (int i = 0; i < (arguments.length - firstKey) / 2; i++) {
-      uses.add(new KeyUse(firstKey + i, USE));
-    }
-    return uses;
-  }
-
-  private static int streams(byte[][] arguments, int firstKey) {
-    if (firstKey == 0) {
-      throw CommandException.syntaxError();
-    }
-    int keysAndIds = arguments.length - firstKey;
-    if (keysAndIds % 2 != 0) {
-      throw new CommandException(
-          "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be"
-              + " specified.");
-    }
-    return keysAndIds / 2;
-  }
-
-  private static long timeout(byte[] text) {
-    if (!Numbers.isLong(text)) {
-      throw new CommandException("ERR timeout is not an integer or out of range");
-    }
-    long millis = Numbers.parseLong(text);
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
-    return millis;
+    return IntStream.range(0, in.remaining() / 2)
+        .mapToObj(i -> new KeyUse(in.position() + i, USE))
+        .toList();
   }
 
   private static long minIdleMillis(byte[] text) {
-    if (!Numbers.isLong(text)) {
-      throw new CommandException("ERR min-idle-time is not an integer or out of range");
-    }
-    return Counts.atLeast(0, text, "min-idle-time must be a positive integer");
+    long millis = Numbers.parseLong(text, "ERR min-idle-time is not an integer or out of range");
+    return Numbers.atLeast(0, millis, "ERR min-idle-time must be a positive integer");
   }
 
   private static void requireGroup(boolean ofGroup, String option) {
@@ -157,13 +129,5 @@ record ReadOptions(
               + option
               + " option is only supported by XREADGROUP. You called XREAD instead.");
     }
-  }
-
-  private static String word(byte[] argument) {
-    return Bytes.text(argument).toUpperCase(Locale.ROOT);
-  }
-
-  private static boolean is(byte[] argument, String word) {
-    return word(argument).equals(word);
   }
 }

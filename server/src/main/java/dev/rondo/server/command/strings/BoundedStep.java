@@ -52,10 +52,7 @@ sealed interface BoundedStep {
     }
 
     private static long parse(byte[] text, String what) {
-      if (!Numbers.isLong(text)) {
-        throw new CommandException("ERR " + what + " is not an integer or out of range");
-      }
-      return Numbers.parseLong(text);
+      return Numbers.parseLong(text, "ERR " + what + " is not an integer or out of range");
     }
 
     @Override

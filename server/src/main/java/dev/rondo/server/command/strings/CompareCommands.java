@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class CompareCommands {
     if (call.argumentCount() == 2) {
       delete(call, Update.ofExistence((current, nowMillis) -> Change.delete(current != null)));
     } else if (call.argumentCount() == 4) {
-      Condition condition = Condition.comparison(call, 2);
+      Condition condition = Condition.comparison(new Arguments(call.arguments(), 2));
       delete(call, (current, nowMillis) -> delex(current, condition));
     } else {
       throw CommandException.wrongArity(call.spec().name());

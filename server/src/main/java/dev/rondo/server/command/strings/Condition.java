@@ -2,7 +2,7 @@ package dev.rondo.server.command.strings;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Xxh3;
 import dev.rondo.storage.entry.Entry;
 import java.util.Arrays;
@@ -42,11 +42,11 @@ record Condition(Kind kind, byte[] operand) {
     IFDNE
   }
 
-  /** The comparison that an argument and the one after it ask for; null if they are none. */
-  static @Nullable Condition comparison(Invocation call, int at) {
+  /** Takes a comparison with its operand; null if none follows. */
+  static @Nullable Condition comparison(Arguments in) {
     for (Kind kind : COMPARISONS) {
-      if (call.argumentIs(at, kind.name()) && at + 1 < call.argumentCount()) {
-        return new Condition(kind, call.argument(at + 1));
+      if (in.take(kind.name(), 1)) {
+        return new Condition(kind, in.next());
       }
     }
     return null;

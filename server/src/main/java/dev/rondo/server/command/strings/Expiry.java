@@ -1,7 +1,7 @@
 package dev.rondo.server.command.strings;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
@@ -47,20 +47,18 @@ final class Expiry {
   }
 
   /**
-   * Parses the option at {@code i} and the number after it.
+   * Parses the next option and the number after it.
    *
    * @param earlier the result of an earlier option: the same kind may be repeated, another kind is
    *     an error
    * @throws CommandException "ERR syntax error" when there is no such option
    */
-  static Expiry parse(Invocation call, int i, @Nullable Expiry earlier) {
-    for (Kind kind : Kind.ALL) {
-      boolean agrees = earlier == null || earlier.kind == kind;
-      if (agrees && call.argumentIs(i, kind.name()) && i + 1 < call.argumentCount()) {
-        return new Expiry(kind, call.argument(i + 1));
-      }
+  static Expiry parse(Arguments in, @Nullable Expiry earlier) {
+    Kind kind = in.take(Kind.ALL);
+    if (kind == null || (earlier != null && earlier.kind != kind)) {
+      throw CommandException.syntaxError();
     }
-    throw CommandException.syntaxError();
+    return new Expiry(kind, in.next());
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.LongReply;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StringParts;
@@ -34,13 +35,12 @@ final class GetCommand {
   static void getex(Invocation call) {
     boolean persist = false;
     Expiry expiry = null;
-    for (int i = 2; i < call.argumentCount(); i++) {
-      if (call.argumentIs(i, "PERSIST") && expiry == null) {
+    for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
+      if (expiry == null && in.take("PERSIST")) {
         persist = true;
-      } else if (!persist) {
-        expiry = Expiry.parse(call, i++, expiry);
       } else {
-        throw CommandException.syntaxError();
+        Arguments.require(!persist);
+        expiry = Expiry.parse(in, expiry);
       }
     }
     if (expiry != null) {

@@ -6,6 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.BoundedStep.Outcome;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.Entry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,26 +34,23 @@ final class IncrexCommand {
     BoundedStep by = null;
     byte[] lowest = null;
     byte[] highest = null;
-    for (int i = 2; i < call.argumentCount(); i++) {
-      boolean more = i + 1 < call.argumentCount();
-      if (call.argumentIs(i, "BYINT") && more && by == null) {
-        by = BoundedStep.OfIntegers.by(call.argument(++i));
-      } else if (call.argumentIs(i, "BYFLOAT") && more && by == null) {
-        by = BoundedStep.OfFloats.by(call.argument(++i));
-      } else if (call.argumentIs(i, "LBOUND") && more && lowest == null) {
-        lowest = call.argument(++i);
-      } else if (call.argumentIs(i, "UBOUND") && more && highest == null) {
-        highest = call.argument(++i);
-      } else if (call.argumentIs(i, "SATURATE") && !saturates) {
+    for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
+      if (by == null && in.take("BYINT")) {
+        by = BoundedStep.OfIntegers.by(in.next());
+      } else if (by == null && in.take("BYFLOAT")) {
+        by = BoundedStep.OfFloats.by(in.next());
+      } else if (lowest == null && in.take("LBOUND")) {
+        lowest = in.next();
+      } else if (highest == null && in.take("UBOUND")) {
+        highest = in.next();
+      } else if (!saturates && in.take("SATURATE")) {
         saturates = true;
-      } else if (call.argumentIs(i, "ENX") && !keepsExpiry && !persists) {
+      } else if (!keepsExpiry && !persists && in.take("ENX")) {
         keepsExpiry = true;
-      } else if (expiry != null || persists) {
-        throw CommandException.syntaxError();
-      } else if (call.argumentIs(i, "PERSIST") && !keepsExpiry) {
-        persists = true;
       } else {
-        expiry = Expiry.parse(call, i++, null);
+        Arguments.require(expiry == null && !persists);
+        persists = !keepsExpiry && in.take("PERSIST");
+        expiry = persists ? null : Expiry.parse(in, null);
       }
     }
     step = (by == null ? BoundedStep.OfIntegers.ONE : by).between(lowest, highest);

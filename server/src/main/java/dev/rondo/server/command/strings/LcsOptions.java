@@ -2,7 +2,7 @@ package dev.rondo.server.command.strings;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.text.Arguments;
 
 /**
  * What may follow the keys of LCS: {@code [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]}, in any
@@ -25,17 +25,13 @@ record LcsOptions(
     boolean withMatches = false;
     boolean withMatchLengths = false;
     long minMatchBytes = 0;
-    for (int i = 3; i < call.argumentCount(); i++) {
-      if (call.argumentIs(i, "LEN")) {
-        lengthOnly = true;
-      } else if (call.argumentIs(i, "IDX")) {
-        withMatches = true;
-      } else if (call.argumentIs(i, "WITHMATCHLEN")) {
-        withMatchLengths = true;
-      } else if (call.argumentIs(i, "MINMATCHLEN") && i + 1 < call.argumentCount()) {
-        minMatchBytes = Numbers.parseLong(call.argument(++i));
-      } else {
-        throw CommandException.syntaxError();
+    for (Arguments in = new Arguments(call.arguments(), 3); in.hasNext(); ) {
+      switch (in.nextWord()) {
+        case "LEN" -> lengthOnly = true;
+        case "IDX" -> withMatches = true;
+        case "WITHMATCHLEN" -> withMatchLengths = true;
+        case "MINMATCHLEN" -> minMatchBytes = in.nextLong();
+        default -> throw CommandException.syntaxError();
       }
     }
     if (lengthOnly && withMatches) {

@@ -3,8 +3,8 @@ package dev.rondo.server.command.strings;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Counts;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -17,7 +17,7 @@ final class MultiKeyCommands {
 
   /** MGET key [key ...]. */
   static void mget(Invocation call) {
-    List<Key> keys = Strings.keys(call, 1, 1);
+    List<Key> keys = call.keys();
     call.transact(
         keys, view -> values(view, keys), (values, out) -> writeValues(call, values, out));
   }
@@ -70,7 +70,8 @@ final class MultiKeyCommands {
 
   /** MSETEX numkeys key value [key value ...] [NX | XX] [expiry | KEEPTTL]. */
   static void msetex(Invocation call) {
-    long pairs = Counts.positiveInt(call.argument(1), "invalid numkeys value");
+    long pairs =
+        Numbers.parseWithin(1, Integer.MAX_VALUE, call.argument(1), "ERR invalid numkeys value");
     if (2 * pairs > call.argumentCount() - 2) {
       throw new CommandException("ERR wrong number of key-value pairs");
     }
@@ -99,7 +100,7 @@ final class MultiKeyCommands {
     if (call.argumentCount() % 2 == 0) {
       throw CommandException.wrongArity(call.spec().name());
     }
-    return Strings.keys(call, 1, 2);
+    return call.keys();
   }
 
   private static void putAll(Invocation call, List<Key> keys, Transaction.View view) {

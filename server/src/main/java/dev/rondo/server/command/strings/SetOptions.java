@@ -2,6 +2,7 @@ package dev.rondo.server.command.strings;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,7 @@ record SetOptions(
   /** Reads the options of MSETEX, which has neither GET nor comparisons. */
   static SetOptions ofSeveral(Invocation call, int from) {
     SetOptions options = parse(call, from);
-    if (options.returnOld || options.condition.compares()) {
-      throw CommandException.syntaxError();
-    }
+    Arguments.require(!options.returnOld && !options.condition.compares());
     return options;
   }
 
@@ -44,29 +43,28 @@ record SetOptions(
     boolean returnOld = false;
     boolean keepTtl = false;
     Expiry expiry = null;
-    for (int i = from; i < call.argumentCount(); i++) {
-      Condition named = conditionAt(call, i);
-      if (named != null && named.mayFollow(condition)) {
+    for (Arguments in = new Arguments(call.arguments(), from); in.hasNext(); ) {
+      Condition named = takeCondition(in);
+      if (named != null) {
+        Arguments.require(named.mayFollow(condition));
         condition = named;
-        i += named.compares() ? 1 : 0;
-      } else if (call.argumentIs(i, "GET")) {
+      } else if (in.take("GET")) {
         returnOld = true;
-      } else if (call.argumentIs(i, "KEEPTTL") && expiry == null) {
+      } else if (expiry == null && in.take("KEEPTTL")) {
         keepTtl = true;
-      } else if (!keepTtl) {
-        expiry = Expiry.parse(call, i++, expiry);
       } else {
-        throw CommandException.syntaxError();
+        Arguments.require(!keepTtl);
+        expiry = Expiry.parse(in, expiry);
       }
     }
     return new SetOptions(condition, returnOld, keepTtl, expiry);
   }
 
-  private static @Nullable Condition conditionAt(Invocation call, int at) {
-    if (call.argumentIs(at, "NX")) {
+  private static @Nullable Condition takeCondition(Arguments in) {
+    if (in.take("NX")) {
       return Condition.IF_ABSENT;
     }
-    return call.argumentIs(at, "XX") ? Condition.IF_PRESENT : Condition.comparison(call, at);
+    return in.take("XX") ? Condition.IF_PRESENT : Condition.comparison(in);
   }
 
   /**

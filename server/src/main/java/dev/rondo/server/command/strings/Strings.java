@@ -2,12 +2,9 @@ package dev.rondo.server.command.strings;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.TypeChecks;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +23,7 @@ public final class Strings {
     if (entry == null) {
       return null;
     }
-    if (entry.type() != DataType.STRING) {
-      throw CommandException.wrongType();
-    }
+    TypeChecks.requireType(entry, DataType.STRING);
     return entry.stringValue();
   }
 
@@ -50,9 +45,7 @@ public final class Strings {
     if (entry == null) {
       return 0;
     }
-    if (entry.type() != DataType.STRING) {
-      throw CommandException.wrongType();
-    }
+    TypeChecks.requireType(entry, DataType.STRING);
     return entry.stringLength();
   }
 
@@ -88,14 +81,5 @@ public final class Strings {
     } else {
       out.bulk(value);
     }
-  }
-
-  /** The keys of a call: the argument at {@code from} and every {@code step}-th after it. */
-  public static List<Key> keys(Invocation call, int from, int step) {
-    List<Key> keys = new ArrayList<>((call.argumentCount() - from + step - 1) / step);
-    for (int i = from; i < call.argumentCount(); i += step) {
-      keys.add(call.key(i));
-    }
-    return keys;
   }
 }

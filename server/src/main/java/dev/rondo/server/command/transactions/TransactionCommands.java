@@ -19,7 +19,6 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +91,7 @@ public final class TransactionCommands {
     if (session.transaction() != null) {
       throw new CommandException("ERR WATCH inside MULTI is not allowed");
     }
-    List<Key> keys = new ArrayList<>();
-    for (int i = 1; i < call.argumentCount(); i++) {
-      keys.add(call.key(i));
-    }
+    List<Key> keys = call.keys();
     call.transact(
         keys,
         view -> {
