@@ -2,10 +2,10 @@ package dev.rondo.cluster.clock;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.clock.ClockVote.PeerClock;
-import dev.rondo.cluster.coordinator.Expected;
-import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MembershipView;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;

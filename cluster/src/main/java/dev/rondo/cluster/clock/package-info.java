@@ -6,7 +6,7 @@
  * dev.rondo.cluster.clock.ClusterClock}. {@link dev.rondo.cluster.clock.ClockComparison} asks the
  * other nodes for their machines' clocks, and sets it to the time that most of them show.
  *
- * <p>In this module it may use {@code coordinator}, {@code membership}, {@code replica} and {@code
+ * <p>In this module it may use {@code membership}, {@code peer}, {@code replica} and {@code
  * transport}.
  */
 @NullMarked

@@ -4,16 +4,26 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.AppliedTransaction;
+import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replica.RowWrite;
+import dev.rondo.cluster.replication.EncodedEntry;
+import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.TransactionWriter;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -30,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * client's earlier writes, and for claims on its keys. Then it is applied to this node's copy, and
  * the result is sent to the other replicas. Thread-safe.
  */
-final class CoordinatedWrites {
+public final class CoordinatedWrites {
   /** A write that waits longer for its turn starts again: a change of the ring may wait for it. */
   private static final long MAX_TURN_MILLIS = 100;
 
@@ -54,7 +64,7 @@ final class CoordinatedWrites {
   private final Writes writes;
   private final Replication replication;
 
-  CoordinatedWrites(
+  public CoordinatedWrites(
       ClusterState state,
       Requests requests,
       ReplicaClient client,
@@ -77,7 +87,7 @@ final class CoordinatedWrites {
   }
 
   /** Changes one key. */
-  <T extends @Nullable Object> void update(
+  public <T extends @Nullable Object> void update(
       Writes.Request request, Update<T> update, Completion<T> done) {
     run(
         request,
@@ -89,7 +99,7 @@ final class CoordinatedWrites {
   }
 
   /** Runs a transaction on the keys of a request. */
-  <T extends @Nullable Object> void transact(
+  public <T extends @Nullable Object> void transact(
       Writes.Request request, Transaction<T> work, Completion<T> done) {
     run(
         request,
@@ -102,7 +112,7 @@ final class CoordinatedWrites {
   }
 
   /** Runs a transaction on all keys. */
-  <T extends @Nullable Object> void transactExclusively(
+  public <T extends @Nullable Object> void transactExclusively(
       Writes.Request request, Transaction<T> work, Completion<T> done) {
     run(
         request,
@@ -112,11 +122,13 @@ final class CoordinatedWrites {
         done,
         (present, lease, ended) -> {
           Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
-          local.applyExclusively(
-              work,
-              authority(present, lease),
-              new Changing(unconfirmed, state, open, lease),
-              replicating(present, lease, open, () -> end(work.turn()), ended));
+          local
+              .writes()
+              .applyExclusively(
+                  work,
+                  authority(present, lease),
+                  new Changing(unconfirmed, state, open, lease),
+                  replicating(present, lease, open, () -> end(work.turn()), ended));
         });
   }
 
@@ -186,7 +198,7 @@ final class CoordinatedWrites {
    *
    * @param sent runs when its changes are applied here and on their way to the replicas
    */
-  <T extends @Nullable Object> void transactAllowed(
+  public <T extends @Nullable Object> void transactAllowed(
       Writes.Request request,
       @Nullable Lease lease,
       Transaction<T> work,
@@ -194,11 +206,13 @@ final class CoordinatedWrites {
       Completion<T> done) {
     Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
     request.keys().forEach(key -> open.put(key, unconfirmed.begin(key, lease)));
-    local.applyAll(
-        request.keys(),
-        work,
-        authority(request, lease),
-        replicating(request, lease, open, sent, done));
+    local
+        .writes()
+        .applyAll(
+            request.keys(),
+            work,
+            authority(request, lease),
+            replicating(request, lease, open, sent, done));
   }
 
   private Authority authority(Writes.Request request, @Nullable Lease lease) {
@@ -211,37 +225,39 @@ final class CoordinatedWrites {
       Writes.Request request, @Nullable Lease lease, Update<T> update, Completion<T> done) {
     Key key = request.keys().get(0);
     UnconfirmedKeys.OpenWrite open = unconfirmed.begin(key, lease);
-    local.apply(
-        key,
-        update,
-        authority(request, lease),
-        new Completion<>() {
-          @Override
-          public void success(RowWrite<T> applied) {
-            Entry written = applied.written();
-            if (written == null) {
-              open.end();
-              answerConfirmed(request, request.keys(), lease, false, applied.result(), done);
-              return;
-            }
-            open.applied(written.clock());
-            replication.replicate(
-                client,
-                key,
-                replication.encoded(key, written, applied.delta()),
-                request,
-                lease,
-                open,
-                Completions.map(done, reached -> applied.result()));
-            end(update.turn());
-          }
+    local
+        .writes()
+        .apply(
+            key,
+            update,
+            authority(request, lease),
+            new Completion<>() {
+              @Override
+              public void success(RowWrite<T> applied) {
+                Entry written = applied.written();
+                if (written == null) {
+                  open.end();
+                  answerConfirmed(request, request.keys(), lease, false, applied.result(), done);
+                  return;
+                }
+                open.applied(written.clock());
+                replication.replicate(
+                    client,
+                    key,
+                    replication.encoded(key, written, applied.delta()),
+                    request,
+                    lease,
+                    open,
+                    Completions.map(done, reached -> applied.result()));
+                end(update.turn());
+              }
 
-          @Override
-          public void failure(Throwable cause) {
-            open.end();
-            done.failure(cause);
-          }
-        });
+              @Override
+              public void failure(Throwable cause) {
+                open.end();
+                done.failure(cause);
+              }
+            });
   }
 
   /**
@@ -360,8 +376,7 @@ final class CoordinatedWrites {
 
   private static ClusterException mayBeApplied(Throwable cause) {
     String reason = cause instanceof LeaseEndedException ? "the lease ended" : cause.getMessage();
-    return new ClusterException(
-        ClusterException.Kind.TIMEOUT, reason + "; the write may have been applied");
+    return ClusterException.timeout(reason + "; the write may have been applied");
   }
 
   /**
@@ -374,7 +389,7 @@ final class CoordinatedWrites {
       ClusterState state,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       @Nullable Lease lease)
-      implements Replica.ChangeGuard {
+      implements ChangeGuard {
     @Override
     public void beforeChange(Key key) {
       open.computeIfAbsent(key, changed -> unconfirmed.begin(changed, lease));
@@ -385,8 +400,7 @@ final class CoordinatedWrites {
     public void beforeFlush() {
       List<NodeId> replicas = state.replicas(0);
       if (state.live(replicas).size() < replicas.size()) {
-        throw new ClusterException(
-            ClusterException.Kind.UNAVAILABLE, "emptying a database needs every node");
+        throw ClusterException.unavailable("emptying a database needs every node");
       }
     }
   }

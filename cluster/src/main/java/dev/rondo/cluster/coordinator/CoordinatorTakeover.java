@@ -4,9 +4,13 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -22,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * entries it only fetches what it has missed. For a write at a LOCAL level that is a majority of
  * this data centre.
  */
-final class CoordinatorTakeover {
+public final class CoordinatorTakeover {
   /** Reads the stored entry of a key from the replicas. */
-  interface Reader {
+  public interface Reader {
     void read(Reads.Request request, Completion<@Nullable Entry> done);
   }
 
@@ -43,7 +47,7 @@ final class CoordinatorTakeover {
   /** The keys whose copies are being merged, with the writes that wait for that. */
   private final Map<Key, List<Runnable>> merging = new ConcurrentHashMap<>();
 
-  CoordinatorTakeover(
+  public CoordinatorTakeover(
       ClusterState state, Replica local, SlotLeases leases, ReplicaClient client, Reader reader) {
     this.client = client;
     this.state = state;

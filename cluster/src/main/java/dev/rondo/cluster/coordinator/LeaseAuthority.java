@@ -1,8 +1,10 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 

@@ -1,9 +1,19 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.EncodedEntry;
+import dev.rondo.cluster.replication.Hints;
+import dev.rondo.cluster.replication.RowWriter;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
@@ -13,7 +23,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the versions that this node has made to their replicas. Thread-safe. */
-final class Replication {
+public final class Replication {
   private final ClusterState state;
   private final Requests requests;
 
@@ -25,7 +35,7 @@ final class Replication {
 
   private final PendingWrites deliveries = new PendingWrites();
 
-  Replication(
+  public Replication(
       ClusterState state,
       Requests requests,
       Replica local,
@@ -90,7 +100,7 @@ final class Replication {
   }
 
   /** See {@link Coordinator#isDeliveredBefore}. */
-  boolean isDeliveredBefore(long epoch) {
+  public boolean isDeliveredBefore(long epoch) {
     return deliveries.isDoneBefore(epoch);
   }
 }

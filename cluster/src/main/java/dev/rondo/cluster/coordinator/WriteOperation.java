@@ -2,7 +2,17 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.quorum.Quorum;
+import dev.rondo.cluster.quorum.Requirement;
+import dev.rondo.cluster.replication.EncodedEntry;
+import dev.rondo.cluster.replication.Hints;
+import dev.rondo.cluster.replication.RowWriter;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -407,8 +417,7 @@ final class WriteOperation {
       done.success(true);
     } else {
       done.failure(
-          new ClusterException(
-              ClusterException.Kind.TIMEOUT,
+          ClusterException.timeout(
               "%d more replicas had to have the write; it may have been applied"
                   .formatted(quorum.missing())));
     }

@@ -2,9 +2,15 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -19,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * slot must not be in the phase SWITCH, enough replicas must be reachable, and this node must hold
  * the lease of the slot, if leases are used for it. Thread-safe.
  */
-final class Writes {
+public final class Writes {
   /** The pause between checks whether a slot has left the phase SWITCH, or a lease has come. */
   private static final long HANDOVER_MILLIS = 5;
 
@@ -31,7 +37,7 @@ final class Writes {
   private final WaitPolicy waitPolicy;
   private final PendingWrites pending = new PendingWrites();
 
-  Writes(
+  public Writes(
       ClusterState state,
       Requests requests,
       ReplicaAvailability availability,
@@ -55,12 +61,12 @@ final class Writes {
    * @param isStrict whether fallback nodes do not count
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Request(
+  public record Request(
       List<Key> keys, int @Nullable [] slots, Level level, boolean isStrict, long deadlineNanos) {
     private static final int[] ALL_SLOTS = IntStream.range(0, Slots.COUNT).toArray();
 
     /** A write of some keys. */
-    static Request of(List<Key> keys, Level level, long deadlineNanos) {
+    public static Request of(List<Key> keys, Level level, long deadlineNanos) {
       int[] slots = new int[keys.size()];
       Arrays.setAll(slots, i -> keys.get(i).slot());
       Arrays.sort(slots);
@@ -69,7 +75,7 @@ final class Writes {
     }
 
     /** A write that may use all keys. */
-    static Request ofAll(Level level, long deadlineNanos) {
+    public static Request ofAll(Level level, long deadlineNanos) {
       return new Request(List.of(), ALL_SLOTS, level, false, deadlineNanos);
     }
 
@@ -98,7 +104,7 @@ final class Writes {
   }
 
   /** A write that this node coordinates. */
-  interface Coordinated<T extends @Nullable Object> {
+  public interface Coordinated<T extends @Nullable Object> {
     /**
      * Carries it out.
      *
@@ -118,7 +124,8 @@ final class Writes {
   }
 
   /** Runs a write as soon as this node may coordinate it, usually at once. */
-  <T extends @Nullable Object> void run(Request request, Completion<T> done, Coordinated<T> write) {
+  public <T extends @Nullable Object> void run(
+      Request request, Completion<T> done, Coordinated<T> write) {
     PendingWrites.PendingWrite open = pending.begin(state.epoch()); // before the ring is read
     Decision decision = decide(request);
     if (decision instanceof Decision.Run run) {
@@ -187,10 +194,11 @@ final class Writes {
     int slot = request.slot();
     if (request.isForAny(state::isSwitching)) {
       return new Decision.Wait(
-          HANDOVER_MILLIS, unavailable("the slot has been moving for too long"));
+          HANDOVER_MILLIS, ClusterException.unavailable("the slot has been moving for too long"));
     }
     if (request.slots() != null && !state.keepsTogether()) {
-      return new Decision.Refuse(unavailable("the slots have different coordinators"));
+      return new Decision.Refuse(
+          ClusterException.unavailable("the slots have different coordinators"));
     }
     List<NodeId> replicas = state.replicas(slot);
     List<NodeId> replicasOfLevel = state.replicasOfLevel(request.level(), replicas);
@@ -204,7 +212,7 @@ final class Writes {
       NodeId coordinator = state.writeCoordinator(slot, request.level());
       return new Decision.Refuse(
           coordinator == null
-              ? unavailable("this node is not a replica of the key any more")
+              ? ClusterException.unavailable("this node is not a replica of the key any more")
               : new MovedException(coordinator));
     }
     // each data centre has a coordinator of its own for LOCAL levels
@@ -234,13 +242,15 @@ final class Writes {
     }
     if (leased > 0 && leased < slots.length) {
       return new Decision.Wait(
-          HANDOVER_MILLIS, unavailable("the lease of a slot was not granted in time"));
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("the lease of a slot was not granted in time"));
     }
     boolean missesKeys =
         request.keys().isEmpty() && leased > 0 && request.isForAny(slot -> !leases.isSettled(slot));
     return missesKeys
         ? new Decision.Wait(
-            HANDOVER_MILLIS, unavailable("this node took over a moment ago, and misses keys"))
+            HANDOVER_MILLIS,
+            ClusterException.unavailable("this node took over a moment ago, and misses keys"))
         : new Decision.Run(oldest);
   }
 
@@ -252,7 +262,8 @@ final class Writes {
     }
     if (leases.isComing(slot)) {
       return new Decision.Wait(
-          HANDOVER_MILLIS, unavailable("the slot's lease was not granted in time"));
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("the slot's lease was not granted in time"));
     }
     NodeId coordinator = state.writeCoordinator(slot, level);
     if (leases.areUsed(slot) && coordinator != null && !coordinator.equals(state.self())) {
@@ -261,9 +272,10 @@ final class Writes {
     NodeId holder = leases.holder(slot);
     if (holder != null && !holder.equals(state.self())) {
       return new Decision.Wait(
-          HANDOVER_MILLIS, unavailable("an unreachable node holds the slot's lease"));
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("an unreachable node holds the slot's lease"));
     }
-    ClusterException cutOff = unavailable("most replicas cannot be reached");
+    ClusterException cutOff = ClusterException.unavailable("most replicas cannot be reached");
     List<NodeId> replicas = state.replicas(slot);
     if (2 * state.live(replicas).size() <= replicas.size()
         && waitPolicy.isWorthWaiting(cutOff, replicas, request.deadlineNanos())) {
@@ -274,24 +286,21 @@ final class Writes {
     // A transaction waits even for an overdue lease: two coordinators could each run half of two.
     if (leases.areUsed(slot) && (request.slots() != null || !leases.isOverdue(slot))) {
       return new Decision.Wait(
-          HANDOVER_MILLIS, unavailable("the slot's lease was not granted in time"));
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("the slot's lease was not granted in time"));
     }
     return level == Level.Named.SERIAL
-        ? new Decision.Refuse(unavailable("write=SERIAL needs the slot's lease"))
+        ? new Decision.Refuse(ClusterException.unavailable("write=SERIAL needs the slot's lease"))
         : new Decision.Run(null);
   }
 
-  private static ClusterException unavailable(String message) {
-    return new ClusterException(ClusterException.Kind.UNAVAILABLE, message);
-  }
-
   /** Whether a write could not run now, but may later. */
-  boolean hasToWait(Request request) {
+  public boolean hasToWait(Request request) {
     return decide(request) instanceof Decision.Wait;
   }
 
   /** Whether all writes that this node coordinates and that began before an epoch have ended. */
-  boolean areDoneBefore(long epoch) {
+  public boolean areDoneBefore(long epoch) {
     return pending.isDoneBefore(epoch);
   }
 }

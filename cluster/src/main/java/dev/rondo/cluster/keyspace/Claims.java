@@ -393,7 +393,6 @@ public final class Claims {
   }
 
   private static ClusterException busy() {
-    return new ClusterException(
-        ClusterException.Kind.OVERLOADED, "other commands have claimed the key");
+    return ClusterException.overloaded("other commands have claimed the key");
   }
 }

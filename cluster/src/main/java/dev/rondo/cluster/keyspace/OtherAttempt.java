@@ -47,16 +47,14 @@ public record OtherAttempt(long since, boolean isLater) {
       return;
     }
     if (isLater) {
-      throw new ClusterException(
-          ClusterException.Kind.UNAVAILABLE, "the command came late, and its key was changed");
+      throw ClusterException.unavailable("the command came late, and its key was changed");
     }
     // a command that finds nothing to do would reply 0, although its first attempt may have done it
     if (before == null
         || after == null
         || before.clock().equals(after.clock())
         || !areEqual(before, after, nowMillis)) {
-      throw new ClusterException(
-          ClusterException.Kind.TIMEOUT,
+      throw ClusterException.timeout(
           "the command may have run: its key was changed since it was sent");
     }
   }

@@ -2,9 +2,9 @@ package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Expected;
-import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;

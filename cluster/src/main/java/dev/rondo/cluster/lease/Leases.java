@@ -2,11 +2,11 @@ package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.clock.ClusterClock;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Expected;
-import dev.rondo.cluster.coordinator.Requests;
-import dev.rondo.cluster.coordinator.SlotLeases;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;

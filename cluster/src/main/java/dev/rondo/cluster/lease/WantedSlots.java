@@ -1,7 +1,7 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import java.util.IdentityHashMap;

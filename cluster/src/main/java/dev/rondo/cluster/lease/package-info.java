@@ -14,11 +14,10 @@
  *
  * <p>A lease is a shortcut and no condition for service. Without one, a node serves as {@link
  * dev.rondo.cluster.coordinator} describes. The package uses the coordinator's requests and its
- * view of the cluster. {@link dev.rondo.cluster.coordinator.SlotLeases} is what the coordinator
- * sees of it.
+ * view of the cluster. {@link dev.rondo.cluster.peer.SlotLeases} is what the coordinator sees of
+ * it.
  *
- * <p>In this module it may use {@code clock}, {@code coordinator}, {@code replica} and {@code
- * transport}.
+ * <p>In this module it may use {@code clock}, {@code peer}, {@code replica} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.lease;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.movement;
 
-import dev.rondo.cluster.coordinator.ReplicaService;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.ReplicaService;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;

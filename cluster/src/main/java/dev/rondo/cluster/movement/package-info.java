@@ -10,8 +10,8 @@
  *
  * <p>The package has no thread, clock or disk of its own.
  *
- * <p>In this module it may use {@code coordinator}, {@code replica}, {@code ring} and {@code
- * transport}.
+ * <p>In this module it may use {@code peer}, {@code replica}, {@code replication}, {@code ring} and
+ * {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.movement;

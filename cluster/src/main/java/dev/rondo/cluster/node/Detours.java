@@ -1,10 +1,10 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.Expected;
-import dev.rondo.cluster.coordinator.Requests;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MembershipView;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import java.util.ArrayList;

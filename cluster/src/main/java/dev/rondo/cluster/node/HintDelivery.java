@@ -3,11 +3,11 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.PeerCopies;
-import dev.rondo.cluster.coordinator.Placement;
-import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.PeerCopies;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
@@ -178,9 +178,10 @@ final class HintDelivery {
     if (hint.row() != null) {
       done.success(Optional.of(hint.row()));
     } else if (local.recent().has(key) && !refusals.containsKey(target)) {
-      copies.missing(target, key, Completions.orElse(done, () -> local.encoded(key, done)));
+      copies.missing(
+          target, key, Completions.orElse(done, () -> local.encoding().encoded(key, done)));
     } else {
-      local.encoded(key, done); // also after a refusal
+      local.encoding().encoded(key, done); // also after a refusal
     }
   }
 
@@ -211,7 +212,7 @@ final class HintDelivery {
                   case OK -> Outcome.ARRIVED;
                   case NOT_MINE -> redirected(target, key, row);
                   case NOT_READY -> Outcome.LATE;
-                  case OVERLOADED, FAILED, NEEDS_ENTRY, UNREADABLE -> Outcome.REFUSED;
+                  case OVERLOADED, FAILED, NEEDS_ENTRY, UNREADABLE, TOO_LONG -> Outcome.REFUSED;
                   // only to clients' writes
                   case SUPERSEDED, OK_LEASED, OK_HOLDER -> Outcome.REFUSED;
                 });

@@ -3,21 +3,12 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.claim.ClaimService;
 import dev.rondo.cluster.clock.ClockComparison;
 import dev.rondo.cluster.clock.ClusterClock;
-import dev.rondo.cluster.coordinator.ClaimService;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Coordinator;
-import dev.rondo.cluster.coordinator.ForwardHandler;
-import dev.rondo.cluster.coordinator.Forwarder;
-import dev.rondo.cluster.coordinator.Hints;
-import dev.rondo.cluster.coordinator.PeerCopies;
-import dev.rondo.cluster.coordinator.PeerForwarder;
-import dev.rondo.cluster.coordinator.RangeService;
-import dev.rondo.cluster.coordinator.ReplicaService;
-import dev.rondo.cluster.coordinator.Requests;
-import dev.rondo.cluster.coordinator.SlotLeases;
-import dev.rondo.cluster.coordinator.UnconfirmedKeys;
+import dev.rondo.cluster.forward.ForwardHandler;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.forward.PeerForwarder;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lease.CopyComparison;
 import dev.rondo.cluster.lease.Leases;
@@ -28,8 +19,16 @@ import dev.rondo.cluster.membership.MembershipView;
 import dev.rondo.cluster.movement.MoveProgress;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.movement.SlotSender;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.repair.AntiEntropy;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.Hints;
+import dev.rondo.cluster.replication.PeerCopies;
+import dev.rondo.cluster.replication.RangeService;
+import dev.rondo.cluster.replication.ReplicaService;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
@@ -90,7 +89,7 @@ public final class Node implements Inbox {
   private final Leases leases;
   private final CopyComparison copies;
   private final UnconfirmedKeys unconfirmed;
-  private final Coordinator coordinator;
+  private final ReplicatedKeyspace coordinator;
   private final HintDelivery replay;
   private final Transfer transfer;
   private final RingKeeper keeper;
@@ -209,7 +208,7 @@ public final class Node implements Inbox {
     state.leases(leases);
     this.copies = new CopyComparison(state, leases, requests, world.store(), world.nanoClock());
     this.coordinator =
-        new Coordinator(
+        new ReplicatedKeyspace(
             state,
             local,
             requests,
@@ -575,7 +574,7 @@ public final class Node implements Inbox {
         .on(Message.ReadRanges.class, this::readRanges)
         .on(Message.Write.class, service::write)
         .on(Message.WriteAll.class, service::writeAll)
-        .on(Message.Forward.class, (from, forward, replyTo) -> forwarder.run(forward, replyTo))
+        .on(Message.Forward.class, forwarder::run)
         .on(Message.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(driver.adopt(ring)))
         .on(Message.FetchRows.class, (from, pull, replyTo) -> sender.pull(pull, replyTo))
         .on(Message.LeaseRequest.class, leases::answer)
@@ -588,7 +587,7 @@ public final class Node implements Inbox {
   }
 
   private void readRanges(NodeId from, Message.ReadRanges read, ReplyTo replyTo) {
-    if (!coordinator.copyDelivery().answer(read, replyTo)) {
+    if (!coordinator.cloneDelivery().answer(read, replyTo)) {
       ranges.answer(from, read, replyTo);
     }
   }

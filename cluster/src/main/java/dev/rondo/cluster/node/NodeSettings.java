@@ -1,7 +1,7 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.coordinator.CoordinatorSettings;
 import dev.rondo.cluster.membership.MembershipConfig;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.repair.RepairSettings;
 
 /**
@@ -30,13 +30,13 @@ public record NodeSettings(
     int joinTimeoutMillis,
     long moveBytesPerSecond,
     MembershipConfig membership,
-    CoordinatorSettings coordinator,
+    RequestSettings coordinator,
     RepairSettings repair) {
   /** The default limit for fetching: half the capacity of a gigabit network. */
   public static final long MOVE_BYTES_PER_SECOND = 64L << 20;
 
   /** These settings with others for the coordinator. */
-  public NodeSettings with(CoordinatorSettings other) {
+  public NodeSettings with(RequestSettings other) {
     return new NodeSettings(
         replicas,
         databases,
@@ -111,7 +111,7 @@ public record NodeSettings(
         60_000,
         MOVE_BYTES_PER_SECOND,
         MembershipConfig.DEFAULTS,
-        CoordinatorSettings.DEFAULT,
+        RequestSettings.DEFAULT,
         RepairSettings.DEFAULT);
   }
 }

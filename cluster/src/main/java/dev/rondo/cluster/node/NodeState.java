@@ -1,13 +1,13 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Placement;
-import dev.rondo.cluster.coordinator.SlotLeases;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.membership.Membership;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;

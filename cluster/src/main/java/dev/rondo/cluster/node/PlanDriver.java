@@ -1,12 +1,12 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.Expected;
-import dev.rondo.cluster.coordinator.Requests;
-import dev.rondo.cluster.coordinator.SlotLeases;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.Membership;
 import dev.rondo.cluster.membership.MembershipView;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.RingNode;

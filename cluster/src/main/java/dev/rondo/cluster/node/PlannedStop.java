@@ -1,7 +1,7 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.coordinator.PeerForwarder;
+import dev.rondo.cluster.forward.PeerForwarder;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.Coordinator;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.membership.Membership;
@@ -17,12 +16,15 @@ import dev.rondo.cluster.ring.Topology;
  */
 final class Readiness {
   private final Membership membership;
-  private final Coordinator coordinator;
+  private final ReplicatedKeyspace coordinator;
   private final HintDelivery replay;
   private final SlotReceiver receiver;
 
   Readiness(
-      Membership membership, Coordinator coordinator, HintDelivery replay, SlotReceiver receiver) {
+      Membership membership,
+      ReplicatedKeyspace coordinator,
+      HintDelivery replay,
+      SlotReceiver receiver) {
     this.membership = membership;
     this.coordinator = coordinator;
     this.replay = replay;

@@ -2,8 +2,8 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;

@@ -2,8 +2,8 @@ package dev.rondo.cluster.repair;
 
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.hint.HintStore;

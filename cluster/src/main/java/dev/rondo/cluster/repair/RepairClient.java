@@ -3,11 +3,11 @@ package dev.rondo.cluster.repair;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Expected;
-import dev.rondo.cluster.coordinator.RemoteCopy;
-import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.RemoteCopy;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
@@ -114,7 +114,7 @@ final class RepairClient {
   void repairRow(NodeId peer, Key key, Entry entry, long settledUpTo, Completion<Boolean> done) {
     byte[] row;
     try {
-      row = local.encodeOrOffer(entry);
+      row = local.encoding().encodeOrOffer(entry);
     } catch (StoreException e) {
       done.failure(e);
       return;

@@ -20,7 +20,8 @@
  * <p>The package uses the coordinator's {@code Requests} and {@code ClusterState}, the transport's
  * messages and the store. It has no thread, clock or randomness of its own.
  *
- * <p>In this module it may use {@code coordinator}, {@code replica} and {@code transport}.
+ * <p>In this module it may use {@code peer}, {@code replica}, {@code replication} and {@code
+ * transport}.
  */
 @NullMarked
 package dev.rondo.cluster.repair;

@@ -19,14 +19,14 @@ final class ChangedKeys {
   /** As in {@link AppliedTransaction#flushed}. */
   private final Map<Integer, Long> flushed = new LinkedHashMap<>();
 
-  private final Replica.ChangeGuard guard;
+  private final ChangeGuard guard;
 
-  ChangedKeys(Replica.ChangeGuard guard) {
+  ChangedKeys(ChangeGuard guard) {
     this.guard = guard;
   }
 
   /** To be asked before each change. */
-  Replica.ChangeGuard guard() {
+  ChangeGuard guard() {
     return guard;
   }
 

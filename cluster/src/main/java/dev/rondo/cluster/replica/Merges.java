@@ -83,7 +83,7 @@ public final class Merges {
 
   /** A transaction has no steps. If it fails, hints deliver its rows. */
   private static boolean refuseIfTooLarge(Entry stored) {
-    Replica.requireFitsMemory(stored);
+    RowEncoding.requireFitsMemory(stored);
     return false;
   }
 
@@ -137,7 +137,13 @@ public final class Merges {
     write(
         key,
         new EntryMerge(
-            incoming, store, key, settledUpTo, clock.millis(), needsElements, replica::isLarge),
+            incoming,
+            store,
+            key,
+            settledUpTo,
+            clock.millis(),
+            needsElements,
+            replica.encoding()::isLarge),
         Completions.then(
             done,
             result -> {

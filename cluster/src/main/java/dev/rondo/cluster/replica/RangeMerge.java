@@ -62,7 +62,7 @@ final class RangeMerge {
   RangeMerge(Replica replica, Key key, long liveUpTo, Completion<Boolean> done) {
     this.replica = replica;
     this.store = replica.store();
-    this.limits = replica.rangeLimits();
+    this.limits = replica.encoding().rangeLimits();
     this.key = key;
     this.liveUpTo = liveUpTo;
     this.done = done;
@@ -320,8 +320,7 @@ final class RangeMerge {
   }
 
   private static ClusterException keepsChanging() {
-    return new ClusterException(
-        ClusterException.Kind.UNAVAILABLE, "a collection keeps changing while it is merged");
+    return ClusterException.unavailable("a collection keeps changing while it is merged");
   }
 
   private void finish(boolean changed) {

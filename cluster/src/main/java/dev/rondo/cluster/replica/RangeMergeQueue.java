@@ -47,9 +47,7 @@ final class RangeMergeQueue {
     if (enter(new Task(key, isUrgent, merge, done))) {
       starting.next();
     } else {
-      done.failure(
-          new ClusterException(
-              ClusterException.Kind.UNAVAILABLE, "a large collection is being transferred"));
+      done.failure(ClusterException.unavailable("a large collection is being transferred"));
     }
   }
 

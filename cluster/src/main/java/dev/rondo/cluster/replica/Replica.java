@@ -1,62 +1,35 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Claims;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.LargeValues;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.NewCollection;
-import dev.rondo.cluster.keyspace.OtherAttempt;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.StoreException;
-import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.entry.RangeLimits;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copies of the keys. It applies pure updates to rows: under the key's lock in the
- * {@link Store} it reads the row, applies the update, advances the vector clock by this node's
- * counter, and writes the row.
+ * This node's copies of the keys, as they are stored. Three parts change them: the {@link
+ * #keyspace} for commands on this node alone, {@link #writes} for a coordinator, and {@link
+ * #merges} for what other replicas have written.
  *
- * <p>On a single node it is the whole keyspace. A deleted row is then purged at once, because no
- * other replica could restore it.
+ * <p>On a single node a deleted row is purged at once, because no other replica could restore it.
  */
-public final class Replica implements Keyspace {
+public final class Replica {
   /** For some seconds of changes of large collections. */
   private static final long RECENT_BYTES = 8 << 20;
 
   private static final long HEAVY_BYTES = 4 << 20;
-
-  /** A single node has only optimistic claims, for which writes wait without a deadline. */
-  private static final long NO_DEADLINE = 0;
 
   private final Store store;
   private final InstantSource clock;
@@ -64,10 +37,11 @@ public final class Replica implements Keyspace {
   private final RowRecovery lost;
   private final RecentDeltas recent = new RecentDeltas(RECENT_BYTES);
 
-  private volatile RangeLimits rangeLimits = RangeLimits.DEFAULT;
-
   private final Claims claims;
   private final Merges merges;
+  private final LocalWrites writes;
+  private final Keyspace keyspace;
+  private final RowEncoding encoding = new RowEncoding(this);
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
 
@@ -99,42 +73,23 @@ public final class Replica implements Keyspace {
     this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
+    this.writes = new LocalWrites(this, versioning);
+    this.keyspace = new LocalKeyspace(this);
   }
 
-  /** Replaces the default limits. */
-  public void rangeLimits(RangeLimits limits) {
-    rangeLimits = limits;
+  /** These copies as command handlers see them. */
+  public Keyspace keyspace() {
+    return keyspace;
   }
 
-  public RangeLimits rangeLimits() {
-    return rangeLimits;
+  /** Applies the writes that this node coordinates. */
+  public LocalWrites writes() {
+    return writes;
   }
 
-  /** Whether a loaded entry is exchanged in ranges. */
-  public boolean isLarge(Entry entry) {
-    return rangeLimits.isLarge(entry);
-  }
-
-  /** Encodes an offer of a large entry, and any other entry whole. */
-  public byte[] encodeOrOffer(Entry entry) {
-    return isLarge(entry) ? EntryCodec.encodeOffer(entry) : encode(entry);
-  }
-
-  /** Fails with TOO_LARGE instead of exhausting the heap with the pages of a collection. */
-  public static void requireFitsMemory(Entry entry) {
-    if (entry.isTemporary()) {
-      ((MapElements) entry.elements()).requireFitsMemory();
-    }
-  }
-
-  /**
-   * Encodes a whole entry for other nodes.
-   *
-   * @throws StoreException TOO_LARGE
-   */
-  public byte[] encode(Entry entry) {
-    requireFitsMemory(entry);
-    return EntryCodec.encodeStored(StoredRow.of(entry.inMemory()));
+  /** Encodes entries for other nodes. */
+  public RowEncoding encoding() {
+    return encoding;
   }
 
   /** From now on, rows that cannot be read are replaced by the copies of other replicas. */
@@ -158,24 +113,8 @@ public final class Replica implements Keyspace {
   }
 
   /** Whether this node is not part of a cluster. */
-  public boolean isSingle() {
+  boolean isSingle() {
     return versioning.deletions() == Deletions.PURGE;
-  }
-
-  @Override
-  public LargeValues largeValues(Consistency consistency) {
-    return isSingle() ? LargeValues.ONE_NODE : LargeValues.NEVER;
-  }
-
-  @Override
-  public Claims.Claim openClaim() {
-    return claims.open();
-  }
-
-  @Override
-  public NewCollection newCollection(Key key, DataType type) {
-    return new NewCollection(
-        store.draft(key), type, new Dot(versioning.actor(), 1, nextHybridTime()));
   }
 
   PutListener listener() {
@@ -200,160 +139,6 @@ public final class Replica implements Keyspace {
     return events;
   }
 
-  @Override
-  public void happened(Key key, KeyEvent event) {
-    if (events.isListening()) {
-      events.happened(key, event);
-    }
-  }
-
-  @Override
-  public <T> void execute(Supplier<T> work, Completion<T> done) {
-    store.execute(work, done);
-  }
-
-  @Override
-  public int replicas() {
-    return 1;
-  }
-
-  @Override
-  public void read(
-      Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
-    if (!satisfiable(consistency.read(), "read", done)) {
-      return;
-    }
-    store.read(
-        key,
-        needsElements,
-        new Completion<>() {
-          @Override
-          @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
-          public void success(@Nullable Entry stored) {
-            done.success(live(stored, clock.millis()));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            done.failure(cause);
-          }
-        });
-  }
-
-  @Override
-  public <T extends @Nullable Object> void update(
-      Key key, Consistency consistency, Update<T> update, Completion<T> done) {
-    WriteOrder.Turn turn = update.turn();
-    if (turn != null && !turn.isDue()) {
-      prefetch(key, update.needsElements());
-      turn.whenDue(() -> update(key, consistency, update, done));
-    } else if (satisfiable(consistency.write(), "write", done)) {
-      RowWrite<T> write =
-          versioned(key, update, clock.millis(), events.isListening(), Authority.WITHOUT_LEASE);
-      Completion<T> last =
-          claims.repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then));
-      new SingleWrite<>(this, SingleWrite.Kind.LOCAL, key, write, update.origin(), last).start();
-    }
-  }
-
-  private <T extends @Nullable Object> VersionedUpdate<T> versioned(
-      Key key, Update<T> update, long nowMillis, boolean observed, Authority authority) {
-    return versioned(
-        versioning.actor(),
-        key,
-        update,
-        nowMillis,
-        observed,
-        authority,
-        otherAttemptOf(update, nowMillis, authority));
-  }
-
-  private static @Nullable OtherAttempt otherAttemptOf(
-      Update<?> update, long nowMillis, Authority authority) {
-    OtherAttempt other = update.otherAttempt();
-    return other != null && other.mayHaveRun(nowMillis, authority) ? other : null;
-  }
-
-  <T extends @Nullable Object> VersionedUpdate<T> versioned(
-      long actor,
-      Key key,
-      Update<T> update,
-      long nowMillis,
-      boolean observed,
-      Authority authority,
-      @Nullable OtherAttempt otherAttempt) {
-    boolean isOnlyCopy = !update.needsVersion() && !lost.areElsewhere(key);
-    return new VersionedUpdate<>(
-        versioning.as(actor), update, nowMillis, observed, isOnlyCopy, authority, otherAttempt);
-  }
-
-  @Override
-  public <T extends @Nullable Object> void transact(
-      Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    WriteOrder.Turn turn = work.turn();
-    if (turn != null && !turn.isDue()) {
-      keys.forEach(key -> prefetch(key, true));
-      turn.whenDue(() -> transact(keys, consistency, work, done));
-    } else if (satisfiable(consistency.read(), "read", done)
-        && satisfiable(consistency.write(), "write", done)) {
-      transactLocally(keys, work, done);
-    }
-  }
-
-  @Override
-  public <T extends @Nullable Object> void transactExclusively(
-      Transaction<T> work, Completion<T> done) {
-    transactLocally(null, work, done);
-  }
-
-  private <T extends @Nullable Object> void transactLocally(
-      @Nullable Iterable<Key> keys, Transaction<T> work, Completion<T> done) {
-    long nowMillis = clock.millis();
-    Function<RowTransaction.Attempt, T> run =
-        attempt ->
-            new TransactionView(
-                    this,
-                    versioning.actor(),
-                    attempt,
-                    nowMillis,
-                    Authority.WITHOUT_LEASE,
-                    null,
-                    work)
-                .run(work);
-    Completion<T> last =
-        claims.repeating(done, NO_DEADLINE, then -> transactLocally(keys, work, then));
-    new RowTransaction<>(this, keys, run, work.origin(), last).start();
-  }
-
-  @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
-    store.scan(
-        database,
-        cursor,
-        maxKeys,
-        new Completion<>() {
-          @Override
-          public void success(ScanPage page) {
-            done.success(liveRows(page, clock.millis()));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            done.failure(cause);
-          }
-        });
-  }
-
-  @Override
-  public long size(int database) {
-    return store.size(database);
-  }
-
-  @Override
-  public long sizeWithExpiry(int database) {
-    return store.sizeWithExpiry(database);
-  }
-
   /** All later writes of this node get a later hybrid time than this one. */
   public void observe(long hybridTime) {
     versioning.clock().observe(hybridTime);
@@ -363,8 +148,6 @@ public final class Replica implements Keyspace {
   public long nextHybridTime() {
     return versioning.clock().next();
   }
-
-  // Used by coordinators, which repeat a write that fails because its key is claimed.
 
   /**
    * Reads a key as it is stored, with tombstones and expired entries. A row that cannot be read is
@@ -413,31 +196,6 @@ public final class Replica implements Keyspace {
     store.read(key, needsElements, done);
   }
 
-  /** The entry as other replicas receive it, whole or as an offer; empty when there is none. */
-  public void encoded(Key key, Completion<Optional<byte[]>> done) {
-    encoded(key, true, done);
-  }
-
-  /** As the other method; a node without a copy of its own cannot use an offer. */
-  public void encoded(Key key, boolean mayOffer, Completion<Optional<byte[]>> done) {
-    stored(
-        key,
-        true,
-        Completions.<@Nullable Entry>then(
-            done,
-            stored -> {
-              Optional<byte[]> row;
-              try {
-                row =
-                    Optional.ofNullable(stored).map(mayOffer ? this::encodeOrOffer : this::encode);
-              } catch (StoreException e) {
-                done.failure(e);
-                return;
-              }
-              done.success(row);
-            }));
-  }
-
   /**
    * Runs work on a value at once, or on a thread of the store if it would stop an event loop.
    *
@@ -471,90 +229,6 @@ public final class Replica implements Keyspace {
     store.transact(List.of(key), rows -> rows.hold(key), done);
   }
 
-  /**
-   * Applies an update to this node's copy, and returns the written entry for the other replicas.
-   *
-   * @param authority decides which hybrid times the write may have; without a permitted one nothing
-   *     is done, and the failure is of kind UNAVAILABLE
-   */
-  public <T extends @Nullable Object> void apply(
-      Key key, Update<T> update, Authority authority, Completion<RowWrite<T>> done) {
-    RowWrite<T> write = versioned(key, update, clock.millis(), events.isListening(), authority);
-    Completion<T> last = Completions.map(done, result -> write);
-    new SingleWrite<>(this, SingleWrite.Kind.REPLICATED, key, write, update.origin(), last).start();
-  }
-
-  /**
-   * Runs a transaction on this node's copies, and returns the written entries for the other
-   * replicas.
-   *
-   * @param authority as in {@link #apply}
-   * @param done receives the result and the entries of all changed keys
-   */
-  public <T extends @Nullable Object> void applyAll(
-      Iterable<Key> keys,
-      Transaction<T> work,
-      Authority authority,
-      Completion<AppliedTransaction<T>> done) {
-    transactReplicated(keys, work, authority, ChangeGuard.NONE, done);
-  }
-
-  /** Is asked before a transaction changes something, and may throw to refuse that. */
-  public interface ChangeGuard {
-    /** One that allows everything. */
-    ChangeGuard NONE =
-        new ChangeGuard() {
-          @Override
-          public void beforeChange(Key key) {}
-
-          @Override
-          public void beforeFlush() {}
-        };
-
-    /** A key is about to change. */
-    void beforeChange(Key key);
-
-    /** A database is about to be emptied. */
-    void beforeFlush();
-  }
-
-  /**
-   * As {@link #applyAll}, with all keys; nothing else changes meanwhile.
-   *
-   * @param guard is asked before each change, while everything is locked
-   */
-  public <T extends @Nullable Object> void applyExclusively(
-      Transaction<T> work,
-      Authority authority,
-      ChangeGuard guard,
-      Completion<AppliedTransaction<T>> done) {
-    transactReplicated(null, work, authority, guard, done);
-  }
-
-  private <T extends @Nullable Object> void transactReplicated(
-      @Nullable Iterable<Key> keys,
-      Transaction<T> work,
-      Authority authority,
-      ChangeGuard guard,
-      Completion<AppliedTransaction<T>> done) {
-    long nowMillis = clock.millis();
-    boolean isWholeOrNothing =
-        work.kind() == Transaction.Kind.ISOLATED
-            && !(keys instanceof Collection<Key> named && named.size() == 1)
-            && work.otherAttempt() == null
-            && authority.supersedesUpTo() != 0;
-    long actor = isWholeOrNothing ? actors().transacting() : versioning.actor();
-    Function<RowTransaction.Attempt, AppliedTransaction<T>> run =
-        attempt -> {
-          ChangedKeys changed = new ChangedKeys(guard);
-          T result =
-              new TransactionView(this, actor, attempt, nowMillis, authority, changed, work)
-                  .run(work);
-          return changed.applied(result, attempt.rows());
-        };
-    new RowTransaction<>(this, keys, run, work.origin(), done).start();
-  }
-
   /** Merges what other replicas have written into these copies. */
   public Merges merges() {
     return merges;
@@ -570,75 +244,12 @@ public final class Replica implements Keyspace {
     return live(stored, clock.millis());
   }
 
-  /**
-   * Applies an update to an entry that was read from other nodes, and returns the new version;
-   * stores nothing.
-   *
-   * @param actor one of this node's names in vector clocks
-   * @param recorder see {@link #recorder}; null to record nothing
-   */
-  public <T extends @Nullable Object> RowWrite<T> version(
-      long actor,
-      Key key,
-      @Nullable Entry stored,
-      Update<T> update,
-      long nowMillis,
-      @Nullable RecordedEvents recorder) {
-    VersionedUpdate<T> versioned =
-        new VersionedUpdate<>(
-            versioning.as(actor),
-            update,
-            nowMillis,
-            recorder != null,
-            false,
-            Authority.WITHOUT_LEASE,
-            otherAttemptOf(update, nowMillis, Authority.WITHOUT_LEASE));
-    versioned.apply(stored);
-    if (recorder != null) {
-      versioned.publish(key, recorder);
-    }
-    return versioned;
-  }
-
-  /** This node's names in vector clocks. */
-  public Actors actors() {
-    return new Actors(versioning.actor());
-  }
-
-  /** A recorder for the events of a transaction; null when no listener wants events. */
-  public @Nullable RecordedEvents recorder() {
-    return events.isListening() ? new RecordedEvents() : null;
-  }
-
   /** This node's time, in milliseconds since 1970. */
   public long nowMillis() {
     return clock.millis();
   }
 
-  private boolean satisfiable(Level level, String verb, Completion<?> done) {
-    int required = level.required(replicas());
-    if (required <= replicas()) {
-      return true;
-    }
-    done.failure(
-        new ClusterException(
-            ClusterException.Kind.TOO_FEW_REPLICAS,
-            "consistency %s=%s needs %d replicas, but keys have %d"
-                .formatted(verb, level, required, replicas())));
-    return false;
-  }
-
   static @Nullable Entry live(@Nullable Entry stored, long nowMillis) {
     return stored != null && stored.isLive(nowMillis) ? stored : null;
-  }
-
-  static ScanPage liveRows(ScanPage page, long nowMillis) {
-    List<ScanPage.Row> live = new ArrayList<>(page.rows().size());
-    for (ScanPage.Row row : page.rows()) {
-      if (row.entry().isLive(nowMillis)) {
-        live.add(row);
-      }
-    }
-    return new ScanPage(page.nextCursor(), live);
   }
 }

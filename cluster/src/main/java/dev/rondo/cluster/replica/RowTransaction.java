@@ -59,7 +59,7 @@ final class RowTransaction<T extends @Nullable Object>
 
   @Override
   public T run(Rows rows) {
-    last = new Attempt(rows, replica.listener().isListening(), replica.recorder());
+    last = new Attempt(rows, replica.listener().isListening(), replica.writes().recorder());
     return work.apply(last);
   }
 

@@ -148,7 +148,9 @@ final class TransactionView implements Transaction.View {
       changed.guard().beforeChange(key);
     }
     VersionedUpdate<R> write =
-        replica.versioned(actor, key, update, nowMillis, attempt.isObserved(), authority, null);
+        replica
+            .writes()
+            .versioned(actor, key, update, nowMillis, attempt.isObserved(), authority, null);
     check(key, false);
     R result;
     try {
@@ -198,11 +200,11 @@ final class TransactionView implements Transaction.View {
 
   @Override
   public long sizeWithExpiry(int database) {
-    return replica.sizeWithExpiry(database);
+    return replica.keyspace().sizeWithExpiry(database);
   }
 
   @Override
   public ScanPage scan(int database, long cursor, int maxKeys) {
-    return Replica.liveRows(rows.scan(database, cursor, maxKeys), nowMillis);
+    return LocalKeyspace.liveRows(rows.scan(database, cursor, maxKeys), nowMillis);
   }
 }

@@ -213,7 +213,7 @@ public sealed interface Message {
    *
    * @param epoch the sender's ring
    * @param lease as in {@link Write}
-   * @param changes as {@code dev.rondo.cluster.coordinator.TransactionRows} encodes them
+   * @param changes as {@code dev.rondo.cluster.replication.TransactionRows} encodes them
    */
   record WriteAll(long id, long epoch, long lease, byte[] changes) implements Request {
     static final MessageType<WriteAll> TYPE =
@@ -671,6 +671,8 @@ public sealed interface Message {
     /** The write was carried out; it had no lease, and another node has it. */
     OK_LEASED,
     /** The write was carried out; it had no lease, and the receiver has it. */
-    OK_HOLDER
+    OK_HOLDER,
+    /** The reply to a forwarded read does not fit one message; nothing was done. */
+    TOO_LONG
   }
 }

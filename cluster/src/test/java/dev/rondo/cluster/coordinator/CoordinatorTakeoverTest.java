@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.node.ReplicatedKeyspace;
+import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -27,7 +29,7 @@ class CoordinatorTakeoverTest {
   @TempDir Path directory;
   private final List<String> answers = new ArrayList<>();
   private TestPeers peers;
-  private Coordinator coordinator;
+  private ReplicatedKeyspace coordinator;
 
   @BeforeEach
   void open() {

@@ -1,6 +1,11 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.node.ReplicatedKeyspace;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -175,8 +180,8 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   }
 
   /** A coordinator on this node, without leases, fallback nodes and retries. */
-  Coordinator coordinator(int replicaCount, int hedgePercent, InFlightLimits limits) {
-    return new Coordinator(
+  public ReplicatedKeyspace coordinator(int replicaCount, int hedgePercent, InFlightLimits limits) {
+    return new ReplicatedKeyspace(
         this,
         replica,
         requests,
@@ -184,7 +189,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
           throw new AssertionError("nothing is claimed here");
         },
         (target, key, row) -> true,
-        new CoordinatorSettings(2000, false, hedgePercent, 0, limits),
+        new RequestSettings(2000, false, hedgePercent, 0, limits),
         replicaCount);
   }
 }

@@ -3,7 +3,7 @@ package dev.rondo.cluster.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.SlotLeases.Lease;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.InFlightLimits;
-import dev.rondo.cluster.coordinator.ReplicaService;
 import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.replication.ReplicaService;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;

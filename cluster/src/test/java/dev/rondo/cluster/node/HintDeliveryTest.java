@@ -3,9 +3,9 @@ package dev.rondo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.InFlightLimits;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.coordinator.TestPeers.Sent;
+import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.entry.EntryCodec;

@@ -3,9 +3,9 @@ package dev.rondo.cluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.coordinator.InFlightLimits;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -92,7 +92,7 @@ class RangeMergeTest {
     Entry other = added(common, 3, 2100, 2400);
     for (Entry copy : List.of(common, one, other)) {
       try (TestPeers node = new TestPeers(directory, InFlightLimits.DEFAULT)) {
-        node.replica.rangeLimits(new RangeLimits(0, 4, 256, 10_000, memoryBytes));
+        node.replica.encoding().rangeLimits(new RangeLimits(0, 4, 256, 10_000, memoryBytes));
         RangeSource source = RangeSource.of(copy.fitting(TreeElements.MIN_ELEMENTS));
         boolean changed =
             await(
@@ -105,8 +105,8 @@ class RangeMergeTest {
     }
 
     try (TestPeers node = new TestPeers(directory, InFlightLimits.DEFAULT)) {
-      Optional<byte[]> stored = await(done -> node.replica.encoded(KEY, false, done));
-      assertThat(stored.orElseThrow()).isEqualTo(node.replica.encode(one.merge(other)));
+      Optional<byte[]> stored = await(done -> node.replica.encoding().encoded(KEY, false, done));
+      assertThat(stored.orElseThrow()).isEqualTo(node.replica.encoding().encode(one.merge(other)));
     }
   }
 }

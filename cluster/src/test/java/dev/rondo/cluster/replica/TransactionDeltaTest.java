@@ -32,29 +32,32 @@ class TransactionDeltaTest {
   private static AppliedTransaction<Boolean> add(Replica replica, int from, int to)
       throws Exception {
     CompletableFuture<AppliedTransaction<Boolean>> done = new CompletableFuture<>();
-    replica.applyAll(
-        List.of(KEY),
-        view -> {
-          for (int i = from; i < to; i++) {
-            byte[] member = ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
-            view.update(
-                KEY,
-                (current, now) -> Change.edit(true, DataType.SET, new ElementEdits().add(member)));
-          }
-          return true;
-        },
-        Authority.WITHOUT_LEASE,
-        new Completion<>() {
-          @Override
-          public void success(AppliedTransaction<Boolean> applied) {
-            done.complete(applied);
-          }
+    replica
+        .writes()
+        .applyAll(
+            List.of(KEY),
+            view -> {
+              for (int i = from; i < to; i++) {
+                byte[] member = ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+                view.update(
+                    KEY,
+                    (current, now) ->
+                        Change.edit(true, DataType.SET, new ElementEdits().add(member)));
+              }
+              return true;
+            },
+            Authority.WITHOUT_LEASE,
+            new Completion<>() {
+              @Override
+              public void success(AppliedTransaction<Boolean> applied) {
+                done.complete(applied);
+              }
 
-          @Override
-          public void failure(Throwable cause) {
-            done.completeExceptionally(cause);
-          }
-        });
+              @Override
+              public void failure(Throwable cause) {
+                done.completeExceptionally(cause);
+              }
+            });
     return done.get(60, TimeUnit.SECONDS);
   }
 

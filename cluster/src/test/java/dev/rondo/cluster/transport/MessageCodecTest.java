@@ -153,7 +153,7 @@ final class MessageCodecTest {
     assertThat(Arrays.toString(Status.values()))
         .isEqualTo(
             "[OK, NOT_MINE, OVERLOADED, NOT_READY, FAILED, NEEDS_ENTRY, UNREADABLE, SUPERSEDED,"
-                + " OK_LEASED, OK_HOLDER]");
+                + " OK_LEASED, OK_HOLDER, TOO_LONG]");
     assertThat(Arrays.toString(Message.ReadKind.values()))
         .isEqualTo("[FULL, VERSION, FULL_OR_OFFER]");
     assertThat(Arrays.toString(ConnectionClass.values())).isEqualTo("[DATA, GOSSIP, BULK]");
@@ -215,7 +215,7 @@ final class MessageCodecTest {
         "0105ff/", // half a number
         "01058000/", // a number with a needless byte
         "0105ffffffffffffffffff02/", // a number of more than 64 bits
-        "0105010a/", // no such status
+        "0105010b/", // no such status
         "0105010000/", // a byte too many
         "01050100/00", // a tail where none belongs
         "0102010003026b/", // no such kind

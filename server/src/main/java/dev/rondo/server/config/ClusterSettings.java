@@ -8,9 +8,9 @@ import static dev.rondo.server.config.ValueTypes.memory;
 import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.yesNo;
 
-import dev.rondo.cluster.coordinator.CoordinatorSettings;
-import dev.rondo.cluster.coordinator.InFlightLimits;
 import dev.rondo.cluster.node.NodeSettings;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.replica.ClockPruning;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -109,14 +109,14 @@ public final class ClusterSettings {
       fixed(
           "cluster-hedged-reads",
           integer(0, 100),
-          CoordinatorSettings.DEFAULT.hedgePercent(),
+          RequestSettings.DEFAULT.hedgePercent(),
           "How many of 100 reads may ask one more replica because one is slower than usual.");
 
   public static final Setting<Integer> RETRIES =
       fixed(
           "cluster-retries",
           integer(0, 1000),
-          CoordinatorSettings.DEFAULT.retryPercent(),
+          RequestSettings.DEFAULT.retryPercent(),
           "How many of 100 requests to other nodes may be repeated after a failure.");
 
   public static final Setting<Integer> MAX_REQUESTS_PER_NODE =

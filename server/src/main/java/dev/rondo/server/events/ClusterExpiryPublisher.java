@@ -1,7 +1,7 @@
 package dev.rondo.server.events;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;

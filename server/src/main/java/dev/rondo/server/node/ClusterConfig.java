@@ -1,11 +1,11 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.CoordinatorSettings;
-import dev.rondo.cluster.coordinator.InFlightLimits;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.node.NodeSettings;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.config.ClusterSettings;
@@ -51,7 +51,7 @@ final class ClusterConfig {
     return NodeSettings.of(
             config.get(ClusterSettings.REPLICAS), config.get(StorageSettings.DATABASES), mayFound)
         .with(
-            new CoordinatorSettings(
+            new RequestSettings(
                 config.get(ClusterSettings.REQUEST_TIMEOUT),
                 config.get(ClusterSettings.SLOPPY_QUORUM),
                 config.get(ClusterSettings.HEDGED_READS),

@@ -3,9 +3,8 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.clock.ClusterClock;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.ForwardHandler;
-import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.forward.ForwardHandler;
+import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.membership.MembershipView;
@@ -14,6 +13,7 @@ import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Plan;
@@ -231,7 +231,7 @@ final class ClusterMember implements OtherNodes {
         () -> service().reads(),
         new NodeRingChanges(node),
         new RepairControl(node.repair()::status, node.repair()::begin),
-        base.replica());
+        base.replica().keyspace());
   }
 
   @Override
@@ -332,7 +332,7 @@ final class ClusterMember implements OtherNodes {
     forwards =
         new ForwardService(
             dispatcher.forOtherNodes(keyspace),
-            dispatcher.forOtherNodes(base.replica()),
+            dispatcher.forOtherNodes(base.replica().keyspace()),
             base.replica(),
             clients.pause(),
             clients.subscriptions(),

@@ -61,7 +61,7 @@ final class DumpLoader implements DumpFile.Receiver {
     this.dispatcher =
         new Dispatcher(
             table.withOwnNames(),
-            base.replica(),
+            base.replica().keyspace(),
             CommandObserver.NONE,
             new Monitors(clock),
             new ClientPause(clock),
@@ -136,7 +136,7 @@ final class DumpLoader implements DumpFile.Receiver {
     dispatcher.run(
         dispatcher.table().command(command),
         session,
-        base.replica(),
+        base.replica().keyspace(),
         Consistency.ONE,
         new ReplyTarget() {
           @Override

@@ -69,7 +69,7 @@ final class NodeFacts implements Supplier<Facts> {
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos),
         standing.isCaughtUp() && !isStopping.getAsBoolean(),
         IntStream.range(0, config.get(StorageSettings.DATABASES))
-            .mapToLong(parts.base().replica()::size)
+            .mapToLong(parts.base().replica().keyspace()::size)
             .sum(),
         parts.clients().sessions().count(),
         disk(),

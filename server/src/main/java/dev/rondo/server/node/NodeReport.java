@@ -113,7 +113,7 @@ final class NodeReport {
   }
 
   private List<NodeFigures.Database> databases() {
-    Keyspace keyspace = parts.base().replica();
+    Keyspace keyspace = parts.base().replica().keyspace();
     List<NodeFigures.Database> databases = new ArrayList<>();
     for (int i = 0; i < config.get(StorageSettings.DATABASES); i++) {
       long keys = keyspace.size(i);

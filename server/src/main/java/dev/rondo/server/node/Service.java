@@ -1,8 +1,8 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.coordinator.Availability;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.quorum.Availability;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Slots;
 

@@ -37,7 +37,7 @@ final class SingleNode implements OtherNodes {
 
   @Override
   public Keyspace keyspace() {
-    return base.replica();
+    return base.replica().keyspace();
   }
 
   @Override

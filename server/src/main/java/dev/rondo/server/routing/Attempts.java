@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
-import dev.rondo.cluster.coordinator.MovedException;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -52,13 +52,14 @@ final class Attempts implements Completion<byte[]>, ReplyTarget {
 
   /** Makes an attempt. */
   void next() {
+    wasRedirected = false;
     Route route = call.route(router);
     if (route instanceof Route.Forward forward) {
       forward(forward.to());
     } else if (route instanceof Route.Read read) {
       new ForwardedRead(peers, router, call, read.from(), this).start();
     } else if (route instanceof Route.Everywhere) {
-      call.runEverywhere(peers, local, this);
+      call.runEverywhere(peers, local.keyspace(), this);
     } else if (route instanceof Route.Refuse refuse) {
       call.refuse(new CommandException(refuse.error()), this);
     } else if (mayHaveRunSince == 0) {
@@ -97,18 +98,19 @@ final class Attempts implements Completion<byte[]>, ReplyTarget {
       mayHaveRunSince = OtherAttempt.timeBefore(local.nextHybridTime(), rule.elapsedMillis());
     }
     ClientConnection loop = call.session.connection();
-    wasRedirected = !wasRedirected && cause instanceof MovedException moved && mayFollow(moved);
-    if (wasRedirected) {
-      loop.executeLater(() -> forward(((MovedException) cause).coordinator()));
+    if (cause instanceof MovedException moved && mayFollow(moved)) {
+      wasRedirected = true;
+      loop.executeLater(() -> forward(moved.coordinator()));
     } else if (!rule.schedule(cause, call.isRepeatable(), () -> loop.execute(this::next))) {
       call.refuse(new CommandException(ErrorReplies.textOf(cause)), this);
     }
   }
 
-  /** The other node may know the holder of the slot's lease before this one does. */
+  /** A replica may know the holder of the lease before this node. One step, so there is no loop. */
   private boolean mayFollow(MovedException moved) {
     ClusterState state = peers.state();
-    return state.isLive(moved.coordinator())
+    return !wasRedirected
+        && state.isLive(moved.coordinator())
         && !moved.coordinator().equals(state.self())
         && repetition().elapsedMillis() < peers.settings().requestTimeoutMillis();
   }

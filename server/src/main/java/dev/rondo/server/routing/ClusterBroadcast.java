@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.storage.Completion;
@@ -51,8 +51,7 @@ public final class ClusterBroadcast implements Broadcast {
     for (Map.Entry<NodeId, Throwable> failure : answers.failures().entrySet()) {
       if (peers.state().isLive(failure.getKey())) {
         done.failure(
-            new ClusterException(
-                ClusterException.Kind.UNAVAILABLE,
+            ClusterException.unavailable(
                 "node %s did not report its subscribers: %s"
                     .formatted(failure.getKey(), failure.getValue().getMessage())));
         return;

@@ -43,18 +43,20 @@ final class ClusterFlush {
 
   /** Empties this node's copies. */
   static void here(Replica replica, List<Integer> databases, long upTo, Completion<Boolean> done) {
-    replica.transactExclusively(
-        view -> {
-          databases.forEach(database -> view.flush(database, upTo));
-          return true;
-        },
-        done);
+    replica
+        .keyspace()
+        .transactExclusively(
+            view -> {
+              databases.forEach(database -> view.flush(database, upTo));
+              return true;
+            },
+            done);
   }
 
   void start() {
     for (NodeId node : others) {
       if (!peers.state().isLive(node)) {
-        done.failure(new ClusterException(Kind.UNAVAILABLE, NOT_ALL_LIVE.formatted(node)));
+        done.failure(ClusterException.unavailable(NOT_ALL_LIVE.formatted(node)));
         return;
       }
     }

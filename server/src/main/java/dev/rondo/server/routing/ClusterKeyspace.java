@@ -4,7 +4,6 @@ import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -14,6 +13,7 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
@@ -105,7 +105,7 @@ public final class ClusterKeyspace implements Keyspace {
   @Override
   public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
     if (peers.haveNoOtherKeys(replicas())) {
-      local.scan(database, cursor, maxKeys, done);
+      local.keyspace().scan(database, cursor, maxKeys, done);
     } else {
       int slot = (int) (cursor >>> 32);
       page(database, cursor, maxKeys, state.readers(state.replicas(slot)), 0, done);
@@ -120,15 +120,13 @@ public final class ClusterKeyspace implements Keyspace {
       int next,
       Completion<ScanPage> done) {
     if (next == readers.size()) {
-      done.failure(
-          new ClusterException(
-              ClusterException.Kind.UNAVAILABLE, "no replica of a slot can be reached"));
+      done.failure(ClusterException.unavailable("no replica of a slot can be reached"));
       return;
     }
     NodeId node = readers.get(next);
     int lastSlot = lastSlotOf(node, (int) (cursor >>> 32));
     if (node.equals(state.self())) {
-      ScanRun.read(local, database, cursor, maxKeys, lastSlot, done);
+      ScanRun.read(local.keyspace(), database, cursor, maxKeys, lastSlot, done);
       return;
     }
     peers.ask(
@@ -166,7 +164,7 @@ public final class ClusterKeyspace implements Keyspace {
   @Override
   public void count(int database, Completion<Long> done) {
     if (peers.haveNoOtherKeys(replicas())) {
-      done.success(local.size(database));
+      done.success(local.keyspace().size(database));
       return;
     }
     List<NodeId> others = peers.inRing();
@@ -177,7 +175,8 @@ public final class ClusterKeyspace implements Keyspace {
             peers.ask(
                 node, new ForwardRequest.Count(database), ForwardReplyCodec::decodeNumber, one),
         answers -> {
-          double sum = answers.values().values().stream().reduce(local.size(database), Long::sum);
+          double sum =
+              answers.values().values().stream().reduce(local.keyspace().size(database), Long::sum);
           done.success(
               Math.round(sum * (others.size() + 1) / (answers.values().size() + 1) / copies));
         });
@@ -185,22 +184,22 @@ public final class ClusterKeyspace implements Keyspace {
 
   @Override
   public boolean isEmpty(int database) {
-    return peers.haveNoOtherKeys(replicas()) && local.isEmpty(database);
+    return peers.haveNoOtherKeys(replicas()) && local.keyspace().isEmpty(database);
   }
 
   @Override
   public long size(int database) {
-    return local.size(database);
+    return local.keyspace().size(database);
   }
 
   @Override
   public long sizeWithExpiry(int database) {
-    return local.sizeWithExpiry(database);
+    return local.keyspace().sizeWithExpiry(database);
   }
 
   @Override
   public <T> void execute(Supplier<T> work, Completion<T> done) {
-    local.execute(work, done);
+    local.keyspace().execute(work, done);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.events.KeyNotification;
 import dev.rondo.server.events.RemoteSubscribers;
 import java.util.List;

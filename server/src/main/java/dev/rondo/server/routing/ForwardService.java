@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.coordinator.ForwardHandler;
+import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.replica.Replica;
@@ -178,7 +178,7 @@ public final class ForwardService implements ForwardHandler {
         .on(LongRead.class, this::longRead)
         .on(NextPart.class, (at, next, done) -> longReplies.next(next.number(), done))
         .on(Page.class, (at, page, done) -> page(page, done))
-        .on(Count.class, number(count -> replica.size(checkDatabase(count.database()))))
+        .on(Count.class, number(count -> replica.keyspace().size(checkDatabase(count.database()))))
         .on(Time.class, number(time -> replica.nextHybridTime()))
         .on(Flush.class, this::flush)
         .on(Publish.class, notice(m -> subscriptions.publish(m.kind(), m.channel(), m.message())))
@@ -208,7 +208,7 @@ public final class ForwardService implements ForwardHandler {
 
   private void page(Page page, Completion<byte[]> done) {
     ScanRun.read(
-        replica,
+        replica.keyspace(),
         checkDatabase(page.database()),
         page.cursor(),
         page.maxKeys(),

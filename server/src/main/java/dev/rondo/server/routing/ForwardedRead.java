@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.TooLongException;
+import dev.rondo.cluster.forward.TooLongException;
 import dev.rondo.server.command.ReplyTarget;
 import dev.rondo.server.command.StreamTarget;
 import dev.rondo.storage.Completion;

@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.server.command.StreamTarget;
 import dev.rondo.storage.Completion;
 

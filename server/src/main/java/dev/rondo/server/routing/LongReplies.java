@@ -50,8 +50,7 @@ final class LongReplies {
   void next(long number, Completion<byte[]> done) {
     Waiting reply = waiting.remove(Math.abs(number));
     if (reply == null) {
-      done.failure(
-          new ClusterException(ClusterException.Kind.UNAVAILABLE, "the reply was abandoned"));
+      done.failure(ClusterException.unavailable("the reply was abandoned"));
     } else if (number < 0) {
       reply.next().accept(false);
       done.success(new byte[0]);
@@ -89,9 +88,7 @@ final class LongReplies {
     public void deliverPart(Reply part, Consumer<Boolean> next) {
       if (!isBegun && waiting.size() >= MAX_WAITING) {
         next.accept(false);
-        abort(
-            new ClusterException(
-                ClusterException.Kind.OVERLOADED, "too many long replies are being sent"));
+        abort(ClusterException.overloaded("too many long replies are being sent"));
         return;
       }
       isBegun = true;

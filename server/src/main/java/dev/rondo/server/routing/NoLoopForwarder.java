@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
@@ -58,9 +58,7 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
           try {
             reply = decode(answer, changes);
           } catch (MalformedForwardException e) {
-            failed.accept(
-                new ClusterException(
-                    ClusterException.Kind.TIMEOUT, "the reply of another node cannot be decoded"));
+            failed.accept(ClusterException.timeout("the reply of another node cannot be decoded"));
             return;
           }
           ended.accept(changes);

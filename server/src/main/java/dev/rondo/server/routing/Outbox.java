@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.storage.Completion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

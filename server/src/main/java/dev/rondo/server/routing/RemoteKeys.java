@@ -2,8 +2,8 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.server.blocking.AwaitedKeys;
 import dev.rondo.server.blocking.WaitTarget;
 import dev.rondo.storage.entry.DataType;

@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.session.OwnChange;
 import dev.rondo.storage.entry.Entry;

@@ -8,8 +8,8 @@
  * server/FORWARD.md} specifies the requests.
  *
  * <p>A node that receives a command does not route it. If another node coordinates its keys, {@link
- * dev.rondo.cluster.coordinator.PeerForwarder} passes it on. The package uses commands, sessions
- * and the coordinator; it has no sockets, threads or clocks of its own.
+ * dev.rondo.cluster.forward.PeerForwarder} passes it on. The package uses commands, sessions and
+ * the coordinator; it has no sockets, threads or clocks of its own.
  *
  * <p>In this module it may use {@code acl}, {@code blocking}, {@code command}, {@code consistency},
  * {@code events}, {@code session}, {@code shared} and {@code text}.

@@ -93,7 +93,7 @@ final class ScratchView implements Transaction.View, AutoCloseable {
     this.memory = memory;
     this.source = source;
     this.nowMillis = nowMillis;
-    this.events = versions.recorder();
+    this.events = versions.writes().recorder();
     snapshot.forEach(this::add);
   }
 
@@ -256,7 +256,9 @@ final class ScratchView implements Transaction.View, AutoCloseable {
     ScratchKey copy = copy(outside(key));
     Observed<T> observed = new Observed<>(update);
     var applied =
-        versions.version(versions.store().actor(), key, copy.entry(), observed, nowMillis, events);
+        versions
+            .writes()
+            .version(versions.store().actor(), key, copy.entry(), observed, nowMillis, events);
     Change.Effect effect = observed.effect;
     if (effect != null && !(effect instanceof Change.Keep)) {
       changed = true;

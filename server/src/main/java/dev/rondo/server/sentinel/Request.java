@@ -13,7 +13,7 @@ import java.util.Locale;
  * @param words each character stands for one byte
  */
 record Request(List<String> words) {
-  static Request of(byte[][] arguments) {
+  public static Request of(byte[][] arguments) {
     return new Request(Arrays.stream(arguments).map(word -> new String(word, ISO_8859_1)).toList());
   }
 

@@ -105,19 +105,21 @@ final class AwaitedKeysTest {
         (current, nowMillis) ->
             Change.edit(
                 true, DataType.LIST, ListItems.of(current).pushing(List.of(new byte[] {1}), true));
-    replica.update(
-        KEY,
-        Consistency.ONE,
-        update,
-        new Completion<>() {
-          @Override
-          public void success(Boolean done) {}
+    replica
+        .keyspace()
+        .update(
+            KEY,
+            Consistency.ONE,
+            update,
+            new Completion<>() {
+              @Override
+              public void success(Boolean done) {}
 
-          @Override
-          public void failure(Throwable cause) {
-            throw new AssertionError(cause);
-          }
-        });
+              @Override
+              public void failure(Throwable cause) {
+                throw new AssertionError(cause);
+              }
+            });
   }
 
   private Completion<Long> noting() {

@@ -102,7 +102,7 @@ final class BlockedClientsTest {
     dispatcher =
         new Dispatcher(
             new CommandTable(rows),
-            replica,
+            replica.keyspace(),
             CommandObserver.NONE,
             new Monitors(clock),
             new ClientPause(clock),
@@ -320,22 +320,24 @@ final class BlockedClientsTest {
     other.session.database(1);
     other.send("RPUSH k a");
     CompletableFuture<Boolean> swapped = new CompletableFuture<>();
-    replica.transactExclusively(
-        view -> {
-          view.swap(0, 1);
-          return true;
-        },
-        new Completion<>() {
-          @Override
-          public void success(Boolean done) {
-            swapped.complete(done);
-          }
+    replica
+        .keyspace()
+        .transactExclusively(
+            view -> {
+              view.swap(0, 1);
+              return true;
+            },
+            new Completion<>() {
+              @Override
+              public void success(Boolean done) {
+                swapped.complete(done);
+              }
 
-          @Override
-          public void failure(Throwable cause) {
-            swapped.completeExceptionally(cause);
-          }
-        });
+              @Override
+              public void failure(Throwable cause) {
+                swapped.completeExceptionally(cause);
+              }
+            });
     swapped.orTimeout(30, TimeUnit.SECONDS).join();
     runLater();
     assertThat(client.replies).containsExactly("*2 $1 k $1 a");

@@ -63,6 +63,7 @@ public final class CommandHarness implements AutoCloseable {
 
   private final SettableClock clock;
   private final Store store;
+  private final Replica replica;
   private final Keyspace keyspace;
   private final Dispatcher dispatcher;
   private final Session session;
@@ -71,7 +72,8 @@ public final class CommandHarness implements AutoCloseable {
   private CommandHarness(Store store, SettableClock clock, List<CommandSpec> rows) {
     this.clock = clock;
     this.store = store;
-    this.keyspace = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
+    this.replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
+    this.keyspace = replica.keyspace();
     this.dispatcher =
         new Dispatcher(
             new CommandTable(rows, Map.of(), () -> isUpgraded),
@@ -114,6 +116,10 @@ public final class CommandHarness implements AutoCloseable {
   /** The session {@link #run} works with. */
   public Session session() {
     return session;
+  }
+
+  public Replica replica() {
+    return replica;
   }
 
   public Keyspace keyspace() {

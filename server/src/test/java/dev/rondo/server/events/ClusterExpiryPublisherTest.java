@@ -3,7 +3,7 @@ package dev.rondo.server.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;

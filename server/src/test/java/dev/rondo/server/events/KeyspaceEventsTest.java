@@ -51,7 +51,7 @@ final class KeyspaceEventsTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     harness = CommandHarness.open(directory, KeyspaceEventsTest::rows);
-    Replica replica = (Replica) harness.keyspace();
+    Replica replica = harness.replica();
     replica.events(
         new KeyEventListener() {
           @Override

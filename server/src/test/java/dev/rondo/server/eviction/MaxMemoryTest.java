@@ -57,7 +57,7 @@ class MaxMemoryTest {
     maxMemory =
         new MaxMemory(
             store,
-            keyspace,
+            keyspace.keyspace(),
             slot -> coordinates.test(slot),
             new MaxMemory.Tuning(() -> 5, () -> 10, () -> 1),
             new MaxMemory.Effects() {
@@ -108,7 +108,7 @@ class MaxMemoryTest {
 
   private void write(Key key, Update<Boolean> update) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    keyspace.update(key, Consistency.ONE, update, completing(done));
+    keyspace.keyspace().update(key, Consistency.ONE, update, completing(done));
     done.join();
   }
 
@@ -126,7 +126,7 @@ class MaxMemoryTest {
 
   private boolean use(int database, String name) {
     CompletableFuture<@Nullable Entry> read = new CompletableFuture<>();
-    keyspace.read(key(database, name), true, Consistency.ONE, completing(read));
+    keyspace.keyspace().read(key(database, name), true, Consistency.ONE, completing(read));
     return read.join() != null;
   }
 

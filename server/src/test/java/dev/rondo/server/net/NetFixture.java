@@ -107,7 +107,7 @@ final class NetFixture implements AutoCloseable {
                     row("big", 2, NetFixture::big),
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),
                     row("bye", 1, NetFixture::bye))),
-            new Replica(store, clock, new HybridClock(clock), Deletions.PURGE),
+            new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
             CommandObserver.NONE,
             monitors,
             pause,

@@ -3,18 +3,18 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.coordinator.ClaimService;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Coordinator;
-import dev.rondo.cluster.coordinator.CoordinatorSettings;
-import dev.rondo.cluster.coordinator.Forwarder;
-import dev.rondo.cluster.coordinator.InFlightLimits;
-import dev.rondo.cluster.coordinator.ReplicaService;
-import dev.rondo.cluster.coordinator.Requests;
+import dev.rondo.cluster.claim.ClaimService;
+import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.node.ReplicatedKeyspace;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.ReplicaService;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -193,7 +193,7 @@ final class FrontEnds implements AutoCloseable {
     private final RocksStore store;
     private final Replica replica;
     private final Requests requests;
-    private final Coordinator coordinator;
+    private final ReplicatedKeyspace coordinator;
     private final ReplicaService replicaService;
     private final ForwardService forwardService;
     private final Dispatcher dispatcher;
@@ -211,13 +211,13 @@ final class FrontEnds implements AutoCloseable {
       this.requests = new Requests(this, nanos::get, InFlightLimits.DEFAULT);
       this.session = newSession();
       coordinator =
-          new Coordinator(
+          new ReplicatedKeyspace(
               this,
               replica,
               requests,
               this,
               (target, key, row) -> true,
-              CoordinatorSettings.DEFAULT,
+              RequestSettings.DEFAULT,
               replicas);
       ClusterKeyspace keyspace = new ClusterKeyspace(peers, coordinator, replica);
       CommandTable table = new CommandTable(rows());
@@ -254,7 +254,14 @@ final class FrontEnds implements AutoCloseable {
               new Dispatcher(
                   table, keyspace, observer, monitors, pause, clock, nanos::get, () -> policy),
               new Dispatcher(
-                  table, replica, observer, monitors, pause, clock, nanos::get, () -> policy),
+                  table,
+                  replica.keyspace(),
+                  observer,
+                  monitors,
+                  pause,
+                  clock,
+                  nanos::get,
+                  () -> policy),
               replica,
               pause,
               subscriptions,
@@ -390,7 +397,7 @@ final class FrontEnds implements AutoCloseable {
     }
 
     long localSize() {
-      return replica.size(0);
+      return replica.keyspace().size(0);
     }
 
     // What the cluster looks like from here.

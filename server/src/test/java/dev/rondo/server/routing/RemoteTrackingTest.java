@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.Forwarder;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.resp.RequestLimits;

@@ -177,11 +177,13 @@ class JoinedChangesTest {
   private static List<String> contents(Node node) throws Exception {
     return await(
         done ->
-            node.replica.transact(
-                KEYS,
-                Consistency.ONE,
-                view -> KEYS.stream().map(key -> text(view.read(key))).toList(),
-                done));
+            node.replica
+                .keyspace()
+                .transact(
+                    KEYS,
+                    Consistency.ONE,
+                    view -> KEYS.stream().map(key -> text(view.read(key))).toList(),
+                    done));
   }
 
   @ParameterizedTest
@@ -197,9 +199,10 @@ class JoinedChangesTest {
         long roundSeed = seed + round;
         Transaction<Boolean> work = changes(roundSeed, 1 + new Random(roundSeed).nextInt(60));
         JoinedChangesTest.<Boolean>await(
-            done -> scripts.transact(one.replica, List.of(), Consistency.ONE, work, done));
+            done ->
+                scripts.transact(one.replica.keyspace(), List.of(), Consistency.ONE, work, done));
         JoinedChangesTest.<Boolean>await(
-            done -> other.replica.transact(KEYS, Consistency.ONE, work, done));
+            done -> other.replica.keyspace().transact(KEYS, Consistency.ONE, work, done));
         assertThat(contents(one)).as("seed %s", roundSeed).isEqualTo(contents(other));
         assertThat(one.events).as("seed %s", roundSeed).isEqualTo(other.events);
       }

@@ -102,7 +102,8 @@ class ScriptTransactionsTest {
   }
 
   private <T> CompletableFuture<T> start(Key key, Transaction<T> work) {
-    return future(done -> transactions.run(replica, List.of(key), Consistency.ONE, work, done));
+    return future(
+        done -> transactions.run(replica.keyspace(), List.of(key), Consistency.ONE, work, done));
   }
 
   private <T> T transact(Transaction<T> work) throws Exception {
@@ -112,11 +113,13 @@ class ScriptTransactionsTest {
   private CompletableFuture<Boolean> startPut(Key key, String value) {
     return future(
         done ->
-            replica.update(
-                key,
-                Consistency.ONE,
-                (current, now) -> Change.putString(true, bytes(value)),
-                done));
+            replica
+                .keyspace()
+                .update(
+                    key,
+                    Consistency.ONE,
+                    (current, now) -> Change.putString(true, bytes(value)),
+                    done));
   }
 
   private void putFromOutside(Key key, String value) {
@@ -125,13 +128,14 @@ class ScriptTransactionsTest {
 
   private void update(Key key, Update<Boolean> update) {
     ScriptTransactionsTest.<Boolean>future(
-            done -> replica.update(key, Consistency.ONE, update, done))
+            done -> replica.keyspace().update(key, Consistency.ONE, update, done))
         .join();
   }
 
   private String stored(Key key) {
     return text(
-        ScriptTransactionsTest.<Entry>future(done -> replica.read(key, true, Consistency.ONE, done))
+        ScriptTransactionsTest.<Entry>future(
+                done -> replica.keyspace().read(key, true, Consistency.ONE, done))
             .join());
   }
 
@@ -320,7 +324,7 @@ class ScriptTransactionsTest {
             });
     assertThat(seen).isEqualTo("none b 1");
     assertThat(stored(KEY)).isEqualTo("b");
-    assertThat(replica.sizeWithExpiry(0)).isEqualTo(1);
+    assertThat(replica.keyspace().sizeWithExpiry(0)).isEqualTo(1);
   }
 
   /** Would take minutes if each change or key cost more than the one before. */
@@ -341,7 +345,7 @@ class ScriptTransactionsTest {
               return view.size(0);
             });
     assertThat(size).isEqualTo(count + 1);
-    assertThat(replica.size(0)).isEqualTo(count + 1);
+    assertThat(replica.keyspace().size(0)).isEqualTo(count + 1);
   }
 
   @Test

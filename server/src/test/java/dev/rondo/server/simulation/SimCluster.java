@@ -1,13 +1,13 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.coordinator.CoordinatorSettings;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.membership.MembershipConfig;
 import dev.rondo.cluster.membership.MembershipView;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.node.PlanRefusedException;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
@@ -144,7 +144,7 @@ final class SimCluster {
 
   private NodeSettings settings(boolean mayFound) {
     NodeSettings usual = NodeSettings.of(REPLICAS, 1, mayFound);
-    CoordinatorSettings coordinator = usual.coordinator();
+    RequestSettings coordinator = usual.coordinator();
     return new NodeSettings(
         usual.replicas(),
         usual.databases(),

@@ -1,11 +1,11 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.coordinator.ClusterState;
-import dev.rondo.cluster.coordinator.ForwardHandler;
+import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.simulation.SimNode;
@@ -149,7 +149,7 @@ final class SimFrontEnd implements ForwardHandler {
             Runnable::run);
     return new ForwardService(
         dispatcher.forOtherNodes(dispatcher.keyspace()),
-        dispatcher.forOtherNodes(replica),
+        dispatcher.forOtherNodes(replica.keyspace()),
         replica,
         pause,
         new Subscriptions(),

@@ -203,7 +203,7 @@ final class SimMember implements Inbox {
           ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
           Replica replica =
               new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
-          replica.rangeLimits(RANGES);
+          replica.encoding().rangeLimits(RANGES);
           clock = time;
           store = opened;
           node =

@@ -124,7 +124,7 @@ final class CopyCommands {
             reply.apply(
                 limits.needsOtherNodes()
                     ? Steps.adopt(call, transfer.keys(), transfer::runOnSnapshots)
-                    : new LargeCopy(call, transfer).run());
+                    : new LargeClone(call, transfer).run());
     call.transact(
         transfer.keys(),
         view -> transfer.runIfQuick(view, limits),

@@ -45,7 +45,7 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
     return isSlow ? Optional.empty() : Optional.of(run(view, null));
   }
 
-  /** Whether an entry is cloned in steps. A {@link LargeCopy} would lose siblings. */
+  /** Whether an entry is cloned in steps. A {@link LargeClone} would lose siblings. */
   boolean isLarge(Entry entry, LargeValues limits) {
     return entry.elements().weightBytes() >= limits.cloneBytes(source, target)
         && (limits.needsOtherNodes()

@@ -99,7 +99,8 @@ final class ClusterCommandsTest {
                             new TestChanges(),
                             repair,
                             new Replica(
-                                store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)),
+                                    store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)
+                                .keyspace()),
                     view,
                     new Background(Runnable::run))
                 .rows());

@@ -1,0 +1,20 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.storage.Completion;
+
+/**
+ * Runs commands that other nodes send through a {@link Forwarder}; implemented by the server
+ * module.
+ */
+@FunctionalInterface
+public interface ForwardHandler {
+  /**
+   * Runs a command on this node, or fails with a {@link MovedException}.
+   *
+   * @param command as the other node's server module encoded it; to be checked
+   * @param timeoutMillis how long the other node waits
+   * @param lateMillis how much longer than usual the command was on its way
+   * @param done receives the reply for the other node
+   */
+  void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done);
+}

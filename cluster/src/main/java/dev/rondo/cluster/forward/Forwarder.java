@@ -1,0 +1,35 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.Completion;
+
+/** Sends a client's command to another node. Thread-safe. */
+public interface Forwarder {
+  /**
+   * Runs a command on a node.
+   *
+   * @param to another node, never this one
+   * @param command as the server module encodes it
+   * @param done receives the reply, as the other node's server module encodes it; fails with a
+   *     {@link dev.rondo.cluster.ClusterException}: UNAVAILABLE or OVERLOADED when the command was
+   *     certainly not run, TIMEOUT when it may have been
+   */
+  void forward(NodeId to, byte[] command, Completion<byte[]> done);
+
+  /**
+   * As {@link #forward}, for a transaction or script, which may take long: fails as soon as the
+   * node is suspected.
+   */
+  default void forwardLong(NodeId to, byte[] command, Completion<byte[]> done) {
+    forward(to, command, done);
+  }
+
+  /**
+   * As {@link #forward}, for a command that only reads.
+   *
+   * @param slow runs once at most, before the end, if the reply takes longer than most
+   */
+  default void forwardRead(NodeId to, byte[] command, Runnable slow, Completion<byte[]> done) {
+    forward(to, command, done);
+  }
+}

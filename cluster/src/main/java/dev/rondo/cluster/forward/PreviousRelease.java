@@ -1,0 +1,45 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.transport.Message;
+
+/**
+ * Translates failures for the nodes of protocol version 7. They have no status for a moved slot or
+ * a long reply, and they follow no redirection.
+ */
+final class PreviousRelease {
+
+  private PreviousRelease() {}
+
+  /** The failure as such a node knows it: by its kind and its text. */
+  static Throwable asSent(Throwable cause) {
+    return cause instanceof MovedException || cause instanceof TooLongException
+        ? ClusterException.unavailable(String.valueOf(cause.getMessage()))
+        : cause;
+  }
+
+  /**
+   * The failure that a node means by a text. Any node sends that text to one whose version it does
+   * not know yet.
+   */
+  static ClusterException asReceived(ClusterException cause) {
+    return TooLongException.TEXT.equals(cause.getMessage()) ? new TooLongException() : cause;
+  }
+
+  /**
+   * The time that a command of such a node has left if this node passes it on to its coordinator; 0
+   * if it is refused instead.
+   *
+   * @param lateMillis how long ago it was sent
+   * @param timeoutMillis the usual timeout of requests
+   */
+  static int millisToPassOn(Message.Forward forward, long lateMillis, int timeoutMillis) {
+    // Each hop takes an eighth of the time, which ends loops. The rest is enough to wait for a
+    // lease.
+    int left = forward.timeoutMillis() - forward.timeoutMillis() / 8;
+    // The sender may have repeated a late command, and a third node cannot measure that delay on a
+    // new connection. If the sender still waits, it sends the command again.
+    return left >= timeoutMillis * 2L / 3 && lateMillis < OtherAttempt.LATE_MILLIS ? left : 0;
+  }
+}

@@ -1,0 +1,15 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.ClusterException;
+
+/** The reply to a forwarded read does not fit one message, and has to be fetched in parts. */
+public final class TooLongException extends ClusterException {
+
+  private static final long serialVersionUID = 1L;
+
+  static final String TEXT = "the reply is too long for one message";
+
+  public TooLongException() {
+    super(Kind.UNAVAILABLE, TEXT);
+  }
+}

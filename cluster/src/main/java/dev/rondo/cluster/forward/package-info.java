@@ -1,0 +1,10 @@
+/**
+ * Carries requests between the front ends of nodes, as bytes that this module does not read. A
+ * failure says whether the request may have run; the sender decides whether to repeat it.
+ *
+ * <p>In this module it may use {@code keyspace}, {@code peer} and {@code transport}.
+ */
+@NullMarked
+package dev.rondo.cluster.forward;
+
+import org.jspecify.annotations.NullMarked;

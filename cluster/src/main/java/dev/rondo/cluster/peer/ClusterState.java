@@ -1,0 +1,241 @@
+package dev.rondo.cluster.peer;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.membership.Member;
+import dev.rondo.cluster.transport.NodeAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicas of each slot and the state of all nodes, as this node sees them now. Thread-safe;
+ * two calls may see different moments.
+ */
+public interface ClusterState {
+  /** This node. */
+  NodeId self();
+
+  /**
+   * Whether this node may coordinate reads and writes. A node that has just started waits a moment
+   * for the time of the others: its own clock may be wrong, and hide live keys.
+   */
+  default boolean isReady() {
+    return true;
+  }
+
+  /** As {@link Member#isUpgraded}; false for a node that is not known. */
+  default boolean isUpgraded(NodeId node) {
+    return true;
+  }
+
+  /** Whether one node coordinates all slots, so that transactions may use any keys. */
+  default boolean keepsTogether() {
+    return false;
+  }
+
+  /** The epoch of the ring in use. */
+  long epoch();
+
+  /** The replicas of a slot, the primary first; at most N, fewer when there are fewer nodes. */
+  List<NodeId> replicas(int slot);
+
+  /**
+   * The replicas of a slot that a level concerns, in their order: those in this node's data centre
+   * for LOCAL_ONE and LOCAL_QUORUM, otherwise all. A write at this level is coordinated by one of
+   * them.
+   */
+  default List<NodeId> replicasOfLevel(Level level, List<NodeId> replicas) {
+    if (!level.isLocal()) {
+      return replicas;
+    }
+    String here = dataCentreOf(self());
+    List<NodeId> local = new ArrayList<>();
+    for (NodeId node : replicas) {
+      if (dataCentreOf(node).equals(here)) {
+        local.add(node);
+      }
+    }
+    return local;
+  }
+
+  /** The nodes that must receive writes of a slot. */
+  default Placement placement(int slot) {
+    return Placement.of(replicas(slot));
+  }
+
+  /** Whether {@link #isSwitching(int)} is true for any slot. */
+  default boolean isSwitching() {
+    return false;
+  }
+
+  /** Whether writes of a slot have to wait because it moves and the plan is in the phase SWITCH. */
+  default boolean isSwitching(int slot) {
+    return false;
+  }
+
+  /**
+   * Whether this node received a slot so recently that writes of the previous coordinator may still
+   * be under way to it.
+   */
+  default boolean isNewReplica(int slot) {
+    return false;
+  }
+
+  /** Whether this node is deleting old rows of a slot that it is about to receive again. */
+  default boolean isBeingCleared(int slot) {
+    return false;
+  }
+
+  /** All other nodes, in the order in which they are fallback nodes of the slot. */
+  Iterable<NodeId> fallbacks(int slot);
+
+  /**
+   * The other live members. All of them serve clients, including those that are not in the ring. By
+   * default only the nodes of the ring are known.
+   */
+  default List<NodeId> liveOthers() {
+    List<NodeId> nodes = new ArrayList<>(replicas(0));
+    fallbacks(0).forEach(nodes::add);
+    return live(nodes.stream().distinct().filter(node -> !node.equals(self())).toList());
+  }
+
+  /** Whether a node is live; always true for this node. */
+  boolean isLive(NodeId node);
+
+  /** Whether a node that is not live was so until a moment ago, and may soon be again. */
+  default boolean wasLiveRecently(NodeId node) {
+    return false;
+  }
+
+  /** Whether a node has all writes that it missed, so that it may coordinate. */
+  boolean isCaughtUp(NodeId node);
+
+  /** The address at which a node listens for other nodes; null when it is no longer known. */
+  @Nullable NodeAddress addressOf(NodeId node);
+
+  /** The data centre of a node; empty when none is set. */
+  String dataCentreOf(NodeId node);
+
+  /**
+   * Whether the sender of a request was unreachable during a SWITCH and still uses the old ring:
+   * its reads are refused until it has the new one.
+   *
+   * @param epoch of the sender's ring
+   */
+  default boolean missedEpochJump(long epoch) {
+    return false;
+  }
+
+  /** Whether its writes to a slot are refused for the same reason. */
+  default boolean refusesWrites(long epoch, int slot) {
+    return false;
+  }
+
+  /** The live ones of some nodes; the list belongs to the caller. */
+  default List<NodeId> live(List<NodeId> nodes) {
+    List<NodeId> live = new ArrayList<>();
+    for (NodeId node : nodes) {
+      if (isLive(node)) {
+        live.add(node);
+      }
+    }
+    return live;
+  }
+
+  /**
+   * The live replicas of a slot in the order in which to read from them: this node, the others of
+   * its data centre, then the rest; replicas that are catching up come last. The list belongs to
+   * the caller.
+   */
+  default List<NodeId> readers(List<NodeId> replicas) {
+    List<NodeId> readers = live(replicas);
+    if (readers.size() > 1) {
+      String here = dataCentreOf(self());
+      readers.sort(Comparator.comparingInt(node -> distance(node, here)));
+    }
+    return readers;
+  }
+
+  private int distance(NodeId node, String here) {
+    int behind = isCaughtUp(node) ? 0 : 4;
+    if (node.equals(self())) {
+      return behind;
+    }
+    return behind + (dataCentreOf(node).equals(here) ? 1 : 2);
+  }
+
+  /** The live replica that answers a read alone at some level; null when there is none. */
+  default @Nullable NodeId nearest(int slot, Level level) {
+    List<NodeId> readers = readers(replicasOfLevel(level, replicas(slot)));
+    return readers.isEmpty() ? null : readers.get(0);
+  }
+
+  /**
+   * Whether the copy of a lease's holder is as good as the answers that a read needs: a majority,
+   * but not a single replica, which needs no lease. With several data centres, writes at LOCAL
+   * levels have no lease, so levels that take the data centres into account ask the replicas.
+   */
+  default boolean isAnsweredByHolder(Level level, List<NodeId> replicas) {
+    int required = level.required(replicas.size());
+    return required > 1
+        && required <= replicas.size() / 2 + 1
+        && ((!level.isLocal() && level != Level.Named.EACH_QUORUM)
+            || replicasOfLevel(Level.Named.LOCAL_QUORUM, replicas).size() == replicas.size());
+  }
+
+  /**
+   * The node that should answer a read alone: the slot's coordinator, which usually holds the
+   * lease. Null when the replicas are to be asked: the level needs them, or the coordinator is in
+   * another data centre.
+   */
+  default @Nullable NodeId readCoordinator(int slot, Level level) {
+    if (!isAnsweredByHolder(level, replicas(slot))) {
+      return null;
+    }
+    NodeId coordinator = writeCoordinator(slot, level);
+    return coordinator != null && dataCentreOf(coordinator).equals(dataCentreOf(self()))
+        ? coordinator
+        : null;
+  }
+
+  /**
+   * Whether a read of several keys of a slot runs on their coordinator, where it is one snapshot.
+   * It does unless it has to stay in this data centre, and writes do not.
+   */
+  default boolean readsSnapshots(int slot, Consistency consistency) {
+    List<NodeId> replicas = replicas(slot);
+    return consistency.write().isLocal()
+        || replicasOfLevel(consistency.read(), replicas).size() == replicas.size();
+  }
+
+  /** The coordinator of a slot's writes, except for those at LOCAL levels. */
+  default @Nullable NodeId writeCoordinator(int slot) {
+    return writeCoordinator(slot, Level.Named.QUORUM);
+  }
+
+  /**
+   * The coordinator of a slot's writes at some level: of the replicas that the level {@linkplain
+   * #replicasOfLevel concerns} the first one that is live and caught up; if there is none, the
+   * first live one; null when none is live.
+   */
+  default @Nullable NodeId writeCoordinator(int slot, Level level) {
+    return firstCaughtUp(replicasOfLevel(level, replicas(slot)));
+  }
+
+  /** The first replica that is live and caught up; if there is none, the first live one. */
+  default @Nullable NodeId firstCaughtUp(List<NodeId> replicas) {
+    NodeId firstLive = null;
+    for (NodeId node : replicas) {
+      if (isLive(node)) {
+        if (isCaughtUp(node)) {
+          return node;
+        }
+        firstLive = firstLive == null ? node : firstLive;
+      }
+    }
+    return firstLive;
+  }
+}

@@ -1,0 +1,51 @@
+package dev.rondo.cluster.peer;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Counts open requests and their bytes, and limits both. Thread-safe. */
+final class InFlight {
+  private final int maxRequests;
+  private final long maxBytes;
+  private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicLong bytes = new AtomicLong();
+
+  InFlight(int maxRequests, long maxBytes) {
+    this.maxRequests = maxRequests;
+    this.maxBytes = maxBytes;
+  }
+
+  /**
+   * Reserves room for a request. One request may exceed the limit of bytes; otherwise a large one
+   * might never be sent while small ones are.
+   *
+   * @return false when there is no room
+   */
+  boolean tryEnter(long requestBytes) {
+    if (requests.incrementAndGet() <= maxRequests) {
+      if (bytes.getAndAdd(requestBytes) < maxBytes) {
+        return true;
+      }
+      bytes.addAndGet(-requestBytes);
+    }
+    requests.decrementAndGet();
+    return false;
+  }
+
+  void leave(long requestBytes) {
+    bytes.addAndGet(-requestBytes);
+    requests.decrementAndGet();
+  }
+
+  /**
+   * Whether a new operation may begin. Its limit is lower, so that operations under way can still
+   * send requests.
+   */
+  boolean hasRoom() {
+    return requests.get() < maxRequests - maxRequests / 8 && bytes.get() < maxBytes - maxBytes / 8;
+  }
+
+  int requests() {
+    return requests.get();
+  }
+}

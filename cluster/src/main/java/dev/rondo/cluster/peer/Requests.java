@@ -1,0 +1,385 @@
+package dev.rondo.cluster.peer;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.Transport;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Open requests to other nodes. Each ends exactly once: with its reply, when the connection to its
+ * node breaks, or at its deadline, which {@link #tick} checks. Thread-safe.
+ */
+public final class Requests {
+  /** The approximate size of a request without its key and value. */
+  private static final long OVERHEAD_BYTES = 200;
+
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** Why there is no reply. */
+  public enum Failure {
+    /** It was not sent, so the other node did nothing. */
+    UNSENT,
+    /** It was not sent because too many requests are open: the other node did nothing. */
+    OVERLOADED,
+    /** The connection broke: the other node may have carried it out. */
+    BROKEN,
+    /** There was no reply until the deadline: the other node may have carried it out. */
+    LATE
+  }
+
+  /** Receives the end of a request, exactly once, on any thread. */
+  public interface Outcome {
+    void replied(Message.Reply reply);
+
+    void failed(Failure failure);
+
+    /**
+     * The reply to a read takes longer than most, so asking another node may be faster. Called once
+     * at most, before the end.
+     */
+    default void slow() {}
+
+    /** Whether the request is a read, although its message does not show it. */
+    default boolean isRead() {
+      return false;
+    }
+
+    /**
+     * Whether a request that could not be sent is repeated until its deadline, because no other
+     * node can answer it, instead of failing at once.
+     */
+    default boolean retriesUntilDeadline() {
+      return false;
+    }
+  }
+
+  private static final class Pending {
+    final NodeId node;
+    final NodeAddress address;
+    final ConnectionClass connectionClass;
+    final long bytes;
+    final long sentNanos;
+    final long deadlineNanos;
+    final Message.Request message;
+    final Outcome outcome;
+
+    /** When {@link Outcome#slow} is to be called. */
+    long slowNanos;
+
+    /** Whether it must be sent again. */
+    volatile boolean unsent;
+
+    Pending(
+        NodeId node,
+        NodeAddress address,
+        ConnectionClass connectionClass,
+        long bytes,
+        long sentNanos,
+        long slowNanos,
+        long deadlineNanos,
+        Message.Request message,
+        Outcome outcome) {
+      this.node = node;
+      this.address = address;
+      this.connectionClass = connectionClass;
+      this.bytes = bytes;
+      this.sentNanos = sentNanos;
+      this.slowNanos = slowNanos;
+      this.deadlineNanos = deadlineNanos;
+      this.message = message;
+      this.outcome = outcome;
+    }
+
+    boolean isWrite() {
+      return message instanceof Message.Write || message instanceof Message.RepairRow;
+    }
+  }
+
+  private final Queue<Delayed> delayed = new ConcurrentLinkedQueue<>();
+
+  /** The state of one other node. */
+  private static final class Peer {
+    final InFlight inFlight;
+    final ResponseTimes readTimes = new ResponseTimes();
+
+    /** See {@link Requests#isOverdue}. */
+    volatile boolean overdue;
+
+    Peer(InFlightLimits limits) {
+      inFlight = new InFlight(limits.requestsPerNode(), limits.bytesPerNode());
+    }
+  }
+
+  private final Transport transport;
+  private final LongSupplier nanoClock;
+  private final InFlightLimits limits;
+  private final InFlight all;
+  private final AtomicLong ids = new AtomicLong();
+  private final ConcurrentHashMap<NodeId, Peer> peers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
+
+  public Requests(Transport transport, LongSupplier nanoClock, InFlightLimits limits) {
+    this.transport = transport;
+    this.nanoClock = nanoClock;
+    this.limits = limits;
+    this.all = new InFlight(limits.requests(), limits.bytes());
+  }
+
+  /** The time of the node's monotonic clock in so many milliseconds. */
+  public long deadlineIn(long millis) {
+    return nanoClock.getAsLong() + millis * NANOS_PER_MILLI;
+  }
+
+  /** The node's monotonic clock in milliseconds, with any origin. */
+  public long monotonicMillis() {
+    return nanoClock.getAsLong() / NANOS_PER_MILLI;
+  }
+
+  /**
+   * Sends a request.
+   *
+   * @param address the address of the node; without one the request fails as unsent
+   * @param deadlineNanos the deadline, from {@link #deadlineIn}; after it nothing is sent
+   * @param message creates the request from its id
+   */
+  public void send(
+      NodeId node,
+      @Nullable NodeAddress address,
+      ConnectionClass connectionClass,
+      long deadlineNanos,
+      LongFunction<Message.Request> message,
+      Outcome outcome) {
+    long now = nanoClock.getAsLong();
+    if (address == null || now - deadlineNanos >= 0) {
+      outcome.failed(Failure.UNSENT);
+      return;
+    }
+    long id = ids.incrementAndGet();
+    Message.Request request = message.apply(id);
+    long bytes = bytesOf(request);
+    Peer peer = peer(node);
+    if (!enter(peer, bytes)) {
+      outcome.failed(Failure.OVERLOADED);
+      return;
+    }
+    boolean isRead = request instanceof Message.Read || outcome.isRead();
+    long slowNanos = isRead ? now + peer.readTimes.slowNanos() : NEVER;
+    Pending entry =
+        new Pending(
+            node, address, connectionClass, bytes, now, slowNanos, deadlineNanos, request, outcome);
+    pending.put(id, entry);
+    send(entry);
+  }
+
+  private void send(Pending request) {
+    if (!transport.send(request.address, request.connectionClass, request.message)) {
+      unsent(request.message.id());
+    }
+  }
+
+  /** A request was not sent, although the transport may have accepted it: it waits or ends. */
+  public void unsent(long id) {
+    Pending request = pending.get(id);
+    if (request == null) {
+      return;
+    }
+    if (request.outcome.retriesUntilDeadline()) {
+      request.unsent = true; // handled by the next tick
+    } else {
+      fail(id, Failure.UNSENT);
+    }
+  }
+
+  /** A request or its reply was lost on the way. */
+  public void lost(long id) {
+    fail(id, Failure.BROKEN);
+  }
+
+  private Peer peer(NodeId node) {
+    return peers.computeIfAbsent(node, id -> new Peer(limits));
+  }
+
+  private boolean enter(Peer peer, long bytes) {
+    if (!all.tryEnter(bytes)) {
+      return false;
+    }
+    if (!peer.inFlight.tryEnter(bytes)) {
+      all.leave(bytes);
+      return false;
+    }
+    return true;
+  }
+
+  /** Whether a new operation that needs a node may begin. */
+  public boolean hasRoomFor(NodeId node) {
+    return all.hasRoom() && peer(node).inFlight.hasRoom();
+  }
+
+  /** Whether a request to a node is open. */
+  public boolean awaitsReplyOf(NodeId node) {
+    return peer(node).inFlight.requests() > 0;
+  }
+
+  private static long bytesOf(Message request) {
+    if (request instanceof Message.Relay relay) {
+      return bytesOf(relay.message());
+    }
+    if (request instanceof Message.Write write) {
+      return OVERHEAD_BYTES + write.key().bytes().length + write.row().length;
+    }
+    if (request instanceof Message.RepairRow mergeLive) {
+      return OVERHEAD_BYTES + mergeLive.key().bytes().length + mergeLive.row().length;
+    }
+    if (request instanceof Message.Forward forward) {
+      return OVERHEAD_BYTES + forward.command().length;
+    }
+    return OVERHEAD_BYTES;
+  }
+
+  /** Handles a reply; one whose request has ended is dropped. */
+  public void replied(NodeId from, Message.Reply reply) {
+    Pending request = pending.get(reply.id());
+    if (request != null && request.node.equals(from) && remove(reply.id(), request)) {
+      Peer peer = peer(from);
+      if (peer.overdue) {
+        peer.overdue = false;
+      }
+      if (reply instanceof Message.ReadReply || request.outcome.isRead()) {
+        peer.readTimes.add(nanoClock.getAsLong() - request.sentNanos);
+      }
+      request.outcome.replied(reply);
+    }
+  }
+
+  /** Whether a read took longer than usual for a node, which has answered nothing since. */
+  public boolean isOverdue(NodeId node) {
+    return peer(node).overdue;
+  }
+
+  /** The connection to a node broke. */
+  public void disconnected(NodeId node) {
+    abandoned(node, Long.MAX_VALUE);
+  }
+
+  /** Ends the requests to a node up to an id, because their connection was closed. */
+  public void abandoned(NodeId node, long lastId) {
+    pending.forEach(
+        (id, request) -> {
+          if (id <= lastId && request.node.equals(node)) {
+            fail(id, Failure.BROKEN);
+          }
+        });
+  }
+
+  /**
+   * Ends requests after their deadline, and sends unsent ones again if they may wait. To be called
+   * every few milliseconds, by one thread.
+   */
+  public void tick() {
+    if (pending.isEmpty() && delayed.isEmpty()) {
+      return;
+    }
+    long now = nanoClock.getAsLong();
+    runDelayed(now);
+    List<Outcome> slow = new ArrayList<>();
+    List<Pending> again = new ArrayList<>();
+    pending.forEach(
+        (id, request) -> {
+          if (now - request.deadlineNanos >= 0) {
+            fail(id, Failure.LATE);
+          } else if (request.unsent) {
+            again.add(request);
+          } else if (request.slowNanos != NEVER && now - request.slowNanos >= 0) {
+            request.slowNanos = NEVER;
+            peer(request.node).overdue = true;
+            slow.add(request.outcome);
+          }
+        });
+    slow.forEach(Outcome::slow);
+    sendAgain(again);
+  }
+
+  /**
+   * Runs a task after some time, rounded to the next {@link #tick}, on its thread. Only for tasks
+   * of recent requests, because each tick visits all of them.
+   */
+  public void later(long delayMillis, Runnable task) {
+    at(deadlineIn(delayMillis), task);
+  }
+
+  /** As {@link #later}, at a deadline. */
+  public void at(long dueNanos, Runnable task) {
+    delayed.add(new Delayed(dueNanos, task));
+  }
+
+  private record Delayed(long dueNanos, Runnable task) {}
+
+  private void runDelayed(long now) {
+    for (int i = delayed.size(); i > 0; i--) {
+      Delayed next = delayed.poll();
+      if (next == null) {
+        return;
+      }
+      if (now - next.dueNanos() >= 0) {
+        next.task().run();
+      } else {
+        delayed.add(next);
+      }
+    }
+  }
+
+  /** Skips a node for this round if it accepts nothing. */
+  private void sendAgain(List<Pending> requests) {
+    Set<NodeId> refusing = new HashSet<>();
+    for (Pending request : requests) {
+      if (!refusing.contains(request.node)) {
+        request.unsent = false;
+        send(request);
+        if (request.unsent) {
+          refusing.add(request.node);
+        }
+      }
+    }
+  }
+
+  private void fail(long id, Failure failure) {
+    Pending request = pending.get(id);
+    if (request != null && remove(id, request)) {
+      request.outcome.failed(failure);
+    }
+  }
+
+  private boolean remove(long id, Pending request) {
+    boolean removed = pending.remove(id, request);
+    if (removed) {
+      all.leave(request.bytes);
+      peer(request.node).inFlight.leave(request.bytes);
+    }
+    return removed;
+  }
+
+  /** Whether a request that stores an entry was sent longer ago and has not ended. */
+  public boolean hasWriteOlderThan(long millis) {
+    long before = nanoClock.getAsLong() - millis * NANOS_PER_MILLI;
+    return pending.values().stream()
+        .anyMatch(request -> request.isWrite() && request.sentNanos - before < 0);
+  }
+
+  /** The number of open requests. */
+  public int inFlight() {
+    return all.requests();
+  }
+}

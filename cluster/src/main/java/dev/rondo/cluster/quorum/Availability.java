@@ -1,0 +1,25 @@
+package dev.rondo.cluster.quorum;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import java.util.List;
+
+/** Whether a slot has enough live replicas for a level, as one node sees it. */
+public final class Availability {
+  private Availability() {}
+
+  /** Whether enough of a slot's replicas are live. Fallback nodes are not counted. */
+  public static boolean suffices(ClusterState state, Level level, List<NodeId> replicas) {
+    List<NodeId> live = state.live(replicas);
+    String here = state.dataCentreOf(state.self());
+    for (Requirement.Part part :
+        Requirement.of(level, replicas, state::dataCentreOf, here).parts()) {
+      if (live.stream().filter(node -> part.counts(node, state.dataCentreOf(node))).count()
+          < part.answers()) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

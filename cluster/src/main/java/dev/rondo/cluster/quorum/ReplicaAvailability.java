@@ -1,0 +1,129 @@
+package dev.rondo.cluster.quorum;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.Requests;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks whether enough nodes can be asked before a request begins: nodes that are live and do not
+ * have too many open requests.
+ */
+public final class ReplicaAvailability {
+  private final ClusterState state;
+  private final Requests requests;
+  private final boolean sloppy;
+
+  /**
+   * @param sloppy whether fallback nodes count for writes
+   */
+  public ReplicaAvailability(ClusterState state, Requests requests, boolean sloppy) {
+    this.state = state;
+    this.requests = requests;
+    this.sloppy = sloppy;
+  }
+
+  public Requirement requirement(Level level, List<NodeId> all) {
+    return Requirement.of(level, all, state::dataCentreOf, state.dataCentreOf(state.self()));
+  }
+
+  /** The requirement of a level for a write; while the slot moves, for both rings. */
+  public Requirement requirement(Level level, Placement placement) {
+    List<NodeId> replicas = placement.replicas();
+    List<NodeId> others = placement.others();
+    return others.isEmpty()
+        ? requirement(level, replicas)
+        : Requirement.both(
+            requirement(level, replicas), replicas, requirement(level, others), others);
+  }
+
+  /**
+   * Removes from {@code live} the nodes with too many open requests.
+   *
+   * @param level the requested level, for the error message
+   * @param requirement what the level needs
+   * @param all all replicas
+   * @param live those of them to read from; changed
+   * @return why they are too few; null when they are enough
+   */
+  public @Nullable ClusterException readers(
+      Level level, Requirement requirement, List<NodeId> all, List<NodeId> live) {
+    return enough(level, requirement, "read", all, live);
+  }
+
+  /** Why a write of a slot cannot begin; null when it can. Changes nothing. */
+  public @Nullable ClusterException writers(int slot, Level level) {
+    Placement placement = state.placement(slot);
+    List<NodeId> all = state.replicasOfLevel(level, placement.replicas());
+    List<NodeId> reachable = state.live(all);
+    if (sloppy && reachable.size() < all.size()) {
+      addFallbacks(slot, all, reachable);
+    }
+    ClusterException refusal = enough(level, requirement(level, all), "write", all, reachable);
+    List<NodeId> others = state.replicasOfLevel(level, placement.others());
+    if (refusal != null || others.isEmpty() || placement.othersTakeHints()) {
+      return refusal;
+    }
+    return enough(level, requirement(level, others), "write", others, state.live(others));
+  }
+
+  /** Adds for each replica that is not live a fallback node of its data centre, if there is one. */
+  private void addFallbacks(int slot, List<NodeId> all, List<NodeId> reachable) {
+    List<String> missing = new ArrayList<>();
+    for (NodeId node : all) {
+      if (!reachable.contains(node)) {
+        missing.add(state.dataCentreOf(node));
+      }
+    }
+    for (NodeId node : state.fallbacks(slot)) {
+      if (state.isLive(node) && missing.remove(state.dataCentreOf(node))) {
+        reachable.add(node);
+      }
+      if (missing.isEmpty()) {
+        return;
+      }
+    }
+  }
+
+  private @Nullable ClusterException enough(
+      Level level, Requirement requirement, String verb, List<NodeId> all, List<NodeId> live) {
+    if (!state.isReady()) {
+      return new UnknownTimeException();
+    }
+    int reachable = live.size();
+    boolean full = false;
+    for (NodeId node : live) {
+      full |= isFull(node);
+    }
+    boolean met = isMet(requirement, live);
+    if (met && !full) {
+      return null;
+    }
+    live.removeIf(this::isFull);
+    if (met && isMet(requirement, live)) {
+      return null;
+    }
+    return met
+        ? ClusterException.overloaded("too many requests wait for other nodes")
+        : ClusterException.unavailable(
+            "%s=%s cannot be met: %d of %d replicas can be reached"
+                .formatted(verb, level, reachable, all.size()));
+  }
+
+  private boolean isFull(NodeId node) {
+    return !node.equals(state.self()) && !requests.hasRoomFor(node);
+  }
+
+  private boolean isMet(Requirement requirement, Iterable<NodeId> by) {
+    Quorum quorum = new Quorum(requirement);
+    for (NodeId node : by) {
+      quorum.answered(node, state.dataCentreOf(node));
+    }
+    return quorum.isReached();
+  }
+}

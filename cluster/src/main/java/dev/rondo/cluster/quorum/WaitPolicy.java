@@ -1,0 +1,44 @@
+package dev.rondo.cluster.quorum;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import java.util.List;
+
+/** Whether a request that cannot be served now should wait, because it may succeed soon. */
+public final class WaitPolicy {
+  /** The pause between checks whether enough replicas can be reached. */
+  public static final long RECHECK_MILLIS = 20;
+
+  /**
+   * How long a request waits for replicas that were live until a moment ago. Most of them return: a
+   * busy machine is suspected more often than one fails.
+   */
+  private static final long MAX_MILLIS = 1500;
+
+  private final ClusterState state;
+  private final Requests requests;
+  private final long timeoutMillis;
+
+  public WaitPolicy(ClusterState state, Requests requests, long timeoutMillis) {
+    this.state = state;
+    this.requests = requests;
+    this.timeoutMillis = timeoutMillis;
+  }
+
+  /** The deadline of a request that begins now. */
+  public long deadline() {
+    return requests.deadlineIn(timeoutMillis);
+  }
+
+  public boolean isWorthWaiting(
+      ClusterException obstacle, List<NodeId> replicas, long deadlineNanos) {
+    long leftMillis = timeoutMillis - Math.min(MAX_MILLIS, timeoutMillis * 3 / 4);
+    return obstacle.kind() == ClusterException.Kind.UNAVAILABLE
+        && requests.deadlineIn(leftMillis) - deadlineNanos < 0
+        && (obstacle instanceof UnknownTimeException
+            || replicas.stream()
+                .anyMatch(node -> !state.isLive(node) && state.wasLiveRecently(node)));
+  }
+}

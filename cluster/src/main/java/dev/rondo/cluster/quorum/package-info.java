@@ -1,0 +1,13 @@
+/**
+ * What a consistency level needs of the replicas (Dynamo paper, section 4.5). A {@link
+ * dev.rondo.cluster.quorum.Requirement} says how many must answer, and a {@link
+ * dev.rondo.cluster.quorum.Quorum} counts the answers. Before a request is sent, {@link
+ * dev.rondo.cluster.quorum.ReplicaAvailability} checks that enough are live, and {@link
+ * dev.rondo.cluster.quorum.WaitPolicy} decides whether to wait for more.
+ *
+ * <p>In this module it may use {@code keyspace} and {@code peer}.
+ */
+@NullMarked
+package dev.rondo.cluster.quorum;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,27 @@
+package dev.rondo.cluster.read;
+
+import dev.rondo.cluster.peer.RetryBudget;
+import dev.rondo.cluster.quorum.RequestSettings;
+
+/**
+ * How many reads may ask more replicas than they need.
+ *
+ * @param hedges because a reply takes long
+ * @param retries because a replica failed
+ */
+record ExtraReads(RetryBudget hedges, RetryBudget retries) {
+  private static final int HEDGE_BURST = 50;
+  private static final int RETRY_BURST = 1000;
+
+  static ExtraReads of(RequestSettings settings) {
+    return new ExtraReads(
+        new RetryBudget(settings.hedgePercent(), HEDGE_BURST),
+        new RetryBudget(settings.retryPercent(), RETRY_BURST));
+  }
+
+  /** Counts an ordinary read. */
+  void earn() {
+    hedges.earn();
+    retries.earn();
+  }
+}

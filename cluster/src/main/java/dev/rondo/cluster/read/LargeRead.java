@@ -1,0 +1,96 @@
+package dev.rondo.cluster.read;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.RowWriter;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the read of a large collection on which the replicas disagree, without moving all of it.
+ * This node, a replica, fetches what it misses, takes a snapshot, and returns that once the others
+ * that were asked have it, too. So later writes do not disturb it.
+ */
+final class LargeRead {
+  private final ReplicaClient client;
+  private final Replica local;
+  private final Key key;
+  private final Map<NodeId, VectorClock> others;
+  private final long deadlineNanos;
+  private final Completion<@Nullable Entry> done;
+
+  /**
+   * @param others the versions of the other replicas that have answered
+   */
+  LargeRead(
+      ReplicaClient client,
+      Key key,
+      Map<NodeId, VectorClock> others,
+      long deadlineNanos,
+      Completion<@Nullable Entry> done) {
+    this.client = client;
+    this.local = client.local();
+    this.key = key;
+    this.others = others;
+    this.deadlineNanos = deadlineNanos;
+    this.done = done;
+  }
+
+  void start() {
+    local.stored(key, false, Completions.<@Nullable Entry>then(done, this::fetch));
+  }
+
+  private void fetch(@Nullable Entry mine) {
+    List<NodeId> ahead = those(theirs -> !Entry.clockOf(mine).covers(theirs));
+    AllOf.each(
+        ahead,
+        (node, fetched) -> client.fetchMissed(node, key, deadlineNanos, fetched),
+        Completions.then(done, all -> local.hold(key, Completions.then(done, this::repair))));
+  }
+
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private void repair(StoreTransaction.Held held) {
+    Completion<Boolean> answer =
+        Completions.of(
+            ready -> {
+              try (held) {
+                done.success(held.entry());
+              }
+            },
+            cause -> {
+              held.close();
+              done.failure(cause);
+            });
+    List<NodeId> stale = those(theirs -> !theirs.covers(Entry.clockOf(held.entry())));
+    // the reader may need pages from the disk
+    AllOf.each(
+        stale,
+        (node, written) ->
+            client.writeOwn(
+                node,
+                key,
+                null,
+                Message.Write.NO_CLIENT,
+                deadlineNanos,
+                RowWriter.Outcome.of(written)),
+        Completions.then(answer, repaired -> local.store().execute(() -> true, answer)));
+  }
+
+  private List<NodeId> those(Predicate<VectorClock> condition) {
+    return others.entrySet().stream()
+        .filter(other -> condition.test(other.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

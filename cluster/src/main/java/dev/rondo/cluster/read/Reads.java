@@ -1,0 +1,337 @@
+package dev.rondo.cluster.read;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.quorum.Requirement;
+import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads keys as they are stored, with tombstones and expired entries. The node that holds the lease
+ * of a slot answers from its own copy; any other node, and a holder in doubt, asks R replicas. A
+ * read changes nothing, so it is repeated after a failure as long as it may succeed. Thread-safe.
+ */
+public final class Reads {
+  private static final int ATTEMPTS = 3;
+
+  /** After 1, 2, 4, ... 64 milliseconds. */
+  private static final int MAX_REPETITIONS = 7;
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Requests requests;
+  private final ReplicaClient client;
+  private final ReplicaAvailability availability;
+  private final SlotLeases leases;
+  private final UnconfirmedKeys unconfirmed;
+  private final ExtraReads extraReads;
+  private final WaitPolicy waitPolicy;
+
+  public Reads(
+      ClusterState state,
+      Replica local,
+      Requests requests,
+      ReplicaClient client,
+      ReplicaAvailability availability,
+      SlotLeases leases,
+      UnconfirmedKeys unconfirmed,
+      RequestSettings settings,
+      WaitPolicy waitPolicy) {
+    this.state = state;
+    this.local = local;
+    this.requests = requests;
+    this.client = client;
+    this.availability = availability;
+    this.leases = leases;
+    this.unconfirmed = unconfirmed;
+    this.extraReads = ExtraReads.of(settings);
+    this.waitPolicy = waitPolicy;
+  }
+
+  /**
+   * One read.
+   *
+   * @param needsElements whether the contents are needed, or only the version
+   * @param needsLarge whether that holds for a large collection, too
+   */
+  public record Request(
+      Key key, boolean needsElements, boolean needsLarge, Level level, long deadlineNanos) {
+
+    public Request(Key key, boolean needsElements, Level level, long deadlineNanos) {
+      this(key, needsElements, true, level, deadlineNanos);
+    }
+
+    /** A read of the contents that may return only the version of a large collection. */
+    public static Request withoutLarge(Key key, Level level, long deadlineNanos) {
+      return new Request(key, true, false, level, deadlineNanos);
+    }
+
+    int slot() {
+      return key.slot();
+    }
+  }
+
+  public void read(Request request, Completion<@Nullable Entry> done) {
+    extraReads.earn();
+    new Read(request, true, done).attempt();
+  }
+
+  /**
+   * Reads what clients see: null for a key that is deleted, or had expired when the read began. A
+   * later time would not do, because the key may have been renewed since it was read.
+   */
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  public void readLive(Request request, Completion<@Nullable Entry> done) {
+    long startMillis = requests.monotonicMillis();
+    read(
+        request,
+        Completions.<@Nullable Entry>then(
+            done,
+            stored -> {
+              // counted back, because the clock may have been corrected while the read waited
+              long beganMillis = local.nowMillis() - (requests.monotonicMillis() - startMillis);
+              if (stored == null || stored.isLive(beganMillis)) {
+                done.success(stored);
+              } else if (stored.isExpired(beganMillis)
+                  && !stored.isExpired(beganMillis - SlotLeases.LONGEST_MILLIS)) {
+                confirmExpiry(request, stored.clock(), done);
+              } else {
+                done.success(null);
+              }
+            }));
+  }
+
+  /**
+   * Answers that a key has just expired, unless its coordinator renewed it at the last moment: that
+   * write may not have reached the replicas that were read.
+   */
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private void confirmExpiry(
+      Request request, VectorClock expired, Completion<@Nullable Entry> done) {
+    NodeId coordinator = state.readCoordinator(request.slot(), request.level());
+    if (coordinator == null) {
+      done.success(null);
+      return;
+    }
+    client.read(
+        coordinator,
+        request.key(),
+        ReadKind.VERSION,
+        request.deadlineNanos(),
+        Completions.of(
+            latest -> {
+              boolean hasTime = requests.deadlineIn(0) - request.deadlineNanos() < 0;
+              if (latest.isPresent() && !expired.covers(latest.get().clock()) && hasTime) {
+                requests.later(1, () -> readLive(request, done));
+              } else {
+                done.success(null);
+              }
+            },
+            cause -> done.success(null)));
+  }
+
+  /** A request with its attempts, one at a time. */
+  private final class Read implements ReadOperation.Ended {
+    private final Request request;
+    private final boolean mayAnswerAlone;
+    private final Completion<@Nullable Entry> done;
+    private int attempts = 1;
+
+    /** How often it was repeated because a large collection was being written. */
+    private int repetitions;
+
+    /**
+     * @param mayAnswerAlone whether this node's own entry is enough if it holds the lease
+     */
+    Read(Request request, boolean mayAnswerAlone, Completion<@Nullable Entry> done) {
+      this.request = request;
+      this.mayAnswerAlone = mayAnswerAlone;
+      this.done = done;
+    }
+
+    void attempt() {
+      List<NodeId> replicas = state.replicas(request.slot());
+      if (mayAnswerAlone
+          && state.isAnsweredByHolder(request.level(), replicas)
+          && leases.isSettled(request.slot())
+          && leases.held(request.slot()) != null) {
+        readAsHolder();
+      } else {
+        askAll();
+      }
+    }
+
+    // As the holder of the lease.
+
+    private void readAsHolder() {
+      local.stored(
+          request.key(),
+          request.needsElements(),
+          new Completion<>() {
+            @Override
+            public void success(@Nullable Entry stored) {
+              // checked after the read: this process may have paused before it
+              if (leases.isSettled(request.slot()) && leases.held(request.slot()) != null) {
+                answerConfirmed(stored);
+              } else {
+                askAll();
+              }
+            }
+
+            @Override
+            public void failure(Throwable cause) {
+              askAll(); // another node may be able to read what this one cannot
+            }
+          });
+    }
+
+    /** Answers with an entry of this node, once a majority has it. */
+    @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+    private void answerConfirmed(@Nullable Entry stored) {
+      VectorClock version = Entry.clockOf(stored);
+      boolean isTemporary = stored != null && stored.isTemporary();
+      switch (unconfirmed.verdict(
+          request.key(),
+          version,
+          request.deadlineNanos(),
+          () -> continueWith(isTemporary ? null : stored, isTemporary),
+          () ->
+              done.failure(
+                  ClusterException.unavailable("a write of the key has not reached a majority")))) {
+        case CONFIRMED -> done.success(stored);
+        case WAITS -> {
+          // continues when the write has ended
+        }
+        case DOUBTFUL -> askMajority();
+      }
+    }
+
+    private void continueWith(@Nullable Entry stored, boolean mustReadAgain) {
+      if (!mustReadAgain) {
+        answerConfirmed(stored);
+      } else if (repetitions++ < MAX_REPETITIONS) {
+        readAsHolder();
+      } else {
+        askMajority();
+      }
+    }
+
+    /** Asks the others as well, because this node's entry is doubtful. */
+    private void askMajority() {
+      Key key = request.key();
+      long doubt = unconfirmed.doubtfulUpTo(key);
+      new Read(
+              request,
+              false,
+              Completions.then(
+                  done,
+                  stored -> {
+                    VectorClock agreed = Entry.clockOf(stored);
+                    succeed(stored);
+                    confirm(key, agreed, doubt);
+                  }))
+          .attempt();
+    }
+
+    /** Ends the doubt if this node's entry is the one on which a majority agreed. */
+    private void confirm(Key key, VectorClock agreed, long doubt) {
+      local.stored(
+          key,
+          false,
+          new Completion<>() {
+            @Override
+            public void success(@Nullable Entry mine) {
+              if (agreed.equals(mine == null ? VectorClock.EMPTY : mine.clock())) {
+                unconfirmed.confirmed(key, doubt);
+              }
+            }
+
+            @Override
+            public void failure(Throwable cause) {
+              // stays doubtful
+            }
+          });
+    }
+
+    // As any other node.
+
+    private void askAll() {
+      askReplicas(state.replicasOfLevel(request.level(), state.replicas(request.slot())));
+    }
+
+    private void askReplicas(List<NodeId> replicas) {
+      Requirement requirement = availability.requirement(request.level(), replicas);
+      List<NodeId> candidates = state.readers(replicas);
+      ClusterException refusal =
+          availability.readers(request.level(), requirement, replicas, candidates);
+      if (refusal != null) {
+        if (waitPolicy.isWorthWaiting(refusal, replicas, request.deadlineNanos())) {
+          requests.later(WaitPolicy.RECHECK_MILLIS, this::attempt);
+        } else {
+          done.failure(refusal);
+        }
+        return;
+      }
+      if (requirement.total() > 1) {
+        // a node that hangs counts as live for half a second; reads need not wait for it meanwhile
+        candidates.sort(Comparator.comparing(requests::isOverdue));
+      }
+      ReadOperation operation =
+          new ReadOperation(client, state, request, requirement, candidates, extraReads, this);
+      if (requirement.total() == 1 && candidates.get(0).equals(state.self())) {
+        // another node may be able to read what this one cannot
+        local.stored(
+            request.key(), request.needsElements(), Completions.orElse(done, operation::start));
+      } else {
+        operation.start();
+      }
+    }
+
+    @Override
+    public void success(@Nullable Entry stored) {
+      succeed(stored);
+    }
+
+    @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+    private void succeed(@Nullable Entry stored) {
+      done.success(stored);
+    }
+
+    @Override
+    public void failure(Throwable cause) {
+      if (attempts < ATTEMPTS && extraReads.retries().tryTake()) {
+        attempts++;
+        attempt();
+      } else {
+        done.failure(cause);
+      }
+    }
+
+    @Override
+    public boolean mayRepeat() {
+      return repetitions < MAX_REPETITIONS;
+    }
+
+    @Override
+    public void again() {
+      requests.later(1L << repetitions++, this::attempt);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.util.Collection;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes new versions of this node's copies for a coordinator, which sends them to the other
+ * replicas. A write to a claimed key fails, and the coordinator repeats it. Thread-safe.
+ */
+public final class LocalWrites {
+
+  private final Replica replica;
+  private final Versioning versioning;
+
+  LocalWrites(Replica replica, Versioning versioning) {
+    this.replica = replica;
+    this.versioning = versioning;
+  }
+
+  /**
+   * Applies an update to this node's copy, and returns the written entry for the other replicas.
+   *
+   * @param authority decides which hybrid times the write may have; without a permitted one nothing
+   *     is done, and the failure is of kind UNAVAILABLE
+   */
+  public <T extends @Nullable Object> void apply(
+      Key key, Update<T> update, Authority authority, Completion<RowWrite<T>> done) {
+    RowWrite<T> write =
+        versioned(key, update, replica.nowMillis(), replica.events().isListening(), authority);
+    Completion<T> last = Completions.map(done, result -> write);
+    new SingleWrite<>(replica, SingleWrite.Kind.REPLICATED, key, write, update.origin(), last)
+        .start();
+  }
+
+  /**
+   * Runs a transaction on this node's copies, and returns the written entries for the other
+   * replicas.
+   *
+   * @param authority as in {@link #apply}
+   * @param done receives the result and the entries of all changed keys
+   */
+  public <T extends @Nullable Object> void applyAll(
+      Iterable<Key> keys,
+      Transaction<T> work,
+      Authority authority,
+      Completion<AppliedTransaction<T>> done) {
+    transactReplicated(keys, work, authority, ChangeGuard.NONE, done);
+  }
+
+  /**
+   * As {@link #applyAll}, with all keys; nothing else changes meanwhile.
+   *
+   * @param guard is asked before each change, while everything is locked
+   */
+  public <T extends @Nullable Object> void applyExclusively(
+      Transaction<T> work,
+      Authority authority,
+      ChangeGuard guard,
+      Completion<AppliedTransaction<T>> done) {
+    transactReplicated(null, work, authority, guard, done);
+  }
+
+  private <T extends @Nullable Object> void transactReplicated(
+      @Nullable Iterable<Key> keys,
+      Transaction<T> work,
+      Authority authority,
+      ChangeGuard guard,
+      Completion<AppliedTransaction<T>> done) {
+    long nowMillis = replica.nowMillis();
+    boolean isWholeOrNothing =
+        work.kind() == Transaction.Kind.ISOLATED
+            && !(keys instanceof Collection<Key> named && named.size() == 1)
+            && work.otherAttempt() == null
+            && authority.supersedesUpTo() != 0;
+    long actor = isWholeOrNothing ? actors().transacting() : versioning.actor();
+    Function<RowTransaction.Attempt, AppliedTransaction<T>> run =
+        attempt -> {
+          ChangedKeys changed = new ChangedKeys(guard);
+          T result =
+              new TransactionView(replica, actor, attempt, nowMillis, authority, changed, work)
+                  .run(work);
+          return changed.applied(result, attempt.rows());
+        };
+    new RowTransaction<>(replica, keys, run, work.origin(), done).start();
+  }
+
+  /**
+   * Applies an update to an entry that was read from other nodes, and returns the new version;
+   * stores nothing.
+   *
+   * @param actor one of this node's names in vector clocks
+   * @param recorder see {@link #recorder}; null to record nothing
+   */
+  public <T extends @Nullable Object> RowWrite<T> version(
+      long actor,
+      Key key,
+      @Nullable Entry stored,
+      Update<T> update,
+      long nowMillis,
+      @Nullable RecordedEvents recorder) {
+    VersionedUpdate<T> versioned =
+        new VersionedUpdate<>(
+            versioning.as(actor),
+            update,
+            nowMillis,
+            recorder != null,
+            false,
+            Authority.WITHOUT_LEASE,
+            otherAttemptOf(update, nowMillis, Authority.WITHOUT_LEASE));
+    versioned.apply(stored);
+    if (recorder != null) {
+      versioned.publish(key, recorder);
+    }
+    return versioned;
+  }
+
+  <T extends @Nullable Object> VersionedUpdate<T> versioned(
+      Key key, Update<T> update, long nowMillis, boolean observed, Authority authority) {
+    return versioned(
+        versioning.actor(),
+        key,
+        update,
+        nowMillis,
+        observed,
+        authority,
+        otherAttemptOf(update, nowMillis, authority));
+  }
+
+  <T extends @Nullable Object> VersionedUpdate<T> versioned(
+      long actor,
+      Key key,
+      Update<T> update,
+      long nowMillis,
+      boolean observed,
+      Authority authority,
+      @Nullable OtherAttempt otherAttempt) {
+    boolean isOnlyCopy = !update.needsVersion() && !replica.recovery().areElsewhere(key);
+    return new VersionedUpdate<>(
+        versioning.as(actor), update, nowMillis, observed, isOnlyCopy, authority, otherAttempt);
+  }
+
+  private static @Nullable OtherAttempt otherAttemptOf(
+      Update<?> update, long nowMillis, Authority authority) {
+    OtherAttempt other = update.otherAttempt();
+    return other != null && other.mayHaveRun(nowMillis, authority) ? other : null;
+  }
+
+  /** This node's names in vector clocks. */
+  public Actors actors() {
+    return new Actors(versioning.actor());
+  }
+
+  /** A recorder for the events of a transaction; null when no listener wants events. */
+  public @Nullable RecordedEvents recorder() {
+    return replica.events().isListening() ? new RecordedEvents() : null;
+  }
+}

@@ -1,0 +1,77 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.replica.Merges;
+import dev.rondo.cluster.replica.RangeSource;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.ElementRange;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.key.Key;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The row of a write that asks a replica to fetch an {@link OfferedClone} from the sender; see
+ * {@code cluster/PROTOCOL.md}, "Copies".
+ *
+ * @param number names the copy as a number names a snapshot
+ * @param version of the new entry
+ */
+public record CloneOffer(long number, Entry version) {
+
+  private static final byte MARK = (byte) 0x83;
+  private static final int HEADER_BYTES = 1 + Long.BYTES;
+
+  public byte[] encode() {
+    byte[] offer = EntryCodec.encodeOffer(version);
+    return ByteBuffer.allocate(HEADER_BYTES + offer.length)
+        .put(MARK)
+        .putLong(number)
+        .put(offer)
+        .array();
+  }
+
+  /**
+   * Decodes a row; null if it is of another kind.
+   *
+   * @throws dev.rondo.storage.StoreException CORRUPT when the bytes are malformed
+   */
+  static @Nullable CloneOffer decode(byte[] row) {
+    if (row.length <= HEADER_BYTES || row[0] != MARK) {
+      return null;
+    }
+    return new CloneOffer(
+        ByteBuffer.wrap(row).getLong(1),
+        EntryCodec.decodeRowOrOffer(Arrays.copyOfRange(row, HEADER_BYTES, row.length)));
+  }
+
+  /** Merges the copy into this node's row. */
+  public void fetch(Replica local, Key key, RangeReading ranges, Completion<Boolean> done) {
+    RangeSource copy =
+        new RangeSource() {
+          @Override
+          public void open(Completion<Entry> opened) {
+            opened.success(version);
+          }
+
+          @Override
+          public void read(List<ElementRange> asked, Completion<List<ElementRange>> answer) {
+            ranges.read(asked, answer);
+          }
+
+          @Override
+          public boolean isNew() {
+            return true;
+          }
+        };
+    local.merges().mergeRanges(key, copy, version.clock(), Merges.NOT_COMPARED, done);
+  }
+
+  /** As {@link RangeSource#read}, of a snapshot that its owner keeps open. */
+  public interface RangeReading {
+    void read(List<ElementRange> asked, Completion<List<ElementRange>> done);
+  }
+}

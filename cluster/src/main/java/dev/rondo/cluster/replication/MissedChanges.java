@@ -1,0 +1,47 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out what another copy misses that this node has. Thread-safe. */
+final class MissedChanges {
+  private final Replica local;
+
+  MissedChanges(Replica local) {
+    this.local = local;
+  }
+
+  /**
+   * What a copy misses.
+   *
+   * @param seen the version of that copy; empty if it has no entry
+   * @param done receives the latest changes as one delta if they are known, otherwise the whole
+   *     entry, encoded; empty when nothing is missing
+   */
+  void since(Key key, VectorClock seen, Completion<Optional<byte[]>> done) {
+    local.stored(
+        key,
+        false,
+        Completions.<@Nullable Entry>then(
+            done,
+            mine -> {
+              VectorClock present = mine == null ? VectorClock.EMPTY : mine.clock();
+              EntryDelta missed = local.recent().since(key, seen, present);
+              if (seen.covers(present)) {
+                done.success(Optional.empty());
+              } else if (missed != null) {
+                done.success(Optional.of(EntryDeltaCodec.encode(missed)));
+              } else {
+                local.encoding().encoded(key, done);
+              }
+            }));
+  }
+}

@@ -1,0 +1,454 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.IncomingRow;
+import dev.rondo.cluster.replica.Merges;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.key.Key;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes one replica's copy of a key, on this node or another. Thread-safe. */
+public final class ReplicaClient implements RowWriter {
+  /** After this time another replica is probably faster. */
+  private static final long MAX_FETCH_MILLIS = 300;
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Requests requests;
+  private final SharedWrites shared;
+  private final SharedWrites fetches;
+  private final MissedChanges missed;
+
+  public ReplicaClient(ClusterState state, Replica local, Requests requests) {
+    this.missed = new MissedChanges(local);
+    this.state = state;
+    this.local = local;
+    this.requests = requests;
+    this.shared = new SharedWrites(requests);
+    this.fetches = new SharedWrites(requests);
+  }
+
+  public Replica local() {
+    return local;
+  }
+
+  RemoteCopy copy(NodeId node, Key key) {
+    return new RemoteCopy(state, requests, node, key, RemoteCopy.Pace.UNLIMITED);
+  }
+
+  /** A whole entry as other replicas receive it. */
+  public EncodedEntry encode(Entry entry) {
+    return EncodedEntry.whole(entry, local);
+  }
+
+  /** A replica cannot read its row, and does not know whether it has an entry. */
+  static final class UnreadableException extends ClusterException {
+    private static final long serialVersionUID = 1L;
+
+    UnreadableException() {
+      super(Kind.UNAVAILABLE, "a replica cannot read its row");
+    }
+  }
+
+  /** Reads this node's copy now; the entry may be used until the call returns. */
+  public void readHere(Key key, Completion<@Nullable Entry> done) {
+    local.stored(key, true, done);
+  }
+
+  /** Reads a copy: the stored entry, or only its version if no more is requested. */
+  public void read(
+      NodeId node, Key key, ReadKind kind, long deadlineNanos, Completion<Optional<Entry>> done) {
+    read(node, key, kind, deadlineNanos, () -> {}, done);
+  }
+
+  /**
+   * As the other method.
+   *
+   * @param slow runs if the reply takes long
+   */
+  public void read(
+      NodeId node,
+      Key key,
+      ReadKind kind,
+      long deadlineNanos,
+      Runnable slow,
+      Completion<Optional<Entry>> done) {
+    if (node.equals(state.self())) {
+      local.stored(
+          key,
+          kind != ReadKind.VERSION,
+          Completions.<@Nullable Entry, Optional<Entry>>map(done, Optional::ofNullable));
+      return;
+    }
+    Completion<Message.ReadReply> decoding =
+        Completions.attempt(done, reply -> decode(reply, kind));
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.DATA,
+        deadlineNanos,
+        id -> new Message.Read(id, state.epoch(), key, kind),
+        new Expected<>(Message.ReadReply.class, decoding, () -> false, slow));
+  }
+
+  private static Optional<Entry> decode(Message.ReadReply reply, ReadKind kind) {
+    if (reply.status() == Status.UNREADABLE) {
+      throw new UnreadableException();
+    }
+    Expected.requireOk(reply.status());
+    return Optional.ofNullable(reply.row())
+        .map(
+            row ->
+                kind == ReadKind.VERSION
+                    ? EntryCodec.decodeVersion(ByteBuffer.wrap(row)).entry()
+                    : EntryCodec.decodeRowOrOffer(row));
+  }
+
+  /** Writes something that no client waits for. */
+  public void write(
+      NodeId node,
+      Key key,
+      EncodedEntry entry,
+      @Nullable NodeId hintFor,
+      long deadlineNanos,
+      Outcome outcome) {
+    write(node, key, entry, hintFor, Message.Write.NO_CLIENT, deadlineNanos, outcome);
+  }
+
+  @Override
+  public void write(
+      NodeId node,
+      Key key,
+      EncodedEntry entry,
+      @Nullable NodeId hintFor,
+      long lease,
+      long deadlineNanos,
+      Outcome outcome) {
+    if (!node.equals(state.self())) {
+      send(node, key, entry.bytes(), hintFor, lease, deadlineNanos, true, outcome);
+    } else if (entry.isDelta()) {
+      local.merges().merge(key, EntryDeltaCodec.decode(entry.bytes()), writtenHere(outcome));
+    } else {
+      local.runBySize(
+          entry.bytes().length,
+          () ->
+              mergeHere(
+                  key,
+                  entry.entry(),
+                  deadlineNanos,
+                  Completions.map(writtenHere(outcome), changed -> true)),
+          cause -> outcome.failed());
+    }
+  }
+
+  /** Merges an entry into this node's copy; a merge that misses the deadline continues. */
+  public void mergeHere(Key key, Entry entry, long deadlineNanos, Completion<Boolean> done) {
+    local.merges().merge(key, entry, merged -> until(deadlineNanos, merged), done);
+  }
+
+  /**
+   * Merges this node's present copy into that of another node. If only some recent changes are
+   * missing there, only these are sent.
+   */
+  @Override
+  public void writeOwn(
+      NodeId node,
+      Key key,
+      @Nullable NodeId hintFor,
+      long lease,
+      long deadlineNanos,
+      Outcome outcome) {
+    if (hintFor != null) {
+      writeWhole(node, key, hintFor, lease, deadlineNanos, outcome);
+    } else if (local.recent().has(key)) {
+      shared.write(
+          node,
+          key,
+          deadlineNanos,
+          end -> writeMissed(node, key, lease, deadlineNanos, end),
+          outcome);
+    } else {
+      shared.write(
+          node,
+          key,
+          deadlineNanos,
+          end -> writeWhole(node, key, null, lease, deadlineNanos, end),
+          outcome);
+    }
+  }
+
+  /**
+   * Finds out what another node's copy misses.
+   *
+   * @param done receives a delta or the whole entry, encoded; empty when nothing is missing
+   */
+  void missing(NodeId node, Key key, long deadlineNanos, Completion<Optional<byte[]>> done) {
+    read(
+        node,
+        key,
+        ReadKind.VERSION,
+        deadlineNanos,
+        Completions.then(
+            done, stored -> missed.since(key, Entry.clockOf(stored.orElse(null)), done)));
+  }
+
+  /**
+   * Merges what another node has, and this node's copy misses, into this copy.
+   *
+   * @param done receives true when that is done
+   */
+  public void fetchMissed(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
+    fetches.write(
+        node,
+        key,
+        deadlineNanos,
+        end ->
+            fetchNow(
+                node,
+                key,
+                deadlineNanos,
+                Completions.of(merged -> end.written(), cause -> end.failed())),
+        Outcome.of(done));
+  }
+
+  /** A completion that fails at a deadline, even if its work continues. */
+  private Completion<Boolean> until(long deadlineNanos, Completion<Boolean> done) {
+    Waiter<Completion<Boolean>> waiter = new Waiter<>(done);
+    Completion<Boolean> once =
+        Completions.of(
+            merged -> waiter.end(open -> open.success(merged)),
+            cause -> waiter.end(open -> open.failure(cause)));
+    requests.at(deadlineNanos, () -> once.failure(unavailable()));
+    return once;
+  }
+
+  private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
+    Completion<Boolean> once = until(requests.deadlineIn(MAX_FETCH_MILLIS), done);
+    local.stored(
+        key,
+        false,
+        Completions.<@Nullable Entry>then(
+            once, mine -> requestMissed(node, key, mine, deadlineNanos, once)));
+  }
+
+  private void requestMissed(
+      NodeId node, Key key, @Nullable Entry mine, long deadlineNanos, Completion<Boolean> done) {
+    byte[] version = mine == null ? new byte[0] : EntryCodec.encodeVersion(mine);
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.DATA,
+        deadlineNanos,
+        id -> new Message.ReadChanges(id, state.epoch(), key, version),
+        new Expected<>(
+            Message.ReadReply.class,
+            Completions.then(
+                done,
+                read -> {
+                  if (read.status() == Status.OK) {
+                    merge(node, key, read.row(), done);
+                  } else {
+                    done.failure(unavailable());
+                  }
+                })));
+  }
+
+  private void merge(NodeId node, Key key, byte @Nullable [] bytes, Completion<Boolean> done) {
+    if (bytes == null) {
+      done.success(true);
+      return;
+    }
+    IncomingRow row;
+    try {
+      row = IncomingRow.decode(key, bytes);
+    } catch (StoreException corrupt) {
+      done.failure(corrupt);
+      return;
+    }
+    Entry entry = row.entry();
+    EntryDelta delta = row.delta();
+    if (entry != null) {
+      copy(node, key).mergeInto(local, entry, Merges.NOT_COMPARED, done);
+    } else if (delta != null) {
+      local
+          .merges()
+          .merge(
+              key,
+              delta,
+              Completions.then(
+                  done,
+                  merged -> {
+                    if (merged) {
+                      done.success(true);
+                    } else {
+                      local
+                          .merges()
+                          .mergeRanges(
+                              key, copy(node, key), delta.clock(), Merges.NOT_COMPARED, done);
+                    }
+                  }));
+    }
+  }
+
+  private static ClusterException unavailable() {
+    return ClusterException.unavailable("a replica did not say what it has");
+  }
+
+  /** Compares versions, and sends the changes that are missing. */
+  private void writeMissed(NodeId node, Key key, long lease, long deadlineNanos, Outcome outcome) {
+    missing(
+        node,
+        key,
+        deadlineNanos,
+        Completions.of(
+            row ->
+                row.ifPresentOrElse(
+                    missed -> send(node, key, missed, null, lease, deadlineNanos, false, outcome),
+                    outcome::written),
+            cause -> outcome.failed()));
+  }
+
+  private void writeWhole(
+      NodeId node,
+      Key key,
+      @Nullable NodeId hintFor,
+      long lease,
+      long deadlineNanos,
+      Outcome outcome) {
+    local
+        .encoding()
+        .encoded(
+            key,
+            hintFor == null,
+            Completions.of(
+                row ->
+                    row.ifPresentOrElse(
+                        found ->
+                            send(node, key, found, hintFor, lease, deadlineNanos, false, outcome),
+                        outcome::failed),
+                cause -> outcome.failed()));
+  }
+
+  /**
+   * @param isWrite whether the row is a write, and not yet what a replica needs to use one
+   */
+  private void send(
+      NodeId node,
+      Key key,
+      byte[] row,
+      @Nullable NodeId hintFor,
+      long lease,
+      long deadlineNanos,
+      boolean isWrite,
+      Outcome outcome) {
+    // a fallback node is no replica, and grants no leases
+    long shown = hintFor == null ? lease : Message.Write.NO_CLIENT;
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.DATA,
+        deadlineNanos,
+        id -> new Message.Write(id, state.epoch(), key, row, hintFor, shown),
+        answered(
+            node,
+            outcome,
+            () -> {
+              if (isWrite) {
+                writeOwn(node, key, hintFor, lease, deadlineNanos, outcome);
+              } else {
+                writeWhole(node, key, hintFor, lease, deadlineNanos, outcome);
+              }
+            }));
+  }
+
+  /**
+   * Merges what a transaction has written into the copies of another replica, all of it or nothing.
+   */
+  void writeAll(
+      NodeId node, TransactionRows changes, long lease, long deadlineNanos, Outcome outcome) {
+    writeAll(node, changes, changes.encode(), lease, deadlineNanos, outcome);
+  }
+
+  /** As the other, with changes that were encoded once for all replicas. */
+  void writeAll(
+      NodeId node,
+      TransactionRows changes,
+      byte[] encoded,
+      long lease,
+      long deadlineNanos,
+      Outcome outcome) {
+    requests.send(
+        node,
+        state.addressOf(node),
+        ConnectionClass.DATA,
+        deadlineNanos,
+        id -> new Message.WriteAll(id, state.epoch(), lease, encoded),
+        answered(
+            node,
+            outcome,
+            () ->
+                new TransactionResend(this, node, changes, lease, deadlineNanos, outcome).start()));
+  }
+
+  /**
+   * Passes on how a node answered a write.
+   *
+   * @param needsEntry runs if the node cannot use a delta
+   */
+  private Requests.Outcome answered(NodeId node, Outcome outcome, Runnable needsEntry) {
+    return new Requests.Outcome() {
+      @Override
+      public void replied(Message.Reply reply) {
+        Status status = reply instanceof Message.WriteReply write ? write.status() : Status.FAILED;
+        switch (status) {
+          case OK -> outcome.written();
+          case OK_HOLDER -> outcome.writtenBesideLease(true);
+          case OK_LEASED -> outcome.writtenBesideLease(false);
+          case SUPERSEDED -> outcome.superseded();
+          case NEEDS_ENTRY -> needsEntry.run();
+          case NOT_MINE, OVERLOADED, NOT_READY, FAILED, UNREADABLE, TOO_LONG -> outcome.failed();
+        }
+      }
+
+      @Override
+      public void failed(Requests.Failure failure) {
+        outcome.failed();
+      }
+
+      /** A slot has few replicas, so each is needed while it counts as live. */
+      @Override
+      public boolean retriesUntilDeadline() {
+        return state.isLive(node);
+      }
+    };
+  }
+
+  private static Completion<Boolean> writtenHere(Outcome outcome) {
+    return Completions.of(
+        isWritten -> {
+          if (isWritten) {
+            outcome.written();
+          } else {
+            outcome.failed();
+          }
+        },
+        cause -> outcome.failed());
+  }
+}

@@ -1,0 +1,288 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keys whose entry on this node may not have reached a majority of the replicas: a write is under
+ * way, it ended without a majority, or another node repaired the entry. A reader must not get such
+ * an entry from this node alone, because it may be gone after a failure.
+ *
+ * <p>Versions are compared by the latest event in their vector clock, which is a hybrid time and
+ * grows with each write of this node. The number of keys is bounded: open writes are, and above
+ * {@link #MAX_DOUBTS} the slot of the key counts as not settled instead. Thread-safe.
+ */
+public final class UnconfirmedKeys {
+  /** Each takes some 200 bytes. */
+  private static final int MAX_DOUBTS = 50_000;
+
+  /** What a reader may do with an entry of this node. */
+  public enum Verdict {
+    /** A majority has it. */
+    CONFIRMED,
+    /** A write is under way; the waiting task runs when it has ended. */
+    WAITS,
+    /** Only the other replicas can confirm it. */
+    DOUBTFUL
+  }
+
+  private record Waiting(long time, long deadlineNanos, Runnable task, Runnable tooLate) {}
+
+  /** The state of one key; guarded by itself. */
+  private static final class Progress {
+    int openWrites;
+    boolean isAwaited;
+
+    /** A majority has a version with this time. */
+    long reached;
+
+    /** Versions up to this time are doubtful, unless a later one has reached a majority. */
+    long doubtfulUpTo;
+
+    /** Its iterator takes no memory while it is empty, which matters with thousands of keys. */
+    List<Waiting> waiting = Collections.emptyList();
+
+    boolean isConfirmed(long time) {
+      return reached >= doubtfulUpTo && (time <= reached || openWrites == 0);
+    }
+  }
+
+  private final ConcurrentHashMap<Key, Progress> byKey = new ConcurrentHashMap<>();
+
+  /** Those for which readers may wait. A transaction can add thousands of others. */
+  private final Queue<Progress> awaited = new ConcurrentLinkedQueue<>();
+
+  private final Replica local;
+  private volatile SlotLeases leases;
+
+  public UnconfirmedKeys(Replica local, SlotLeases leases) {
+    this.local = local;
+    this.leases = leases;
+  }
+
+  /** Sets the leases, which use this object themselves. */
+  public void leases(SlotLeases slotLeases) {
+    leases = slotLeases;
+  }
+
+  /** A write of this node from before it is applied until a majority has it. */
+  public interface OpenWrite {
+    /** The write was applied, and made this version. */
+    void applied(VectorClock version);
+
+    /** A majority has the version. */
+    void reached();
+
+    /** Nothing more will happen. */
+    void end();
+  }
+
+  /** A write that no reader of this node alone can see. */
+  public static final OpenWrite UNTRACKED =
+      new OpenWrite() {
+        @Override
+        public void applied(VectorClock version) {}
+
+        @Override
+        public void reached() {}
+
+        @Override
+        public void end() {}
+      };
+
+  private final class TrackedWrite implements OpenWrite {
+    private final Key key;
+    private long time;
+    private boolean hasReached;
+
+    TrackedWrite(Key key) {
+      this.key = key;
+    }
+
+    @Override
+    public void applied(VectorClock version) {
+      time = version.latest();
+    }
+
+    @Override
+    public void reached() {
+      hasReached = true;
+      change(key, progress -> progress.reached = Math.max(progress.reached, time));
+    }
+
+    @Override
+    public void end() {
+      change(
+          key,
+          progress -> {
+            progress.openWrites--;
+            if (time > 0 && !hasReached) {
+              progress.doubtfulUpTo = Math.max(progress.doubtfulUpTo, time);
+            }
+          });
+    }
+  }
+
+  /**
+   * Begins a write.
+   *
+   * @param lease under which it is made; without one, no reader relies on this node alone
+   */
+  public OpenWrite begin(Key key, @Nullable Lease lease) {
+    if (lease == null) {
+      return UNTRACKED;
+    }
+    change(key, progress -> progress.openWrites++);
+    return new TrackedWrite(key);
+  }
+
+  /** Those of some keys that are listed here. */
+  public List<Key> among(List<Key> keys) {
+    return byKey.isEmpty() ? List.of() : keys.stream().filter(byKey::containsKey).toList();
+  }
+
+  /** Another node is about to merge something into this node's entry, or has just done so. */
+  public void merged(Key key) {
+    if (!leases.isSettled(key.slot())) {
+      return; // no reader relies on this node alone
+    }
+    if (byKey.size() >= MAX_DOUBTS && !byKey.containsKey(key)) {
+      leases.unsettle(key.slot());
+      return;
+    }
+    long now = local.nextHybridTime();
+    change(key, progress -> progress.doubtfulUpTo = Math.max(progress.doubtfulUpTo, now));
+  }
+
+  /** The time up to which versions of a key are doubtful; 0 for none. */
+  public long doubtfulUpTo(Key key) {
+    Progress progress = byKey.get(key);
+    if (progress == null) {
+      return 0;
+    }
+    synchronized (progress) {
+      return progress.doubtfulUpTo;
+    }
+  }
+
+  /**
+   * A majority has this node's present entry.
+   *
+   * @param doubtBefore the result of {@link #doubtfulUpTo} before that was found out
+   */
+  public void confirmed(Key key, long doubtBefore) {
+    change(key, progress -> progress.reached = Math.max(progress.reached, doubtBefore));
+  }
+
+  /**
+   * Whether a reader may have an entry that it has just read from this node.
+   *
+   * @param version the entry's; empty when there is none
+   * @param deadlineNanos when the reader gives up
+   * @param later runs if the verdict is WAITS, once the question can be answered
+   * @param tooLate runs instead if that takes too long
+   */
+  public Verdict verdict(
+      Key key, VectorClock version, long deadlineNanos, Runnable later, Runnable tooLate) {
+    long time = version.latest();
+    Progress progress = byKey.get(key);
+    if (progress == null) {
+      return Verdict.CONFIRMED;
+    }
+    synchronized (progress) {
+      if (progress.isConfirmed(time)) {
+        return Verdict.CONFIRMED;
+      }
+      if (progress.reached < progress.doubtfulUpTo) {
+        return Verdict.DOUBTFUL;
+      }
+      if (progress.waiting.isEmpty()) {
+        progress.waiting = new ArrayList<>();
+      }
+      if (!progress.isAwaited) {
+        progress.isAwaited = true;
+        awaited.add(progress);
+      }
+      progress.waiting.add(new Waiting(time, deadlineNanos, later, tooLate));
+      return Verdict.WAITS;
+    }
+  }
+
+  /** Ends the waiting of readers whose time is over; called every few milliseconds. */
+  public void tick(long nowNanos) {
+    List<Runnable> tooLate = new ArrayList<>(0);
+    for (Iterator<Progress> all = awaited.iterator(); all.hasNext(); ) {
+      Progress progress = all.next();
+      synchronized (progress) {
+        for (Iterator<Waiting> each = progress.waiting.iterator(); each.hasNext(); ) {
+          Waiting waiting = each.next();
+          if (nowNanos - waiting.deadlineNanos() >= 0) {
+            each.remove();
+            tooLate.add(waiting.tooLate());
+          }
+        }
+        if (progress.waiting.isEmpty()) {
+          progress.isAwaited = false;
+          all.remove();
+        }
+      }
+    }
+    tooLate.forEach(Runnable::run);
+  }
+
+  /** The slots of which writes are under way. */
+  public BitSet slotsBeingWritten() {
+    BitSet slots = new BitSet(Slots.COUNT);
+    byKey.forEach(
+        (key, progress) -> {
+          synchronized (progress) {
+            if (progress.openWrites > 0) {
+              slots.set(key.slot());
+            }
+          }
+        });
+    return slots;
+  }
+
+  private interface Effect {
+    void on(Progress progress);
+  }
+
+  private void change(Key key, Effect effect) {
+    List<Runnable> ready = new ArrayList<>(0);
+    byKey.compute(key, (same, before) -> changed(before, effect, ready));
+    ready.forEach(Runnable::run);
+  }
+
+  private static @Nullable Progress changed(
+      @Nullable Progress before, Effect effect, List<Runnable> ready) {
+    Progress progress = before == null ? new Progress() : before;
+    synchronized (progress) {
+      effect.on(progress);
+      for (Iterator<Waiting> each = progress.waiting.iterator(); each.hasNext(); ) {
+        Waiting waiting = each.next();
+        if (progress.openWrites == 0
+            || waiting.time() <= progress.reached
+            || progress.reached < progress.doubtfulUpTo) {
+          each.remove();
+          ready.add(waiting.task());
+        }
+      }
+      boolean isOver = progress.openWrites == 0 && progress.reached >= progress.doubtfulUpTo;
+      return isOver ? null : progress;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.rondo.cluster.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.Message;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RefusalsTest {
+
+  private static final NodeId NODE = new NodeId(2);
+
+  @Test
+  void movedSlotNamesItsCoordinator() {
+    Message.ForwardReply reply = Refusals.encode(1, new MovedException(new NodeId(7)));
+    assertThat(reply.status()).isEqualTo(Message.Status.NOT_MINE);
+    assertThat(HexFormat.of().formatHex(reply.reply())).isEqualTo("0000000000000007");
+    assertThat(Refusals.decode(NODE, reply))
+        .isInstanceOfSatisfying(
+            MovedException.class,
+            moved -> assertThat(moved.coordinator()).isEqualTo(new NodeId(7)));
+  }
+
+  @Test
+  void kindsSurviveTheWire() {
+    for (ClusterException sent :
+        List.of(
+            ClusterException.unavailable("a"),
+            ClusterException.overloaded("b"),
+            ClusterException.timeout("c"),
+            new TooLongException())) {
+      ClusterException received = Refusals.decode(NODE, Refusals.encode(1, sent));
+      assertThat(received).hasSameClassAs(sent).hasMessage(sent.getMessage());
+      assertThat(received.kind()).isEqualTo(sent.kind());
+    }
+    assertThat(Refusals.decode(NODE, Refusals.encode(1, new IllegalStateException())).kind())
+        .isEqualTo(ClusterException.Kind.TIMEOUT);
+  }
+
+  @Test
+  void previousReleaseGetsAndSendsTexts() {
+    Message.ForwardReply moved =
+        Refusals.encode(1, PreviousRelease.asSent(new MovedException(NODE)));
+    Message.ForwardReply tooLong =
+        Refusals.encode(1, PreviousRelease.asSent(new TooLongException()));
+    assertThat(List.of(moved.status(), tooLong.status())).containsOnly(Message.Status.NOT_READY);
+    assertThat(tooLong.reason()).isEqualTo("the reply is too long for one message");
+    assertThat(PreviousRelease.asReceived(Refusals.decode(NODE, tooLong)))
+        .isInstanceOf(TooLongException.class);
+  }
+}

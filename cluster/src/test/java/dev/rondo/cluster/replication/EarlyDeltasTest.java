@@ -1,0 +1,113 @@
+package dev.rondo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ten producers push to a list: their deltas reach a replica in any order. */
+class EarlyDeltasTest {
+  private static final InFlightLimits LIMITS = new InFlightLimits(4, 1 << 20, 100, 1 << 20);
+  private static final Key KEY = TestPeers.key("queue");
+  private static final long WRITER = 1;
+
+  private final List<Message.Reply> replies = new ArrayList<>();
+
+  /** The versions of a list after each push. */
+  private static List<Entry> versions(int pushes) {
+    List<Entry> versions = new ArrayList<>();
+    Elements elements = Elements.NONE;
+    for (int i = 1; i <= pushes; i++) {
+      ElementEdits edits = new ElementEdits();
+      for (int item = i == 1 ? -20 : i; item <= i; item++) {
+        edits.put(new byte[] {(byte) (item + 50)}, "job".getBytes(StandardCharsets.US_ASCII));
+      }
+      Dot dot = new Dot(WRITER, i, i);
+      elements =
+          elements instanceof MapElements map ? map.edit(edits, dot) : MapElements.of(edits, dot);
+      VectorClock clock = VectorClock.EMPTY.advance(WRITER, i);
+      versions.add(new Entry(DataType.LIST, clock, Entry.NO_EXPIRY, 0, elements));
+    }
+    return versions;
+  }
+
+  private void write(ReplicaService service, long id, byte[] row) {
+    service.write(new NodeId(WRITER), new Message.Write(id, 1, KEY, row, null), replies::add);
+  }
+
+  private static byte[] delta(List<Entry> versions, int from) {
+    return EntryDeltaCodec.encode(
+        Objects.requireNonNull(EntryDelta.between(versions.get(from), versions.get(from + 1))));
+  }
+
+  @Test
+  void deltaWaitsForAnEarlierOneInsteadOfNeedingTheWholeEntry(@TempDir Path directory) {
+    try (TestPeers peers = new TestPeers(directory, LIMITS)) {
+      peers.replicas = List.of(TestPeers.SELF);
+      ReplicaService service =
+          new ReplicaService(
+              peers,
+              peers.replica,
+              peers.requests,
+              (target, key, row) -> true,
+              (slot, epoch) -> {});
+      List<Entry> versions = versions(5);
+      write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
+      write(service, 5, delta(versions, 3));
+      write(service, 4, delta(versions, 2));
+      write(service, 3, delta(versions, 1));
+      assertThat(replies).hasSize(1);
+      write(service, 2, delta(versions, 0));
+      assertThat(replies).hasSize(5);
+      assertThat(replies).allMatch(reply -> status(reply) == Message.Status.OK);
+      assertThat(peers.replica.recent().has(KEY)).as("a small entry is sent whole").isFalse();
+    }
+  }
+
+  @Test
+  void deltaNeedsTheEntryWhenTheEarlierOneIsLost(@TempDir Path directory) {
+    try (TestPeers peers = new TestPeers(directory, LIMITS)) {
+      peers.replicas = List.of(TestPeers.SELF);
+      ReplicaService service =
+          new ReplicaService(
+              peers,
+              peers.replica,
+              peers.requests,
+              (target, key, row) -> true,
+              (slot, epoch) -> {});
+      List<Entry> versions = versions(5);
+      write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
+      write(service, 3, delta(versions, 1));
+      service.tick(1);
+      assertThat(replies).hasSize(1);
+      service.tick(200_000_000);
+      assertThat(replies).hasSize(2);
+      assertThat(status(replies.get(1))).isEqualTo(Message.Status.NEEDS_ENTRY);
+    }
+  }
+
+  private static Message.Status status(Message.Reply reply) {
+    return ((Message.WriteReply) reply).status();
+  }
+}

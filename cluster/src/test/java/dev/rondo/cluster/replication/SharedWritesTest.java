@@ -1,0 +1,45 @@
+package dev.rondo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.peer.InFlightLimits;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SharedWritesTest {
+  @Test
+  void writeFailsAtItsOwnDeadline(@TempDir Path directory) {
+    TestPeers peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    try {
+      SharedWrites shared = new SharedWrites(peers.requests);
+      List<RowWriter.Outcome> transfers = new ArrayList<>();
+      List<String> ended = new ArrayList<>();
+      for (int millis : new int[] {100, 200, 300}) {
+        shared.write(
+            new NodeId(1),
+            TestPeers.key("k"),
+            peers.requests.deadlineIn(millis),
+            transfers::add,
+            RowWriter.Outcome.of(
+                Completions.of(
+                    written -> ended.add(millis + " written"),
+                    cause -> ended.add(millis + " failed"))));
+      }
+      transfers.get(0).written();
+      peers.pass(250);
+      transfers.get(1).written();
+      peers.pass(250);
+
+      assertThat(transfers).hasSize(2);
+      assertThat(ended).containsExactly("100 written", "200 failed", "300 written");
+    } finally {
+      peers.close();
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.rondo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.cluster.transport.KeyedRow;
+import dev.rondo.storage.key.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class TransactionRowsTest {
+  private static final String BYTES =
+      "01" // emptied databases
+          + ("05" + "0000000000000102")
+          + ("00" + "00000001" + "61" + "00000002" + "0a0b")
+          + ("05" + "00000002" + "6262" + "00000000");
+
+  private static final TransactionRows ROWS =
+      new TransactionRows(
+          Map.of(5, 0x102L), List.of(row(0, "a", new byte[] {10, 11}), row(5, "bb", new byte[0])));
+
+  private static KeyedRow row(int database, String key, byte[] bytes) {
+    return new KeyedRow(new Key(database, key.getBytes(StandardCharsets.UTF_8)), bytes);
+  }
+
+  @Test
+  void bytesStayTheSame() {
+    assertThat(HexFormat.of().formatHex(ROWS.encode())).isEqualTo(BYTES);
+    TransactionRows back = TransactionRows.decode(HexFormat.of().parseHex(BYTES));
+    assertThat(back.flushed()).isEqualTo(ROWS.flushed());
+    assertThat(back.rows()).usingRecursiveFieldByFieldElementComparator().isEqualTo(ROWS.rows());
+  }
+
+  @Test
+  void sizeIsThatOfTheBytes() {
+    long rows = ROWS.rows().stream().mapToLong(KeyedRow::size).sum();
+    assertThat(ROWS.encode()).hasSize((int) rows + 1 + 1 + 8);
+  }
+
+  @Test
+  void truncatedRowsAreRefused() {
+    byte[] bytes = ROWS.encode();
+    int betweenRows = 1 + 9 + (int) ROWS.rows().get(0).size();
+    for (int length = 0; length < bytes.length; length++) {
+      byte[] cut = Arrays.copyOf(bytes, length);
+      if (length != betweenRows && length != 1 + 9) {
+        assertThatThrownBy(() -> TransactionRows.decode(cut))
+            .isInstanceOf(IllegalArgumentException.class);
+      }
+    }
+  }
+}
