@@ -70,6 +70,17 @@ final class Configurations {
     return true;
   }
 
+  /** The same without the knowledge of whether an unanswered call was used. */
+  Configurations forgetting(int call) {
+    Configurations fewer = new Configurations();
+    for (Configuration each : list()) {
+      BitSet used = (BitSet) each.unanswered().clone();
+      used.clear(call);
+      fewer.add(new Configuration(each.state(), each.answered(), used, each.wasUnanswered()));
+    }
+    return fewer;
+  }
+
   private static boolean isSubset(BitSet some, BitSet all) {
     BitSet others = (BitSet) some.clone();
     others.andNot(all);

@@ -27,6 +27,10 @@ public final class Linearizability {
   /** For each of the easier histories. */
   private static final int MAX_STEPS_OF_PART = 1_000_000;
 
+  /** Most calls without a reply are carried out at once or never, so that is tried first. */
+  private static final List<Duration> PATIENCE =
+      List.of(Duration.ofMillis(300), Duration.ofSeconds(4), Duration.ofDays(1));
+
   /** Takes the place of a call that is left out, and never begins. */
   private static final Call NONE = Call.unanswered("", Command.get(), Window.NEVER_NANOS);
 
@@ -47,7 +51,8 @@ public final class Linearizability {
    */
   public @Nullable String contradiction(List<Call> history) {
     List<KeyState> absent = List.of(KeyState.ABSENT);
-    if (isExplained(withoutUnseen(history), absent)) {
+    List<Call> likely = withoutUnseen(history);
+    if (PATIENCE.stream().anyMatch(patience -> isExplained(likely, absent, patience))) {
       return null;
     }
     Search search = new Search(history, absent, toleranceNanos, MAX_STEPS);
@@ -96,9 +101,12 @@ public final class Linearizability {
     return value == null || replies.contains(value);
   }
 
-  private boolean isExplained(List<Call> calls, Collection<KeyState> before) {
+  private boolean isExplained(List<Call> calls, Collection<KeyState> before, Duration patience) {
     try {
-      return new Search(calls, before, toleranceNanos, MAX_STEPS).firstUnexplained() == null;
+      return new Search(calls, before, toleranceNanos, MAX_STEPS)
+              .withPatience(patience)
+              .firstUnexplained()
+          == null;
     } catch (Search.UndecidedException e) {
       return false; // the whole history is searched for longer
     }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.linearizability;
 
 import dev.rondo.cluster.linearizability.Configurations.Configuration;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -50,6 +51,7 @@ final class Search {
 
   private final int maxSteps;
   private int steps;
+  private long patienceNanos = Long.MAX_VALUE;
 
   /**
    * @param unordered the calls, in any order
@@ -82,6 +84,16 @@ final class Search {
   }
 
   /**
+   * Looks only for orders in which a call without a reply is carried out soon or never. That takes
+   * far fewer steps. An order that is found explains the calls; if none is found, there may be
+   * another.
+   */
+  Search withPatience(Duration patience) {
+    patienceNanos = patience.toNanos();
+    return this;
+  }
+
+  /**
    * The first call with a reply that no order explains; null if there is none.
    *
    * @throws UndecidedException after too many steps
@@ -106,8 +118,19 @@ final class Search {
       }
       underWay.clear(answered);
       passedNanos = Math.max(passedNanos, time.fromNanos());
+      giveUpOldCalls();
     }
     return null;
+  }
+
+  private void giveUpOldCalls() {
+    for (int call = underWay.nextSetBit(0); call >= 0; call = underWay.nextSetBit(call + 1)) {
+      if (!calls.get(call).isAnswered()
+          && passedNanos - calls.get(call).time().fromNanos() > patienceNanos) {
+        underWay.clear(call);
+        possible = possible.forgetting(call);
+      }
+    }
   }
 
   /** What the key may have held after each reply, null for nothing. */
@@ -129,7 +152,8 @@ final class Search {
       }
       BitSet followers = followersOf(from);
       for (int next = followers.nextSetBit(0); next >= 0; next = followers.nextSetBit(next + 1)) {
-        if (sameBefore[next] == NONE || from.includes(sameBefore[next])) {
+        int same = sameBefore[next];
+        if (same == NONE || !underWay.get(same) || from.includes(same)) {
           for (KeyState state : statesFor(from, next, nowNanos)) {
             Configuration to = carriedOut(from, next, state);
             if (to != null && seen.add(to)) {

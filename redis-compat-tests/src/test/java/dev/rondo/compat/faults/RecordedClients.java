@@ -97,7 +97,12 @@ final class RecordedClients extends Workload {
     Linearizability check = new Linearizability(EXPIRY_TOLERANCE);
     histories.forEach(
         (key, history) -> {
-          String contradiction = check.contradiction(List.copyOf(history));
+          String contradiction;
+          try {
+            contradiction = check.contradiction(List.copyOf(history));
+          } catch (IllegalStateException undecided) {
+            contradiction = undecided.getMessage();
+          }
           if (contradiction != null) {
             history.forEach(System.out::println);
             violation("%s: %s", key, contradiction);
