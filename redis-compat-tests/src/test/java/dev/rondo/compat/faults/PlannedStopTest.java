@@ -1,5 +1,6 @@
 package dev.rondo.compat.faults;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.RawClient;
@@ -8,13 +9,20 @@ import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -25,6 +33,9 @@ class PlannedStopTest {
   private static final int CLIENTS_A_NODE = 4;
   private static final int STOPPED = 0;
   private static final Duration RECONNECT_PAUSE = Duration.ofMillis(5);
+
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration USUAL_STOP = Duration.ofSeconds(4);
 
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean isOver;
@@ -79,11 +90,32 @@ class PlannedStopTest {
     }
   }
 
+  /** MIGRATE stands for a slow request, because the test decides when it ends. */
+  @Test
+  void stopWaitsAsLongAsARequestMayTake() throws IOException {
+    try (RondoProcess node = RondoProcess.start("--cluster-request-timeout", "60000");
+        ServerSocket target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        RawClient client = RawClient.connect(node.address(), LIMIT)) {
+      client.call("SET", "k", "v");
+      client.send("MIGRATE", "127.0.0.1", "" + target.getLocalPort(), "k", "0", "60000");
+      target.setSoTimeout((int) LIMIT.toMillis());
+      try (Socket migration = target.accept()) {
+        CompletableFuture<Void> stop = CompletableFuture.runAsync(node::terminate);
+        assertThat(stop).failsWithin(USUAL_STOP).withThrowableOfType(TimeoutException.class);
+        migration.getOutputStream().write("+OK\r\n+OK\r\n".getBytes(US_ASCII));
+
+        assertThat(client.readToEnd()).isEqualTo("+OK\r\n");
+        assertThat(stop).succeedsWithin(LIMIT);
+        assertThat(node.outputTail(2_000)).doesNotContain("before their last replies");
+      }
+    }
+  }
+
   private void awaitProgress(List<Counter> counters) {
     for (Counter counter : counters) {
       long wanted = counter.acknowledged + 20;
       Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
+          .atMost(LIMIT)
           .until(() -> counter.acknowledged >= wanted || !failures.isEmpty());
     }
   }
@@ -105,10 +137,11 @@ class PlannedStopTest {
     @Override
     public void run() {
       while (!isOver && failures.isEmpty()) {
-        try (RawClient client = RawClient.connect(node)) {
+        try (RawClient client = RawClient.connect(node, LIMIT)) {
           count(client);
         } catch (UncheckedIOException e) {
-          if (!mayBeDisconnected) {
+          // after a timeout, the request may still run
+          if (!mayBeDisconnected || e.getCause() instanceof SocketTimeoutException) {
             failures.add(node + ": " + e);
           }
           LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());

@@ -51,6 +51,7 @@ public final class Listener implements AutoCloseable {
   private final ServerSockets sockets;
   private final Map<EventLoop, Loop> loops = new HashMap<>();
   private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
+  private volatile boolean isFinishing;
 
   /**
    * @param eventLoops serve the clients; stay open when this closes
@@ -119,6 +120,9 @@ public final class Listener implements AutoCloseable {
     channel.pipeline().addLast(connection);
     connections.put(channel, connection);
     channel.closeFuture().addListener(closed -> connections.remove(channel));
+    if (isFinishing) { // accepted before the stop began, but too late to be seen by it
+      connection.closeNow();
+    }
   }
 
   private void reject(Channel channel, @Nullable Tls tls, String error) {
@@ -148,6 +152,7 @@ public final class Listener implements AutoCloseable {
    * @param limitMillis how long to wait for the connections to close
    */
   public void finish(Consumer<Session> endWait, long limitMillis) {
+    isFinishing = true;
     sockets.close();
     ChannelGroup finishing = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     connections.forEach(

@@ -2,6 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.ProcessSettings;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The ports and the Unix socket on which a node accepts clients. */
 final class ClientPorts {
-  /** How long a stop waits for accepted requests: longer than their usual timeout. */
-  private static final long FINISH_MILLIS = 3000;
+  /** What a stop waits for running requests beyond their timeouts. */
+  private static final long FINISH_MARGIN_MILLIS = 1000;
 
   private final NodeBase base;
   private final Clients clients;
@@ -109,7 +110,9 @@ final class ClientPorts {
 
   /** Answers the requests that are running, and closes all connections. */
   void finish() {
-    listener.finish(clients.blocked()::disconnected, FINISH_MILLIS);
+    // a request's last attempt may begin just before its deadline, and has a timeout of its own
+    long longestRequestMillis = 2L * config.get(ClusterSettings.REQUEST_TIMEOUT);
+    listener.finish(clients.blocked()::disconnected, longestRequestMillis + FINISH_MARGIN_MILLIS);
   }
 
   private InetSocketAddress listen(int port, @Nullable Tls encryption) throws BindException {
