@@ -22,14 +22,17 @@ const clients = {
       .connect(),
   "ioredis-one": () => new Redis(nodes[0]).on("error", report),
   "node-redis-one": () => createClient({ RESP: 3, socket: nodes[0] }).on("error", report).connect(),
-  ioredis: () =>
-    new Redis({
+  ioredis: () => {
+    const client = new Redis({
       name: "mymaster",
       sentinels: nodes,
       failoverDetector: true,
       sentinelCommandTimeout: 500,
       disconnectTimeout: 200,
-    }).on("error", report),
+    });
+    // a change of the master that is announced while it reconnects would end it for good
+    return client.on("error", report).on("end", () => client.connect().catch(report));
+  },
   "node-redis": () => {
     const options = { pingInterval: 500, socket: { connectTimeout: 500, socketTimeout: 1000 } };
     return createSentinel({

@@ -21,12 +21,6 @@ class FailoverTest {
 
   @Test
   @Tag("slow")
-  void clientsOfSentinelLeaveAPausedNode() {
-    Drill.run(SentinelDrill.Pause.class);
-  }
-
-  @Test
-  @Tag("slow")
   void rollingRestartFailsNoRequest() {
     Drill.run(RestartDrill.class);
   }

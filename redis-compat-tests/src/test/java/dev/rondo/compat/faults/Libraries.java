@@ -3,11 +3,11 @@ package dev.rondo.compat.faults;
 import dev.rondo.compat.faults.Application.Library;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.MaintNotificationsConfig;
-import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +21,6 @@ import org.redisson.config.ConstantDelay;
 import org.redisson.config.ReadMode;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
-import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.serializer.RedisSerializer;
@@ -56,12 +55,19 @@ record Libraries(List<String> sentinels, Duration timeout) {
     String uri =
         "redis-sentinel://%s?timeout=%ds#%s"
             .formatted(String.join(",", sentinels), timeout.toSeconds(), MASTER);
-    RedisClient client = RedisClient.create(uri);
+    RedisClient client = RedisClient.create(resources(), uri);
     client.setOptions(
         ClientOptions.builder()
             .maintNotificationsConfig(MaintNotificationsConfig.disabled())
             .build());
     return of(client);
+  }
+
+  /** Its threads are daemons, and end with the drill. */
+  private ClientResources resources() {
+    return ClientResources.builder()
+        .nettyCustomizer(SilenceLimit.of(timeout.multipliedBy(3).dividedBy(4)))
+        .build();
   }
 
   static Library lettuceAt(String address) {
@@ -117,19 +123,13 @@ record Libraries(List<String> sentinels, Duration timeout) {
   }
 
   Library springSession() {
-    return springSession(LettuceClientConfiguration.builder());
-  }
-
-  /** With {@code ReadFrom}, Lettuce subscribes to the sentinels' messages. */
-  Library springSessionWithReadFrom() {
-    return springSession(LettuceClientConfiguration.builder().readFrom(ReadFrom.UPSTREAM));
-  }
-
-  private Library springSession(LettuceClientConfigurationBuilder settings) {
     LettuceConnectionFactory connections =
         new LettuceConnectionFactory(
             new RedisSentinelConfiguration(MASTER, new LinkedHashSet<>(sentinels)),
-            settings.commandTimeout(timeout).build());
+            LettuceClientConfiguration.builder()
+                .clientResources(resources())
+                .commandTimeout(timeout)
+                .build());
     connections.afterPropertiesSet();
     RedisTemplate<String, Object> template = new RedisTemplate<>();
     template.setConnectionFactory(connections);
