@@ -43,6 +43,7 @@ final class ArchitectureTest {
   private static final String CLUSTER_NETTY = "dev.rondo.cluster.netty..";
   private static final String SERVER = "dev.rondo.server..";
   private static final String SERVER_NET = "dev.rondo.server.net..";
+  private static final String CLIENT = "dev.rondo.server.client..";
   private static final String CLI = "dev.rondo.server.cli..";
 
   @ArchTest
@@ -63,12 +64,12 @@ final class ArchitectureTest {
 
   @ArchTest static final ArchRule clusterKnowsOnlyStorage = mayNotKnow(CLUSTER, RESP, SERVER);
 
-  /** The command line is a client of the server, and speaks to it through Netty's Redis codec. */
+  /** The tools' client speaks to servers through Netty's Redis codec. */
   @ArchTest
   static final ArchRule nettyStaysAtTheEdges =
       noClasses()
           .that()
-          .resideOutsideOfPackages(RESP, SERVER_NET, TLS, CLUSTER_NETTY, CLI)
+          .resideOutsideOfPackages(RESP, SERVER_NET, TLS, CLUSTER_NETTY, CLIENT)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..")

@@ -173,7 +173,7 @@ class BackupTest {
         Jedis jedis = connect(one.port())) {
       Program.Result result = restore(one, "--name", name);
       assertThat(result.exitCode()).as(result.output()).isZero();
-      assertThat(contents(jedis)).isEqualTo(before);
+      assertThat(contents(jedis)).containsAllEntriesOf(before).hasSameSizeAs(before);
       for (int i = 1; i <= acknowledged; i++) {
         assertThat(jedis.get("live:" + i)).isEqualTo(Integer.toString(i));
       }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.server.client.RedisValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

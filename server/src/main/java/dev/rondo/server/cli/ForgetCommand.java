@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.server.client.RedisValue;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.server.client.RedisValue;
 import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.server.client.ServerAddress;
 import dev.rondo.server.migration.Migration;
-import dev.rondo.server.migration.ServerAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

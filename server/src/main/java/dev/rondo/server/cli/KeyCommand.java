@@ -2,6 +2,7 @@ package dev.rondo.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisValue;
 import dev.rondo.server.json.Json;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;

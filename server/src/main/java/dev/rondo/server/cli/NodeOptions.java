@@ -1,12 +1,12 @@
 package dev.rondo.server.cli;
 
-import dev.rondo.server.migration.ServerAddress;
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.client.ServerAddress;
 import dev.rondo.server.tls.TlsContexts;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -91,48 +91,23 @@ final class NodeOptions {
   List<RedisValue> ask(
       String otherHost, int otherPort, List<List<String>> requests, Duration timeout)
       throws IOException, InterruptedException {
-    List<List<String>> all = new ArrayList<>(login());
-    int preliminary = all.size();
-    all.addAll(requests);
-    List<RedisValue> answers = RedisExchange.run(otherHost, otherPort, encryption(), all, timeout);
-    return answers.subList(preliminary, answers.size());
+    try (RedisConnection connection = connect(new Address(otherHost, otherPort), timeout)) {
+      return connection.ask(requests.stream().map(RedisConnection::words).toList());
+    }
   }
 
   /** Opens a connection to a node, and logs in there. */
-  RedisConnection connect(Address other, Duration timeout)
-      throws IOException, InterruptedException {
-    RedisConnection connection =
-        RedisConnection.open(other.host(), other.port(), encryption(), timeout);
-    try {
-      if (!login().isEmpty()) {
-        connection.ask(login().stream().map(RedisConnection::words).toList());
-      }
-      return connection;
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      connection.close();
-      throw e;
-    }
+  RedisConnection connect(Address other, Duration timeout) throws IOException {
+    return RedisConnection.open(server(timeout).at(other.host(), other.port()));
   }
 
-  /** The node's address, credentials and TLS settings, for code that uses Java's own sockets. */
+  /** The node's address, credentials and TLS settings. */
   ServerAddress server(Duration timeout) throws IOException {
     ServerAddress.Encryption encryption =
         tls
-            ? new ServerAddress.Encryption(
-                TlsContexts.clientOfSockets(authorities, certificate, key), false)
+            ? new ServerAddress.Encryption(TlsContexts.client(authorities, certificate, key), false)
             : null;
     return new ServerAddress(host, port, user, password, encryption, (int) timeout.toMillis());
-  }
-
-  private @Nullable SslContext encryption() throws IOException {
-    return tls ? TlsContexts.client(authorities, certificate, key) : null;
-  }
-
-  private List<List<String>> login() {
-    if (password.isEmpty()) {
-      return List.of();
-    }
-    return List.of(user.isEmpty() ? List.of("AUTH", password) : List.of("AUTH", user, password));
   }
 
   /** The exception for an unexpected reply. */

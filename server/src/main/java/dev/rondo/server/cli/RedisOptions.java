@@ -1,6 +1,6 @@
 package dev.rondo.server.cli;
 
-import dev.rondo.server.migration.ServerAddress;
+import dev.rondo.server.client.ServerAddress;
 import dev.rondo.server.tls.TlsContexts;
 import java.io.Console;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class RedisOptions {
     ServerAddress.Encryption encryption =
         url.isEncrypted()
             ? new ServerAddress.Encryption(
-                TlsContexts.clientOfSockets(authorities, certificate, key), authorities == null)
+                TlsContexts.client(authorities, certificate, key), authorities == null)
             : null;
     return new ServerAddress(
         url.host(),

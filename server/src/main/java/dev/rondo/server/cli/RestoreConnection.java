@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.backup.Restore;
 import dev.rondo.server.backup.RestoreTarget;
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.client.ServerErrorException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +29,6 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
   private final boolean replace;
   private final Duration timeout;
   private @Nullable RedisConnection open;
-  private int selected = -1;
 
   /**
    * @param replace whether keys that the target has in a later version are replaced too
@@ -43,17 +45,12 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
   /** How many keys the target has, in all databases. */
   long keys() throws IOException, InterruptedException {
     List<RedisValue> answer =
-        ask(List.of(RedisConnection.words(List.of("CONFIG", "GET", "databases"))));
+        connection().ask(List.of(RedisConnection.words(List.of("CONFIG", "GET", "databases"))));
     int databases = Integer.parseInt(answer.get(0).items().get(1).toString());
-    List<List<byte[]>> requests = new ArrayList<>();
-    for (int i = 0; i < databases; i++) {
-      requests.add(RedisConnection.words(List.of("SELECT", Integer.toString(i))));
-      requests.add(RedisConnection.words(List.of("DBSIZE")));
-    }
     long keys = 0;
-    selected = -1;
-    for (RedisValue value : ask(requests)) {
-      keys += value instanceof RedisValue.Whole count ? count.value() : 0;
+    for (int i = 0; i < databases; i++) {
+      connection().select(i);
+      keys += connection().ask(List.of(List.of(word("DBSIZE")))).get(0).number();
     }
     return keys;
   }
@@ -67,7 +64,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
     List<byte[]> request = new ArrayList<>(RedisConnection.words(List.of("FUNCTION", "RESTORE")));
     request.add(payload);
     request.add("REPLACE".getBytes(UTF_8));
-    ask(List.of(request));
+    connection().ask(List.of(request));
   }
 
   @Override
@@ -106,28 +103,16 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        select(database);
-        return sum(ask(requests));
+        connection().select(database);
+        return sum(connection().ask(requests));
       } catch (IOException e) {
         close();
-        if (attempt == ATTEMPTS || isFinal(e)) {
+        if (attempt == ATTEMPTS
+            || (e instanceof ServerErrorException error && !error.isTransient())) {
           throw e;
         }
         LockSupport.parkNanos(BACKOFF_NANOS);
       }
-    }
-  }
-
-  /** Whether a retry would get the same reply. */
-  private static boolean isFinal(IOException e) {
-    return String.valueOf(e.getMessage()).contains(": ERR ")
-        || String.valueOf(e.getMessage()).contains(": NO");
-  }
-
-  private void select(int database) throws IOException, InterruptedException {
-    if (open == null || selected != database) {
-      ask(List.of(RedisConnection.words(List.of("SELECT", Integer.toString(database)))));
-      selected = database;
     }
   }
 
@@ -139,15 +124,11 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
     return sum;
   }
 
-  private List<RedisValue> ask(List<List<byte[]>> requests)
-      throws IOException, InterruptedException {
-    RedisConnection connection = open;
-    if (connection == null) {
-      connection = node.connect(address, timeout);
-      open = connection;
-      selected = -1;
+  private RedisConnection connection() throws IOException {
+    if (open == null) {
+      open = node.connect(address, timeout);
     }
-    return connection.ask(requests);
+    return open;
   }
 
   @Override

@@ -7,8 +7,8 @@
  * Standard output is meant for scripts. {@link dev.rondo.server.cli.NodeStarter} starts the node,
  * so this package does not create one itself.
  *
- * <p>In this module it may use {@code backup}, {@code config}, {@code health}, {@code json}, {@code
- * load}, {@code metrics}, {@code migration}, {@code net} and {@code tls}.
+ * <p>In this module it may use {@code backup}, {@code client}, {@code config}, {@code health},
+ * {@code json}, {@code load}, {@code metrics}, {@code migration}, {@code net} and {@code tls}.
  */
 @NullMarked
 package dev.rondo.server.cli;

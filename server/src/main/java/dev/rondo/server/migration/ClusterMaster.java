@@ -1,5 +1,8 @@
 package dev.rondo.server.migration;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.client.ServerAddress;
 import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.util.BitSet;
@@ -26,17 +29,17 @@ record ClusterMaster(ServerAddress address, BitSet slots) {
    * @param asked the address of the connected node
    * @throws IOException when slots have no master
    */
-  static List<ClusterMaster> all(RespConnection connection, ServerAddress asked)
+  static List<ClusterMaster> all(RedisConnection connection, ServerAddress asked)
       throws IOException {
     Map<String, ClusterMaster> masters = new LinkedHashMap<>();
     BitSet covered = new BitSet(Slots.COUNT);
-    for (Reply range : connection.call("CLUSTER", "SLOTS").items()) {
-      List<Reply> parts = range.items();
+    for (RedisValue range : connection.call("CLUSTER", "SLOTS").items()) {
+      List<RedisValue> parts = range.items();
       int first = (int) parts.get(0).number();
       int end = (int) parts.get(1).number() + 1;
-      List<Reply> node = parts.get(2).items();
+      List<RedisValue> node = parts.get(2).items();
       // a node that does not know its own address leaves it out
-      String host = node.get(0) instanceof Reply.Text text ? text.toString() : "";
+      String host = node.get(0) instanceof RedisValue.Text text ? text.toString() : "";
       ServerAddress address =
           asked.at(
               host.isEmpty() || host.equals("?") ? asked.host() : host, (int) node.get(1).number());

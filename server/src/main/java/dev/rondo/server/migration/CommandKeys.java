@@ -2,6 +2,10 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.client.ServerAddress;
+import dev.rondo.server.client.ServerErrorException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class CommandKeys implements Closeable {
   private final Map<String, Row> rows = new HashMap<>();
   private final ServerAddress address;
-  private @Nullable RespConnection open;
+  private @Nullable RedisConnection open;
 
   /**
    * A command.
@@ -35,22 +39,22 @@ final class CommandKeys implements Closeable {
    */
   CommandKeys(ServerAddress address) throws IOException {
     this.address = address;
-    for (Reply command : connection().call("COMMAND").items()) {
+    for (RedisValue command : connection().call("COMMAND").items()) {
       add(command.items());
     }
   }
 
-  private RespConnection connection() throws IOException {
-    RespConnection connection = open;
+  private RedisConnection connection() throws IOException {
+    RedisConnection connection = open;
     if (connection == null) {
-      connection = RespConnection.open(address);
+      connection = RedisConnection.openAndPing(address);
       open = connection;
     }
     return connection;
   }
 
-  private void add(List<Reply> parts) throws IOException {
-    List<String> flags = parts.get(2).items().stream().map(Reply::toString).toList();
+  private void add(List<RedisValue> parts) throws IOException {
+    List<String> flags = parts.get(2).items().stream().map(RedisValue::toString).toList();
     rows.put(
         parts.get(0).toString().toLowerCase(Locale.ROOT),
         new Row(
@@ -61,7 +65,7 @@ final class CommandKeys implements Closeable {
             flags.contains("movablekeys")));
     // since Redis 7.0: subcommands, with names like "xgroup|create"
     if (parts.size() > 9) {
-      for (Reply part : parts.get(9).items()) {
+      for (RedisValue part : parts.get(9).items()) {
         add(part.items());
       }
     }
@@ -117,7 +121,7 @@ final class CommandKeys implements Closeable {
       connection().send(question);
       connection().flush();
       List<byte[]> keys = new ArrayList<>();
-      for (Reply key : connection().read().items()) {
+      for (RedisValue key : connection().read().items()) {
         keys.add(key.bytes());
       }
       return keys;
@@ -132,7 +136,7 @@ final class CommandKeys implements Closeable {
 
   @Override
   public void close() {
-    RespConnection connection = open;
+    RedisConnection connection = open;
     open = null;
     if (connection != null) {
       connection.close();

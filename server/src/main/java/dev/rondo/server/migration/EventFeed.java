@@ -2,6 +2,10 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.client.ServerAddress;
+import dev.rondo.server.client.ServerErrorException;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +24,7 @@ final class EventFeed implements ChangeFeed {
   private final ChangedKeys changes;
   private volatile String refusal = "";
   private volatile boolean isClosed;
-  private volatile @Nullable RespConnection open;
+  private volatile @Nullable RedisConnection open;
 
   EventFeed(ServerAddress server, ChangedKeys changes) {
     this.server = server;
@@ -35,7 +39,7 @@ final class EventFeed implements ChangeFeed {
   }
 
   private void follow() {
-    try (RespConnection connection = RespConnection.open(server)) {
+    try (RedisConnection connection = RedisConnection.openAndPing(server)) {
       open = connection;
       checkThatThereAreEvents(connection);
       connection.call("PSUBSCRIBE", PATTERN);
@@ -52,8 +56,8 @@ final class EventFeed implements ChangeFeed {
     }
   }
 
-  private static void checkThatThereAreEvents(RespConnection connection) throws IOException {
-    List<Reply> setting;
+  private static void checkThatThereAreEvents(RedisConnection connection) throws IOException {
+    List<RedisValue> setting;
     try {
       setting = connection.call("CONFIG", "GET", "notify-keyspace-events").items();
     } catch (ServerErrorException managed) {
@@ -67,7 +71,7 @@ final class EventFeed implements ChangeFeed {
   }
 
   /** A message is "pmessage", the pattern, the channel and the event. */
-  private void receive(List<Reply> message) throws IOException {
+  private void receive(List<RedisValue> message) throws IOException {
     if (message.size() != 4) {
       return;
     }
@@ -101,7 +105,7 @@ final class EventFeed implements ChangeFeed {
   @Override
   public void close() {
     isClosed = true;
-    RespConnection connection = open;
+    RedisConnection connection = open;
     if (connection != null) {
       connection.close();
     }

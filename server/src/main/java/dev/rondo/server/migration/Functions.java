@@ -2,6 +2,9 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.client.ServerErrorException;
 import dev.rondo.server.rdb.FunctionPayload;
 import java.io.IOException;
 import java.util.List;
@@ -22,9 +25,9 @@ final class Functions {
     if (!source.info().isAtLeast(7, 0)) {
       return;
     }
-    RespConnection from = source.connections().get(0);
-    Reply list = ask(from, "LIST");
-    if (list instanceof Reply.Failure refusal) {
+    RedisConnection from = source.connections().get(0);
+    RedisValue list = ask(from, "LIST");
+    if (list instanceof RedisValue.Failure refusal) {
       problems.warn(
           "the source does not show its functions, so none were copied: " + refusal.message());
       return;
@@ -37,11 +40,13 @@ final class Functions {
       return;
     }
     if (isEmpty
-        && (keepsOthers || ask(target.connections().get(0), "LIST") instanceof Reply.Failure)) {
+        && (keepsOthers
+            || ask(target.connections().get(0), "LIST") instanceof RedisValue.Failure)) {
       return;
     }
-    Reply dump = isEmpty ? new Reply.Text(FunctionPayload.dump(List.of())) : ask(from, "DUMP");
-    if (dump instanceof Reply.Failure refusal) {
+    RedisValue dump =
+        isEmpty ? new RedisValue.Text(FunctionPayload.dump(List.of())) : ask(from, "DUMP");
+    if (dump instanceof RedisValue.Failure refusal) {
       problems.refused(NAME, refusal.message());
     } else {
       restore(dump.bytes(), target, keepsOthers, problems);
@@ -49,11 +54,11 @@ final class Functions {
   }
 
   /** Returns a permanent refusal as a reply: managed services remove or forbid FUNCTION. */
-  private static Reply ask(RespConnection server, String subcommand) throws IOException {
+  private static RedisValue ask(RedisConnection server, String subcommand) throws IOException {
     server.send("FUNCTION", subcommand);
     server.flush();
-    Reply reply = server.read();
-    return reply instanceof Reply.Failure failure
+    RedisValue reply = server.read();
+    return reply instanceof RedisValue.Failure failure
             && ServerErrorException.isTransient(failure.message())
         ? reply.orThrow()
         : reply;
@@ -66,14 +71,14 @@ final class Functions {
    */
   static void restore(byte[] payload, Server target, boolean keepsOthers, Problems problems)
       throws IOException {
-    for (RespConnection connection : target.connections()) {
+    for (RedisConnection connection : target.connections()) {
       connection.send(
           "FUNCTION".getBytes(UTF_8),
           "RESTORE".getBytes(UTF_8),
           payload,
           (keepsOthers ? "REPLACE" : "FLUSH").getBytes(UTF_8));
       connection.flush();
-      if (connection.read() instanceof Reply.Failure failure) {
+      if (connection.read() instanceof RedisValue.Failure failure) {
         if (ServerErrorException.isTransient(failure.message())) {
           throw new ServerErrorException(failure.message());
         }

@@ -2,6 +2,7 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.ServerErrorException;
 import dev.rondo.server.migration.KeyComparison.Seen;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;

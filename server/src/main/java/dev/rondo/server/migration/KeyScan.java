@@ -2,6 +2,8 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,13 +35,13 @@ final class KeyScan {
 
   /** The next keys, maybe none. Call {@link #advance} when they are done. */
   Page next(Server server) throws IOException {
-    RespConnection from = server.connections().get(connection);
+    RedisConnection from = server.connections().get(connection);
     from.select(databases.get(database));
     from.send(SCAN, cursor, COUNT, KEYS_AT_ONCE);
     from.flush();
-    List<Reply> answer = from.read().items();
+    List<RedisValue> answer = from.read().items();
     List<Key> keys = new ArrayList<>();
-    for (Reply key : answer.get(1).items()) {
+    for (RedisValue key : answer.get(1).items()) {
       keys.add(new Key(databases.get(database), key.bytes()));
     }
     return new Page(keys, answer.get(0).bytes());

@@ -2,6 +2,9 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.client.ServerErrorException;
 import dev.rondo.server.rdb.BadPayloadException;
 import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.RestoredValue;
@@ -73,7 +76,7 @@ final class KeyWriter {
   }
 
   private void restore(Key key, byte[] payload, long expireAtMillis) throws IOException {
-    RespConnection connection = target.of(key);
+    RedisConnection connection = target.of(key);
     if (expireAtMillis == Entry.NO_EXPIRY) {
       connection.send(RESTORE, key.bytes(), number(0), payload, REPLACE);
     } else if (takesMoments) {
@@ -150,8 +153,8 @@ final class KeyWriter {
   private void receive() throws IOException {
     target.flush();
     for (Key key : unanswered) {
-      Reply answer = target.of(key).read();
-      if (!(answer instanceof Reply.Failure failure)) {
+      RedisValue answer = target.of(key).read();
+      if (!(answer instanceof RedisValue.Failure failure)) {
         continue;
       }
       if (ServerErrorException.isTransient(failure.message())) {
@@ -171,7 +174,7 @@ final class KeyWriter {
   }
 
   /** Some errors do not depend on the key. */
-  private static void throwIfForAll(Reply.Failure failure) throws ServerErrorException {
+  private static void throwIfForAll(RedisValue.Failure failure) throws ServerErrorException {
     String code = ServerErrorException.codeOf(failure.message());
     if (!code.equals("ERR") && !code.equals("WRONGTYPE")) {
       throw new ServerErrorException(failure.message());

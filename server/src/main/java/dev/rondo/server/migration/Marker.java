@@ -2,6 +2,7 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisValue;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.Optional;
@@ -23,8 +24,8 @@ final class Marker {
   /** What the marker says, if there is one. */
   static Optional<String> read(Server target) throws IOException {
     target.select(0);
-    Reply text = target.of(KEY).call("GET", NAME);
-    return text instanceof Reply.Nil ? Optional.empty() : Optional.of(text.toString());
+    RedisValue text = target.of(KEY).call("GET", NAME);
+    return text instanceof RedisValue.Nil ? Optional.empty() : Optional.of(text.toString());
   }
 
   static void write(Server target, String text) throws IOException {

@@ -1,6 +1,8 @@
 package dev.rondo.server.migration;
 
 import dev.rondo.server.backup.Restore.Pace;
+import dev.rondo.server.client.ServerAddress;
+import dev.rondo.server.client.ServerErrorException;
 import dev.rondo.server.rdb.DumpFile;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;

@@ -11,6 +11,7 @@ import com.moilioncircle.redis.replicator.cmd.CommandName;
 import com.moilioncircle.redis.replicator.cmd.impl.DefaultCommand;
 import com.moilioncircle.redis.replicator.event.Event;
 import com.moilioncircle.redis.replicator.io.RedisInputStream;
+import dev.rondo.server.client.ServerAddress;
 import dev.rondo.storage.key.Key;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.rondo.server.migration;
 
+import dev.rondo.server.client.ServerErrorException;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,8 @@
 package dev.rondo.server.migration;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.ServerAddress;
+import dev.rondo.server.client.ServerErrorException;
 import dev.rondo.storage.key.Key;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,9 +21,9 @@ final class Server implements Closeable {
 
   private final ServerInfo info;
   private final List<ClusterMaster> masters;
-  private final List<RespConnection> connections;
+  private final List<RedisConnection> connections;
 
-  private Server(ServerInfo info, List<ClusterMaster> masters, List<RespConnection> connections) {
+  private Server(ServerInfo info, List<ClusterMaster> masters, List<RedisConnection> connections) {
     this.info = info;
     this.masters = masters;
     this.connections = connections;
@@ -28,7 +31,7 @@ final class Server implements Closeable {
 
   /** Connects to this server only, ignoring other cluster nodes. */
   static Server open(ServerAddress address) throws IOException {
-    RespConnection connection = RespConnection.open(address);
+    RedisConnection connection = RedisConnection.openAndPing(address);
     try {
       return new Server(
           ServerInfo.ask(connection), List.of(ClusterMaster.alone(address)), List.of(connection));
@@ -44,15 +47,15 @@ final class Server implements Closeable {
     if (!first.info.isRedisCluster()) {
       return first;
     }
-    List<RespConnection> connections = new ArrayList<>();
+    List<RedisConnection> connections = new ArrayList<>();
     try (first) {
       List<ClusterMaster> masters = first.clusterMasters();
       for (ClusterMaster master : masters) {
-        connections.add(RespConnection.open(master.address()));
+        connections.add(RedisConnection.openAndPing(master.address()));
       }
       return new Server(first.info, masters, List.copyOf(connections));
     } catch (IOException | RuntimeException e) {
-      for (RespConnection connection : connections) {
+      for (RedisConnection connection : connections) {
         connection.close();
       }
       throw e;
@@ -70,12 +73,12 @@ final class Server implements Closeable {
     return info;
   }
 
-  List<RespConnection> connections() {
+  List<RedisConnection> connections() {
     return connections;
   }
 
   /** The connection to the server that has a key. */
-  RespConnection of(Key key) {
+  RedisConnection of(Key key) {
     if (connections.size() == 1) {
       return connections.get(0);
     }
@@ -89,13 +92,13 @@ final class Server implements Closeable {
 
   /** Changes the database on all connections, when no answer is expected. */
   void select(int database) throws IOException {
-    for (RespConnection connection : connections) {
+    for (RedisConnection connection : connections) {
       connection.select(database);
     }
   }
 
   void flush() throws IOException {
-    for (RespConnection connection : connections) {
+    for (RedisConnection connection : connections) {
       connection.flush();
     }
   }
@@ -114,7 +117,7 @@ final class Server implements Closeable {
         // there are no more databases
         return sizes;
       }
-      for (RespConnection connection : connections) {
+      for (RedisConnection connection : connections) {
         keys += connection.call("DBSIZE").number();
       }
       if (keys > 0) {
@@ -126,7 +129,7 @@ final class Server implements Closeable {
 
   @Override
   public void close() {
-    for (RespConnection connection : connections) {
+    for (RedisConnection connection : connections) {
       connection.close();
     }
   }

@@ -1,5 +1,6 @@
 package dev.rondo.server.migration;
 
+import dev.rondo.server.client.RedisConnection;
 import dev.rondo.server.rdb.RdbPayload;
 import java.io.IOException;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ record ServerInfo(Map<String, String> fields) {
   /** Higher than any RDB version, because Rondo's RESTORE decides support by the value's type. */
   private static final int ANY_RDB_VERSION = Integer.MAX_VALUE;
 
-  static ServerInfo ask(RespConnection connection) throws IOException {
+  static ServerInfo ask(RedisConnection connection) throws IOException {
     Map<String, String> fields = new HashMap<>();
     for (String line : connection.call("INFO").toString().lines().toList()) {
       int colon = line.indexOf(':');

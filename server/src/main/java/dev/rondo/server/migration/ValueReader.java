@@ -2,6 +2,8 @@ package dev.rondo.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.client.RedisConnection;
+import dev.rondo.server.client.RedisValue;
 import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.RestoredValue.HashValue;
 import dev.rondo.storage.entry.Entry;
@@ -93,7 +95,7 @@ final class ValueReader {
 
   private long readAsked(List<Key> keys, Receiver receiver) throws IOException {
     for (Key key : keys) {
-      RespConnection connection = server.of(key);
+      RedisConnection connection = server.of(key);
       if (!reportsExactExpiry) {
         connection.send(TIME);
       }
@@ -104,12 +106,12 @@ final class ValueReader {
     long bytes = 0;
     Map<Key, Long> templateHashes = new LinkedHashMap<>();
     for (Key key : keys) {
-      RespConnection connection = server.of(key);
+      RedisConnection connection = server.of(key);
       long nowMillis = reportsExactExpiry ? 0 : millis(connection.read());
-      Reply expiry = connection.read();
-      Reply value = connection.read();
+      RedisValue expiry = connection.read();
+      RedisValue value = connection.read();
 
-      byte[] payload = value.orThrow() instanceof Reply.Nil ? null : value.bytes();
+      byte[] payload = value.orThrow() instanceof RedisValue.Nil ? null : value.bytes();
       long millis = expiry.number();
       long expireAtMillis = millis < 0 ? Entry.NO_EXPIRY : nowMillis + millis;
       if (payload != null && isTemplateHash(payload)) {
@@ -129,7 +131,7 @@ final class ValueReader {
     server.flush();
     long bytes = 0;
     for (Map.Entry<Key, Long> each : expiries.entrySet()) {
-      List<Reply> parts = server.of(each.getKey()).read().items();
+      List<RedisValue> parts = server.of(each.getKey()).read().items();
       List<HashValue.Field> fields = new ArrayList<>();
       for (int i = 0; i + 1 < parts.size(); i += 2) {
         byte[] name = parts.get(i).bytes();
@@ -147,8 +149,8 @@ final class ValueReader {
   }
 
   /** The server's time: seconds and microseconds. */
-  private static long millis(Reply time) throws IOException {
-    List<Reply> parts = time.items();
+  private static long millis(RedisValue time) throws IOException {
+    List<RedisValue> parts = time.items();
     return Long.parseLong(parts.get(0).toString()) * 1000
         + Long.parseLong(parts.get(1).toString()) / 1000;
   }

@@ -12,7 +12,7 @@
  * dev.rondo.server.migration.LiveCopy} for each server that has keys, or a {@link
  * dev.rondo.server.migration.FileCopy} for a dump file.
  *
- * <p>In this module it may use {@code backup} and {@code rdb}.
+ * <p>In this module it may use {@code backup}, {@code client} and {@code rdb}.
  */
 @NullMarked
 package dev.rondo.server.migration;

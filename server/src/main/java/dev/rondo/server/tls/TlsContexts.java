@@ -170,15 +170,11 @@ public record TlsContexts(
    * @param key its private key; null for none
    * @throws IOException naming the file that cannot be used
    */
-  public static SslContext client(
+  public static SSLContext client(
       @Nullable Path authority, @Nullable Path certificate, @Nullable Path key) throws IOException {
-    return connecting(authority, certificate, key).sslProvider(SslProvider.JDK).build();
-  }
-
-  /** As {@link #client}, for Java's own sockets. */
-  public static SSLContext clientOfSockets(
-      @Nullable Path authority, @Nullable Path certificate, @Nullable Path key) throws IOException {
-    return ((JdkSslContext) client(authority, certificate, key)).context();
+    SslContext context =
+        connecting(authority, certificate, key).sslProvider(SslProvider.JDK).build();
+    return ((JdkSslContext) context).context();
   }
 
   private static SslContextBuilder connecting(

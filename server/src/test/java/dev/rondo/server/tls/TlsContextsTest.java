@@ -7,6 +7,9 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigSources;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -80,7 +83,15 @@ final class TlsContextsTest {
     assertThat(shakeHands(contexts.toNodes(), Objects.requireNonNull(contexts.fromNodes())))
         .isTrue();
     SslContext commandLine =
-        TlsContexts.client(files.file("crt"), files.file("crt"), files.file("key"));
+        new JdkSslContext(
+            TlsContexts.client(files.file("crt"), files.file("crt"), files.file("key")),
+            true,
+            null,
+            IdentityCipherSuiteFilter.INSTANCE,
+            null,
+            ClientAuth.NONE,
+            null,
+            false);
     assertThat(shakeHands(commandLine, contexts.forClients())).isTrue();
   }
 

@@ -1,10 +1,10 @@
-package dev.rondo.server.migration;
+package dev.rondo.server.client;
 
 import java.io.IOException;
 import java.util.Set;
 
 /** A server answered with an error. */
-final class ServerErrorException extends IOException {
+public final class ServerErrorException extends IOException {
   private static final long serialVersionUID = 1L;
 
   /** Codes of permanent errors. Others, such as LOADING, OOM and TIMEOUT, are transient. */
@@ -26,37 +26,33 @@ final class ServerErrorException extends IOException {
   /**
    * @param error its text, which begins with a code word
    */
-  ServerErrorException(String error) {
+  public ServerErrorException(String error) {
     super(error);
     this.error = error;
   }
 
-  private ServerErrorException(String error, ServerAddress server) {
+  /** With the server's name in the message. */
+  ServerErrorException(String error, ServerAddress server) {
     super(server + ": " + error);
     this.error = error;
   }
 
-  /** The same with the server's name in the message. */
-  ServerErrorException from(ServerAddress server) {
-    return new ServerErrorException(error, server);
-  }
-
   /** Whether the same request may succeed later. */
-  boolean isTransient() {
+  public boolean isTransient() {
     return isTransient(error);
   }
 
   /** Whether the key belongs to another master of a cluster. */
-  boolean isRedirection() {
+  public boolean isRedirection() {
     return codeOf(error).equals("MOVED") || codeOf(error).equals("ASK");
   }
 
-  static boolean isTransient(String error) {
+  public static boolean isTransient(String error) {
     return !PERMANENT.contains(codeOf(error));
   }
 
   /** The first word of an error's text. */
-  static String codeOf(String error) {
+  public static String codeOf(String error) {
     return error.split(" ", 2)[0];
   }
 }

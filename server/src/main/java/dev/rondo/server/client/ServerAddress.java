@@ -1,11 +1,8 @@
-package dev.rondo.server.migration;
+package dev.rondo.server.client;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param user empty for the default user
  * @param password empty for none
  * @param encryption null for none
- * @param timeoutMillis for connecting, and for each answer
+ * @param timeoutMillis for connecting, and for each wait for the server
  */
 public record ServerAddress(
     String host,
@@ -30,40 +27,25 @@ public record ServerAddress(
    *     authority is trusted; nodes of Rondo are known by their own authority
    */
   public record Encryption(SSLContext context, boolean checksName) {
-    SSLParameters parameters() {
+    public SSLParameters parameters() {
       SSLParameters parameters = context.getDefaultSSLParameters();
       if (checksName) {
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
       }
       return parameters;
     }
+
+    SSLEngine engine(String host, int port) {
+      SSLEngine engine = context.createSSLEngine(host, port);
+      engine.setUseClientMode(true);
+      engine.setSSLParameters(parameters());
+      return engine;
+    }
   }
 
   /** Another server of the same cluster. */
-  ServerAddress at(String otherHost, int otherPort) {
+  public ServerAddress at(String otherHost, int otherPort) {
     return new ServerAddress(otherHost, otherPort, user, password, encryption, timeoutMillis);
-  }
-
-  /** Opens a connection, encrypted if that is wanted. */
-  Socket connect() throws IOException {
-    Socket socket = new Socket();
-    try {
-      socket.connect(new InetSocketAddress(host, port), timeoutMillis);
-      socket.setTcpNoDelay(true);
-      socket.setSoTimeout(timeoutMillis);
-      Encryption tls = encryption;
-      if (tls == null) {
-        return socket;
-      }
-      SSLSocket encrypted =
-          (SSLSocket) tls.context().getSocketFactory().createSocket(socket, host, port, true);
-      encrypted.setSSLParameters(tls.parameters());
-      encrypted.startHandshake();
-      return encrypted;
-    } catch (IOException | RuntimeException e) {
-      socket.close();
-      throw e;
-    }
   }
 
   /** Without the password. */
