@@ -17,14 +17,14 @@ build_example_if_needed() {
   fi
 }
 
-# Starts the application on port $1 with the nodes $2 (HOST:PORT,...) and further options of Spring, and
+# Starts the application on port $1 with the sentinels $2 (HOST:PORT,...) and further options of Spring, and
 # returns when it serves. Its log is the file $3. Sets example_pid.
 start_example() {
-  local port="$1" nodes="$2" log="$3"
+  local port="$1" sentinels="$2" log="$3"
   shift 3
   rm -f "$log"
-  "$java" -Xmx256m -XX:TieredStopAtLevel=1 -jar "$example_jar" --server.port="$port" --spring.data.redis.cluster.nodes="$nodes" "$@" \
-    >"$log" 2>&1 &
+  "$java" -Xmx256m -XX:TieredStopAtLevel=1 -jar "$example_jar" --server.port="$port" \
+    --spring.data.redis.sentinel.nodes="$sentinels" "$@" >"$log" 2>&1 &
   example_pid=$!
   until grep -qs 'Started SocialApplication' "$log"; do
     kill -0 "$example_pid" 2>/dev/null || {
@@ -35,12 +35,12 @@ start_example() {
   done
 }
 
-# The first port from $1 on, in steps of 10, at which $2 ports in a row are free, and those 10000 above, at
-# which nodes reach each other.
+# The first port from $1 on, in steps of 10, at which $2 ports in a row are free, and those 10000 and 20000
+# above, at which nodes reach each other and answer as sentinels.
 free_ports() {
   local first="$1" i port
   for ((i = 0; i < $2; i++)); do
-    for port in "$((first + i))" "$((first + i + 10000))"; do
+    for port in "$((first + i))" "$((first + i + 10000))" "$((first + i + 20000))"; do
       if (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; then
         free_ports "$((first + 10))" "$2"
         return

@@ -3,17 +3,17 @@ server:
   port: 8080
 spring:
   data.redis:
-    # some nodes of the cluster; the client finds the others
-    cluster.nodes: 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
+    # every node is a sentinel; any of these names the node that this application uses
+    sentinel:
+      master: mymaster
+      nodes: 127.0.0.1:27001,127.0.0.1:27002,127.0.0.1:27003
     connect-timeout: 1s
-    # longer than a busy node needs; then the command is repeated, and other nodes take it
+    # longer than a busy node needs; then the command is repeated
     timeout: 2s
-    # how often the client asks which nodes there are, and leaves those that fail
-    lettuce.cluster.refresh.period: 1s
     repositories.enabled: false
   session.timeout: 30m
-# BCrypt takes twice as long with each more
-social.password-rounds: 10
-logging.level:
-  # it reports a node that is down every second
-  io.lettuce.core.cluster.topology: error
+social:
+  # the application leaves a node that gives no reply for so long
+  silence-limit: 1500ms
+  # BCrypt takes twice as long with each more
+  password-rounds: 10

@@ -34,10 +34,12 @@ final class SilenceLimit extends ChannelDuplexHandler {
   }
 
   @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // Lettuce notices the closed connection
   public void write(ChannelHandlerContext context, Object request, ChannelPromise promise)
       throws Exception {
     if (closing == null) {
-      closing = context.executor().schedule(() -> context.close(), limit.toMillis(), MILLISECONDS);
+      Runnable close = context::close;
+      closing = context.executor().schedule(close, limit.toMillis(), MILLISECONDS);
     }
     super.write(context, request, promise);
   }

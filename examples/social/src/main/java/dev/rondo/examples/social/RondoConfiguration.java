@@ -1,25 +1,21 @@
 package dev.rondo.examples.social;
 
-import io.lettuce.core.cluster.ClusterClientOptions;
-import io.lettuce.core.cluster.models.partitions.RedisClusterNode.NodeFlag;
-import org.springframework.boot.data.redis.autoconfigure.LettuceClientOptionsBuilderCustomizer;
+import java.time.Duration;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.data.redis.autoconfigure.ClientResourcesBuilderCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.serializer.RedisSerializer;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The connection to Rondo; its nodes are named in {@code application.yaml}. */
+/** The connection to Rondo; its sentinels are named in {@code application.yaml}. */
 @Configuration(proxyBeanMethods = false)
 class RondoConfiguration {
-  /** Lettuce sends nothing to nodes that the others report as failing. */
+  /** Lettuce leaves a node that is silent for so long. */
   @Bean
-  LettuceClientOptionsBuilderCustomizer withoutFailingNodes() {
-    return options -> {
-      if (options instanceof ClusterClientOptions.Builder cluster) {
-        cluster.nodeFilter(node -> !node.is(NodeFlag.FAIL) && !node.is(NodeFlag.EVENTUAL_FAIL));
-      }
-    };
+  ClientResourcesBuilderCustomizer silenceLimit(@Value("${social.silence-limit}") Duration limit) {
+    return resources -> resources.nettyCustomizer(SilenceLimit.of(limit));
   }
 
   @Bean

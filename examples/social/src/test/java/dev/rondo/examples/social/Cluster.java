@@ -17,7 +17,9 @@ final class Cluster implements AutoCloseable {
   private static final int NODES = 3;
   private static final Path SCRIPT = Path.of("..", "..", "scripts", "cluster");
 
+  /** The nodes' ports begin here, and their Sentinel ports follow. */
   private final int port = freePort();
+
   private final Path data;
 
   Cluster() {
@@ -26,18 +28,30 @@ final class Cluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    run("start", Integer.toString(NODES), "--port", Integer.toString(port));
+    run(
+        "start",
+        Integer.toString(NODES),
+        "--port",
+        Integer.toString(port),
+        "--sentinel-port",
+        Integer.toString(port + NODES));
   }
 
-  /** Their addresses, as Spring's settings want them. */
-  String nodes() {
-    return IntStream.range(port, port + NODES)
+  /** The addresses of their Sentinel ports, as Spring's settings want them. */
+  String sentinels() {
+    return IntStream.range(port + NODES, port + 2 * NODES)
         .mapToObj(each -> "127.0.0.1:" + each)
         .collect(Collectors.joining(","));
   }
 
-  void kill(int node) {
-    run("kill", Integer.toString(node));
+  /** Gives the node with this port a command of the script, such as kill or pause. */
+  void apply(String command, int nodePort) {
+    run(command, Integer.toString(nodePort - port + 1));
+  }
+
+  /** Waits until all nodes are in service. */
+  void await() {
+    run("await");
   }
 
   @Override
@@ -68,7 +82,7 @@ final class Cluster implements AutoCloseable {
   /** A free port below those that the system gives to clients; the next ones are free as well. */
   private static int freePort() {
     for (int port = 21_000; port < 31_000; port += 10) {
-      if (IntStream.range(port, port + NODES).allMatch(Cluster::isFree)) {
+      if (IntStream.range(port, port + 2 * NODES).allMatch(Cluster::isFree)) {
         return port;
       }
     }

@@ -2,6 +2,7 @@ package dev.rondo.examples.social;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +13,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Bean;
+import org.springframework.data.redis.core.RedisCallback;
 import org.springframework.test.context.DynamicPropertyRegistrar;
 
 /** Uses the application as people do, with a browser and three nodes of Rondo. */
@@ -32,11 +34,12 @@ class SocialTest {
 
     @Bean
     DynamicPropertyRegistrar nodes(Cluster cluster) {
-      return settings -> settings.add("spring.data.redis.cluster.nodes", cluster::nodes);
+      return settings -> settings.add("spring.data.redis.sentinel.nodes", cluster::sentinels);
     }
   }
 
   @Autowired private Cluster cluster;
+  @Autowired private RondoTemplate<String> rondo;
   @LocalServerPort private int port;
   private String address;
 
@@ -76,6 +79,12 @@ class SocialTest {
   private static void post(Browser browser, String text) {
     browser.fill("text", text);
     browser.press("Post");
+  }
+
+  /** The port of the node that the application is connected to. */
+  private int ownNode() {
+    RedisCallback<Properties> info = connection -> connection.serverCommands().info("server");
+    return Integer.parseInt(rondo.execute(info).getProperty("tcp_port"));
   }
 
   @Test
@@ -120,7 +129,7 @@ class SocialTest {
   }
 
   @Test
-  void usersStayLoggedInWhenANodeIsLost() {
+  void usersStayLoggedInWhenTheirNodeIsPausedOrKilled() {
     try (Browser desk = new Browser(address);
         Browser phone = new Browser(address)) {
       register(desk, "ada");
@@ -130,7 +139,14 @@ class SocialTest {
       register(phone, "bob");
       logIn(phone, "ada", PASSWORD);
 
-      cluster.kill(1);
+      int paused = ownNode();
+      cluster.apply("pause", paused);
+      post(desk, "A node hangs.");
+      assertThat(desk.text()).contains("A node hangs.", "ada (you)");
+      cluster.apply("resume", paused);
+      cluster.await();
+
+      cluster.apply("kill", ownNode());
       post(phone, "A node is gone, and I am still here.");
       desk.open("/");
       assertThat(desk.text()).contains("I am still here", "ada (you)");
