@@ -118,7 +118,11 @@ public final class AccessControl {
   public void refused(Session session, Denial denial, Context context) {
     log.add(
         new Refusal(
-            denial.reason(), context, denial.object(), session.user(), clientInfo.apply(session)));
+            denial.reason(),
+            context,
+            denial.object(),
+            session.access().user(),
+            clientInfo.apply(session)));
   }
 
   /**
@@ -130,7 +134,7 @@ public final class AccessControl {
     log.add(
         new Refusal(
             AccessLog.Reason.AUTH,
-            session.transaction() == null ? Context.TOPLEVEL : Context.MULTI,
+            session.multi().transaction() == null ? Context.TOPLEVEL : Context.MULTI,
             Bytes.text(command),
             Bytes.text(user),
             clientInfo.apply(session)));
@@ -144,7 +148,7 @@ public final class AccessControl {
    */
   public void certified(Session session, String name, @Nullable Account account) {
     if (account != null && account.user().enabled()) {
-      session.logIn(account);
+      session.access().logIn(account);
     } else {
       log.add(
           new Refusal(

@@ -86,7 +86,7 @@ public final class BlockingCall {
    * Permissions are checked again, because the user may have lost one while the client waited.
    */
   public void attempt(ReplyTarget outcome) {
-    Denial denial = AccessControl.denial(session.account(), command);
+    Denial denial = AccessControl.denial(session.access().account(), command);
     if (denial == null) {
       attemptFrom(0, outcome);
     } else {

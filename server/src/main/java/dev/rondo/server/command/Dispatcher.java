@@ -211,12 +211,12 @@ public final class Dispatcher {
     if (!command.isKnown() || !table.offers(spec)) {
       return refuse(session, null, UnknownCommand.reply(table, arguments), target);
     }
-    session.touched(clock.millis(), spec.name());
+    session.activity().touched(clock.millis(), spec.name());
     String refusal = refusal(session, command);
     if (refusal != null) {
       return refuse(session, spec, refusal, target);
     }
-    TransactionState transaction = session.transaction();
+    TransactionState transaction = session.multi().transaction();
     if (isHeldBack(session, command)) {
       return Verdict.HELD_BACK;
     }
@@ -228,7 +228,7 @@ public final class Dispatcher {
       return queue(session, transaction, command, target);
     }
     Consistency consistency = consistency(session, asked, command);
-    if (session.tracking() != null) {
+    if (session.caching().tracking() != null) {
       track(session, command);
     }
     Waiting waiting = spec.waiting();
@@ -245,16 +245,18 @@ public final class Dispatcher {
    * all declared keys, because its actual reads are known too late.
    */
   private void track(Session session, Command command) {
-    TrackingOptions options = session.tracking();
-    if (options != null && options.remembers(session.cachingGiven())) {
-      session.reading(
-          keys(
-              session,
-              command,
-              each -> each.is(READONLY) || each.spec().transactionRunner() != null));
+    TrackingOptions options = session.caching().tracking();
+    if (options != null && options.remembers(session.caching().cachingGiven())) {
+      session
+          .caching()
+          .reading(
+              keys(
+                  session,
+                  command,
+                  each -> each.is(READONLY) || each.spec().transactionRunner() != null));
     }
     if (!command.is(KEEPS_CACHING_FLAG)) {
-      session.cachingGiven(false);
+      session.caching().cachingGiven(false);
     }
   }
 
@@ -282,7 +284,7 @@ public final class Dispatcher {
 
   /** The commands that a request runs: for EXEC the queued ones, otherwise its own. */
   private Stream<Command> running(Session session, Command command) {
-    TransactionState transaction = session.transaction();
+    TransactionState transaction = session.multi().transaction();
     return command.is(ENDS_TRANSACTION) && transaction != null
         ? transaction.queue().stream().map(table::command)
         : Stream.of(command);
@@ -310,7 +312,7 @@ public final class Dispatcher {
   private Consistency consistency(Session session, ConsistencyChoice asked, Command command) {
     ConsistencyPolicy now = policy.get();
     ConsistencyChoice requested =
-        asked.orElse(session.consistency()).orElse(now.ofUser(session.user()));
+        asked.orElse(session.levels().consistency()).orElse(now.ofUser(session.access().user()));
     return now.decide(
         requested, now.dependsOnKeys(requested) ? keys(session, command, any -> true) : List.of());
   }
@@ -395,17 +397,21 @@ public final class Dispatcher {
     if (!command.hasArity()) {
       return CommandException.wrongArity(spec.name()).reply();
     }
-    if (session.mustAuthenticate() && !spec.is(NO_AUTH)) {
+    if (session.access().mustAuthenticate() && !spec.is(NO_AUTH)) {
       return "NOAUTH Authentication required.";
     }
-    if (session.transaction() != null && spec.is(NO_MULTI)) {
+    if (session.multi().transaction() != null && spec.is(NO_MULTI)) {
       return "ERR Command not allowed inside a transaction";
     }
     Denial denial =
-        session.isCheckedElsewhere() ? null : AccessControl.denial(session.account(), command);
+        session.access().isCheckedElsewhere()
+            ? null
+            : AccessControl.denial(session.access().account(), command);
     if (denial != null) {
       access.refused(
-          session, denial, session.transaction() == null ? Context.TOPLEVEL : Context.MULTI);
+          session,
+          denial,
+          session.multi().transaction() == null ? Context.TOPLEVEL : Context.MULTI);
       return denial.reply();
     }
     if (minReplicas.isSet()
@@ -433,7 +439,7 @@ public final class Dispatcher {
     if (pause.awaitsStart() && routing != null && spec.needsKeyspace()) {
       return true;
     }
-    TransactionState transaction = session.transaction();
+    TransactionState transaction = session.multi().transaction();
     if (dataLimit.isSet()
         && transaction == null
         && spec.is(DENYOOM)
@@ -460,7 +466,7 @@ public final class Dispatcher {
           target);
     }
     transaction.add(command.arguments(), command.mayWrite());
-    session.transactionChanged();
+    session.multi().transactionChanged();
     target.deliver(out -> out.simple("QUEUED"));
     return Verdict.ACCEPTED;
   }
@@ -471,14 +477,14 @@ public final class Dispatcher {
 
   private Verdict refuse(
       Session session, @Nullable CommandSpec spec, String error, ReplyTarget target) {
-    TransactionState transaction = session.transaction();
+    TransactionState transaction = session.multi().transaction();
     if (transaction != null) {
       transaction.rejectOne();
     }
     String replyText = error;
     if (spec != null && spec.is(ENDS_TRANSACTION)) {
-      session.transaction(null);
-      session.watched(WatchedKeys.NONE);
+      session.multi().transaction(null);
+      session.multi().watched(WatchedKeys.NONE);
       replyText = "EXECABORT Transaction discarded because of: " + withoutGenericCode(error);
     }
     byte[] reply = Bytes.of(replyText);

@@ -435,7 +435,7 @@ public final class Invocation {
   }
 
   private <T extends @Nullable Object> Update<T> by(Update<T> update) {
-    long origin = session.origin();
+    long origin = session.caching().origin();
     return origin == 0 && otherAttempt == null && turn == null
         ? update
         : Update.by(origin, otherAttempt, turn, update);
@@ -445,7 +445,7 @@ public final class Invocation {
   private <T extends @Nullable Object> Transaction<T> by(Transaction<T> work) {
     Transaction.Kind kind =
         work.kind() == Transaction.Kind.WRITES ? spec().kindOfWork() : work.kind();
-    return Transaction.of(kind, work).by(session.origin(), otherAttempt, turn);
+    return Transaction.of(kind, work).by(session.caching().origin(), otherAttempt, turn);
   }
 
   /**

@@ -35,7 +35,7 @@ public final class LostAccess implements Users.Listener {
     }
     for (Session session : sessions.all()) {
       boolean receives = session.monitor() || session.subscriptions().any();
-      if (session.account() == account && receives) {
+      if (session.access().account() == account && receives) {
         session.connection().execute(() -> closeIfForbidden(session));
       }
     }
@@ -44,7 +44,7 @@ public final class LostAccess implements Users.Listener {
   /** Runs on the client's event loop, which owns its subscriptions. */
   private void closeIfForbidden(Session session) {
     boolean mayGoOn =
-        (!session.monitor() || mayMonitor(session.account()))
+        (!session.monitor() || mayMonitor(session.access().account()))
             && mayListen(session, SubscriptionKind.CHANNEL)
             && mayListen(session, SubscriptionKind.SHARD_CHANNEL)
             && mayListen(session, SubscriptionKind.PATTERN);
@@ -59,7 +59,7 @@ public final class LostAccess implements Users.Listener {
   }
 
   private static boolean mayListen(Session session, SubscriptionKind kind) {
-    List<Selector> selectors = session.account().user().selectors();
+    List<Selector> selectors = session.access().account().user().selectors();
     return session.subscriptions().names(kind).stream()
         .allMatch(
             name ->
@@ -73,7 +73,7 @@ public final class LostAccess implements Users.Listener {
   @Override
   public void deleted(Account account) {
     for (Session session : sessions.all()) {
-      if (session.account() == account) {
+      if (session.access().account() == account) {
         close(session);
       }
     }
@@ -81,7 +81,7 @@ public final class LostAccess implements Users.Listener {
 
   /** The client that has made the change gets the reply to it first. */
   private static void close(Session session) {
-    if (CHANGING_USERS.contains(session.lastCommand())) {
+    if (CHANGING_USERS.contains(session.activity().lastCommand())) {
       session.connection().closeAfterReplies();
     } else {
       session.connection().closeNow();

@@ -58,6 +58,8 @@ final class ClientEviction {
 
   private static long heldBytes(Session session) {
     ClientConnection connection = session.connection();
-    return connection.outputBufferBytes() + connection.queryBufferBytes() + session.queuedBytes();
+    return connection.outputBufferBytes()
+        + connection.queryBufferBytes()
+        + session.multi().queuedBytes();
   }
 }

@@ -114,14 +114,14 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
-    session.countInput(bytes.readableBytes());
+    session.activity().countInput(bytes.readableBytes());
     context.traffic().received(eventLoop, bytes.readableBytes());
     writePushes(); // the client may have learned of their cause before it sent these bytes
     if (session.closing()) {
       bytes.release();
     } else if (decoding || stopped || !flow.mayRunMore()) {
       stopped = true;
-      session.active(context.clock().millis());
+      session.activity().active(context.clock().millis());
       received.addLater(bytes);
       resume();
       readOn();
@@ -135,7 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private void decode() {
     decoding = true;
     stopped = false;
-    decoder.authenticated(!session.mustAuthenticate());
+    decoder.authenticated(!session.access().mustAuthenticate());
     try {
       for (ByteBuf next = received.next();
           next != null && !stopped;
@@ -153,7 +153,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       received.releaseDecoded();
     }
     if (!received.isEmpty()) {
-      session.active(context.clock().millis());
+      session.activity().active(context.clock().millis());
       flow.partReceived();
     }
     readOn();
@@ -226,7 +226,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     } else if (!reply.delivered) {
       reserve(reply, command);
     }
-    decoder.authenticated(!session.mustAuthenticate());
+    decoder.authenticated(!session.access().mustAuthenticate());
   }
 
   private void resumeAfterPause() {
@@ -276,7 +276,8 @@ final class Connection extends ChannelInboundHandlerAdapter
         return;
       }
       if (delivered) {
-        throw new IllegalStateException("a request is answered twice: " + session.lastCommand());
+        throw new IllegalStateException(
+            "a request is answered twice: " + session.activity().lastCommand());
       }
       delivered = true;
       if (channel.isActive()) {
@@ -327,7 +328,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         if (place == null) {
           replies.give(reply, !always && session.replyMode() != ReplyMode.ON);
         } else {
-          session.active(context.clock().millis());
+          session.activity().active(context.clock().millis());
           awaitsExec = false;
           order.end(Objects.requireNonNull(open));
           replies.give(place, reply);
@@ -439,7 +440,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** A slow client has read more: continue if possible. */
   private void socketIsFree() {
     if (channel.isActive()) {
-      session.active(context.clock().millis());
+      session.activity().active(context.clock().millis());
       send();
     }
   }
@@ -608,7 +609,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     session.closing(true);
-    session.transaction(null);
+    session.multi().transaction(null);
     decoder.close();
     received.release();
     replies.release();

@@ -189,7 +189,7 @@ final class FlowControl {
 
   /** How many bytes of replies the socket has taken. */
   private long takenBytes() {
-    return session.outputBytes() - sender.bytesInChannel();
+    return session.activity().outputBytes() - sender.bytesInChannel();
   }
 
   /** Reports the connection's memory outside the heap. */

@@ -44,7 +44,7 @@ public final class PipelineOrder {
   public boolean mayOverlap(Command command) {
     return barriers == 0
         && !isBarrier(command.spec())
-        && session.transaction() == null
+        && session.multi().transaction() == null
         && command.hasArity()
         && writesBefore(command.spec()) == 0
         && Collections.disjoint(keys, command.keys(session.database()));

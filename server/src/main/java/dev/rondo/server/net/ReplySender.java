@@ -90,7 +90,7 @@ final class ReplySender {
       sent += piece.readableBytes();
       ChannelFuture unused = channel.write(piece, channel.voidPromise());
     }
-    session.countOutput(sent);
+    session.activity().countOutput(sent);
     context.traffic().sent(session.connection().eventLoop(), sent);
   }
 

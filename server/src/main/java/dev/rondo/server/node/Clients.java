@@ -86,7 +86,7 @@ record Clients(
     long watching = 0;
     Set<Key> watched = new HashSet<>();
     for (Session session : sessions.all()) {
-      List<Key> keys = session.watched().keys();
+      List<Key> keys = session.multi().watched().keys();
       watched.addAll(keys);
       watching += keys.isEmpty() ? 0 : 1;
       subscribers += session.subscriptions().any() ? 1 : 0;

@@ -74,7 +74,7 @@ final class Housekeeping implements AutoCloseable {
       if (!session.monitor()
           && !session.blocked()
           && !session.subscriptions().any()
-          && nowMillis - session.lastInteractionMillis() > timeoutMillis) {
+          && nowMillis - session.activity().lastInteractionMillis() > timeoutMillis) {
         session.connection().closeIdle();
       }
     }

@@ -112,12 +112,12 @@ final class NodeActivity {
     return new Activity.Client(
         session.connection().remoteAddress(),
         name(session.name()),
-        name(session.user()),
+        name(session.access().user()),
         name((session.libraryName() + " " + session.libraryVersion()).strip()),
-        Math.max(0, nowMillis - session.createdMillis()),
-        Math.max(0, nowMillis - session.lastInteractionMillis()),
-        session.commands(),
-        session.commands() == 0 ? "" : session.lastCommand());
+        Math.max(0, nowMillis - session.activity().createdMillis()),
+        Math.max(0, nowMillis - session.activity().lastInteractionMillis()),
+        session.activity().commands(),
+        session.activity().commands() == 0 ? "" : session.activity().lastCommand());
   }
 
   /** Names have one character for each byte. */

@@ -38,7 +38,7 @@ public final class ClusterRouting implements CommandRouting {
       Consistency consistency,
       ReplyTarget target) {
     RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
-    TransactionState queue = session.transaction();
+    TransactionState queue = session.multi().transaction();
     if (command.is(CommandFlag.ENDS_TRANSACTION) && queue != null && !queue.isAborted()) {
       RoutedTransaction exec = new RoutedTransaction(call, queue, router.forwardedCommands());
       noteWrite(session, exec.writtenKeys(), consistency.write());

@@ -81,7 +81,7 @@ sealed interface ForwardRequest {
     /** A caller whose scripts are limited to the permissions of the client's user. */
     static Caller withUser(Session session, Consistency consistency) {
       Caller caller = of(session, consistency);
-      return session.account().isUnrestricted()
+      return session.access().account().isUnrestricted()
           ? caller
           : new Caller(
               caller.database,
@@ -89,7 +89,7 @@ sealed interface ForwardRequest {
               caller.consistency,
               caller.clientName,
               caller.clientAddress,
-              ForeignAccounts.textOf(session.account()),
+              ForeignAccounts.textOf(session.access().account()),
               0);
     }
 

@@ -261,7 +261,7 @@ public final class ForwardService implements ForwardHandler {
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(command.caller());
-    session.origin(at.origin());
+    session.caching().origin(at.origin());
     noteOtherAttempt(
         session, command.caller(), spec.changesData() && own.isRepeatable(), at.lateMillis());
     dispatch(
@@ -401,7 +401,7 @@ public final class ForwardService implements ForwardHandler {
     QueuedTransaction transaction =
         new QueuedTransaction(request.caller().database(), commands, request.watched());
     Session session = session(request.caller());
-    session.origin(at.origin());
+    session.caching().origin(at.origin());
     noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), at.lateMillis());
     run(transaction, writes, session, request.caller(), at.deadlineMillis(), done);
   }
@@ -490,10 +490,10 @@ public final class ForwardService implements ForwardHandler {
             new ForwardedConnection(caller.clientAddress()),
             clock.millis(),
             Account.unrestricted());
-    session.checkedElsewhere();
+    session.access().checkedElsewhere();
     session.turns(() -> orders.next(caller.clientAddress()));
     if (!caller.user().isEmpty()) {
-      session.logIn(accounts.of(caller.user()));
+      session.access().logIn(accounts.of(caller.user()));
     }
     session.database(caller.database());
     session.respVersion(caller.respVersion());

@@ -24,7 +24,8 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
    */
   static Forwarder of(RoutedCall call, Peers peers) {
     boolean isNeeded =
-        call.session.origin() != 0 && peers.inRing().stream().allMatch(peers.state()::isUpgraded);
+        call.session.caching().origin() != 0
+            && peers.inRing().stream().allMatch(peers.state()::isUpgraded);
     return isNeeded
         ? new NoLoopForwarder(peers.forwarder(), call.session, call.keys())
         : peers.forwarder();
@@ -45,7 +46,7 @@ record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> keys) imp
   }
 
   private Completion<byte[]> begin(Completion<byte[]> done) {
-    Consumer<List<OwnChange>> ended = session.writingElsewhere(keys);
+    Consumer<List<OwnChange>> ended = session.caching().writingElsewhere(keys);
     Consumer<Throwable> failed =
         cause -> {
           ended.accept(List.of());

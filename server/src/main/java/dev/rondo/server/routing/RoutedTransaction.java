@@ -92,7 +92,8 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   void runHere(ReplyTarget target) {
-    if (session.transaction() != null || session.resume(queue, transaction.watched())) {
+    if (session.multi().transaction() != null
+        || session.multi().resume(queue, transaction.watched())) {
       super.runHere(target);
     } else {
       refuse(new CommandException("BUSY node-memory has no room for the transaction"), target);

@@ -3,6 +3,10 @@
  * all ({@link dev.rondo.server.session.Sessions}), and what concerns several clients
  * (subscriptions, MONITOR, CLIENT PAUSE).
  *
+ * <p>A session has a part for each feature with state of its own: {@code Access} (the user), {@code
+ * Activity} (times and counters), {@code Multi} (MULTI and WATCH), {@code Caching} (CLIENT
+ * TRACKING), {@code ChosenLevels} (consistency) and {@code OwnSubscriptions}.
+ *
  * <p>Only a session's event loop changes it. Fields that other threads read, for CLIENT LIST and
  * CLIENT KILL, are volatile. A session uses its socket through {@link
  * dev.rondo.server.session.ClientConnection}, without Netty.

@@ -68,7 +68,7 @@ final class Invalidations {
   }
 
   private static void redirectionBroke(Session session, long redirect) {
-    session.redirectionBroken(true);
+    session.caching().redirectionBroken(true);
     session
         .connection()
         .pushBehindReplies(

@@ -86,7 +86,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
       clients.put(session, options);
       listening = true;
       broadcasting |= options.broadcast();
-      session.tracking(options, this);
+      session.caching().tracking(options, this);
     }
     others.accept(done);
   }
@@ -98,7 +98,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
 
   /** CLIENT TRACKING OFF, RESET, or the client has gone; no effect when it is off. */
   public synchronized void disable(Session session) {
-    session.noTracking();
+    session.caching().noTracking();
     if (clients.remove(session) != null) {
       broadcasting = clients.values().stream().anyMatch(TrackingOptions::broadcast);
       listening = !clients.isEmpty();
@@ -269,7 +269,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
       clients.forEach(
           (session, options) -> {
             if (options.prefixes().stream().anyMatch(text::startsWith)
-                && session.account().mayRead(name.bytes())
+                && session.access().account().mayRead(name.bytes())
                 && !isSpared.test(session.id())) {
               invalidate(session, options, name, origin);
             }

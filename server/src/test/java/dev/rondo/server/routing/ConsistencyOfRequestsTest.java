@@ -51,7 +51,7 @@ final class ConsistencyOfRequestsTest {
     String reply = "";
     for (String line : lines) {
       if (line.startsWith("read")) {
-        client.readOnly(line.equals("readonly"));
+        client.levels().readOnly(line.equals("readonly"));
       } else {
         reply = node.runAs(client, line);
       }

@@ -42,7 +42,7 @@ final class TrackedKeysTest {
     }
 
     void reads(String... keys) {
-      session.reading(Arrays.stream(keys).map(Bytes::of).toList());
+      session.caching().reading(Arrays.stream(keys).map(Bytes::of).toList());
     }
 
     List<String> told() {
@@ -175,7 +175,7 @@ final class TrackedKeysTest {
     tracked.disable(client.session);
     assertThat(tracked.isListening()).isFalse();
     assertThat(tracked.keys()).isZero();
-    assertThat(client.session.tracking()).isNull();
+    assertThat(client.session.caching().tracking()).isNull();
     tracked.changed(key("k"), 0);
     assertThat(client.told()).isEmpty();
   }
@@ -216,19 +216,19 @@ final class TrackedKeysTest {
     List<OwnChange> own = List.of(new OwnChange(key("k").inDatabase(0), 7));
     client.reads("k");
 
-    var early = client.session.writingElsewhere(keys);
+    var early = client.session.caching().writingElsewhere(keys);
     inCluster.changed(key("k"), 0);
     early.accept(own);
-    client.session.writingElsewhere(keys).accept(own);
+    client.session.caching().writingElsewhere(keys).accept(own);
     inCluster.changed(key("k"), 0);
     assertThat(client.told()).isEmpty();
 
-    var withoutEffect = client.session.writingElsewhere(keys);
+    var withoutEffect = client.session.caching().writingElsewhere(keys);
     inCluster.changed(key("k"), 0);
     withoutEffect.accept(List.of());
     assertThat(client.told()).containsExactly("k");
 
-    var besideAnother = client.session.writingElsewhere(keys);
+    var besideAnother = client.session.caching().writingElsewhere(keys);
     inCluster.changed(key("k"), 0);
     besideAnother.accept(own);
     inCluster.changed(key("k"), 0);

@@ -130,7 +130,7 @@ public final class AclCommands {
           .flags(LOADING, STALE)
           .since("6.0.0")
           .summary("Explains the subcommands."),
-      of("whoami", 2, call -> call.reply(out -> out.bulk(Bytes.of(call.session().user()))))
+      of("whoami", 2, call -> call.reply(out -> out.bulk(Bytes.of(call.session().access().user()))))
           .summary("Returns the connection's user.")
     };
   }

@@ -343,12 +343,12 @@ public final class ClusterCommands {
   }
 
   private static void readOnly(Invocation call) {
-    call.session().readOnly(true);
+    call.session().levels().readOnly(true);
     call.replyOk();
   }
 
   private static void readWrite(Invocation call) {
-    call.session().readOnly(false);
+    call.session().levels().readOnly(false);
     call.replyOk();
   }
 }

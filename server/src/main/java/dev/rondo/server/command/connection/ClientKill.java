@@ -69,14 +69,14 @@ final class ClientKill {
         long seconds = Numbers.parseLong(value, "ERR maxage is not an integer or out of range");
         Numbers.atLeast(1, seconds, "ERR maxage should be greater than 0");
         long nowMillis = clock.millis();
-        yield session -> (nowMillis - session.createdMillis()) / 1000 >= seconds;
+        yield session -> (nowMillis - session.activity().createdMillis()) / 1000 >= seconds;
       }
       case "USER" -> {
         Account account = users.find(text);
         if (account == null) {
           throw new CommandException("ERR No such user '" + text + "'");
         }
-        yield session -> session.account() == account;
+        yield session -> session.access().account() == account;
       }
       default -> throw CommandException.syntaxError();
     };

@@ -28,21 +28,21 @@ public final class ClientLine {
   static void append(Session session, boolean watchTouched, long nowMillis, StringBuilder into) {
     ClientConnection connection = session.connection();
     long queryBytes = connection.queryBufferBytes();
-    long queuedBytes = session.queuedBytes();
+    long queuedBytes = session.multi().queuedBytes();
     long outputBytes = connection.outputBufferBytes();
     into.append("id=").append(session.id());
     into.append(" addr=").append(connection.remoteAddress());
     into.append(" laddr=").append(connection.localAddress());
     into.append(" fd=").append(connection.fileDescriptor());
     into.append(" name=").append(session.name());
-    into.append(" age=").append(seconds(nowMillis - session.createdMillis()));
-    into.append(" idle=").append(seconds(nowMillis - session.lastInteractionMillis()));
+    into.append(" age=").append(seconds(nowMillis - session.activity().createdMillis()));
+    into.append(" idle=").append(seconds(nowMillis - session.activity().lastInteractionMillis()));
     into.append(" flags=").append(flags(session, watchTouched));
     into.append(" db=").append(session.database());
     into.append(" sub=").append(session.subscriptions().channels());
     into.append(" psub=").append(session.subscriptions().patterns());
     into.append(" ssub=").append(session.subscriptions().shardChannels());
-    into.append(" multi=").append(session.queuedCommands());
+    into.append(" multi=").append(session.multi().queuedCommands());
     into.append(" qbuf=").append(queryBytes);
     into.append(" qbuf-free=0 argv-mem=0");
     into.append(" multi-mem=").append(queuedBytes);
@@ -52,18 +52,18 @@ public final class ClientLine {
     into.append(" omem=").append(outputBytes);
     into.append(" tot-mem=").append(queryBytes + queuedBytes + outputBytes);
     into.append(" events=").append(outputBytes > 0 ? "rw" : "r");
-    into.append(" cmd=").append(session.lastCommand());
-    into.append(" user=").append(session.user());
-    TrackingOptions tracking = session.tracking();
+    into.append(" cmd=").append(session.activity().lastCommand());
+    into.append(" user=").append(session.access().user());
+    TrackingOptions tracking = session.caching().tracking();
     into.append(" redir=").append(tracking == null ? -1 : tracking.redirect());
     into.append(" resp=").append(session.respVersion().number());
     into.append(" lib-name=").append(session.libraryName());
     into.append(" lib-ver=").append(session.libraryVersion());
-    into.append(" watch=").append(session.watchedKeyCount());
+    into.append(" watch=").append(session.multi().watchedKeyCount());
     into.append(" io-thread=").append(connection.eventLoop());
-    into.append(" tot-net-in=").append(session.inputBytes());
-    into.append(" tot-net-out=").append(session.outputBytes());
-    into.append(" tot-cmds=").append(session.commands());
+    into.append(" tot-net-in=").append(session.activity().inputBytes());
+    into.append(" tot-net-out=").append(session.activity().outputBytes());
+    into.append(" tot-cmds=").append(session.activity().commands());
     into.append('\n');
   }
 
@@ -80,17 +80,17 @@ public final class ClientLine {
     if (session.subscriptions().any()) {
       flags.append('P');
     }
-    if (session.queuedCommands() >= 0) {
+    if (session.multi().queuedCommands() >= 0) {
       flags.append('x');
     }
     if (session.blocked()) {
       flags.append('b');
     }
-    TrackingOptions tracking = session.tracking();
+    TrackingOptions tracking = session.caching().tracking();
     if (tracking != null) {
       flags.append('t');
     }
-    if (session.redirectionBroken()) {
+    if (session.caching().redirectionBroken()) {
       flags.append('R');
     }
     if (tracking != null && tracking.broadcast()) {
@@ -105,7 +105,7 @@ public final class ClientLine {
     if (session.connection().isUnixSocket()) {
       flags.append('U');
     }
-    if (session.readOnly()) {
+    if (session.levels().readOnly()) {
       flags.append('r');
     }
     if (session.noEvict()) {

@@ -61,7 +61,7 @@ final class ClientList {
     Map<Session, WatchedKeys> watching = new HashMap<>();
     Set<Key> keys = new LinkedHashSet<>();
     for (Session session : shown) {
-      WatchedKeys watched = session.watched();
+      WatchedKeys watched = session.multi().watched();
       if (watched.size() > 0) {
         watching.put(session, watched);
         keys.addAll(watched.keys());

@@ -32,7 +32,7 @@ final class ClientTracking {
     TrackingOptions asked = parse(call);
     Session session = call.session();
     if (new Arguments(call.arguments(), 2).nextIs("ON", "OFF")) {
-      TrackingOptions before = session.tracking();
+      TrackingOptions before = session.caching().tracking();
       check(asked, before);
       TrackingOptions options = before == null ? withAllKeys(asked) : joined(asked, before);
       if (call.mayWait()) {
@@ -158,7 +158,7 @@ final class ClientTracking {
   }
 
   static void caching(Invocation call) {
-    TrackingOptions options = call.session().tracking();
+    TrackingOptions options = call.session().caching().tracking();
     if (options == null) {
       throw new CommandException(
           "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
@@ -169,7 +169,7 @@ final class ClientTracking {
     } else {
       requireMode(options.optOut(), "NO", "OPTOUT");
     }
-    call.session().cachingGiven(true);
+    call.session().caching().cachingGiven(true);
     call.replyOk();
   }
 
@@ -182,13 +182,13 @@ final class ClientTracking {
   }
 
   static void redirection(Invocation call) {
-    TrackingOptions options = call.session().tracking();
+    TrackingOptions options = call.session().caching().tracking();
     call.reply(out -> out.integer(options == null ? NO_REDIRECTION : options.redirect()));
   }
 
   static void info(Invocation call) {
     Session session = call.session();
-    TrackingOptions options = session.tracking();
+    TrackingOptions options = session.caching().tracking();
     List<String> flags = flags(session, options);
     call.reply(
         out -> {
@@ -215,19 +215,19 @@ final class ClientTracking {
       if (options.optIn()) {
         flags.add("optin");
       }
-      if (options.optIn() && session.cachingGiven()) {
+      if (options.optIn() && session.caching().cachingGiven()) {
         flags.add("caching-yes");
       }
       if (options.optOut()) {
         flags.add("optout");
       }
-      if (options.optOut() && session.cachingGiven()) {
+      if (options.optOut() && session.caching().cachingGiven()) {
         flags.add("caching-no");
       }
       if (options.noLoop()) {
         flags.add("noloop");
       }
-      if (session.redirectionBroken()) {
+      if (session.caching().redirectionBroken()) {
         flags.add("broken_redirect");
       }
     }

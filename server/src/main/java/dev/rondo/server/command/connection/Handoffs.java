@@ -90,8 +90,8 @@ public final class Handoffs {
         && !session.subscriptions().any()
         && !session.blocked()
         && !session.monitor()
-        && session.tracking() == null
-        && session.transaction() == null
-        && session.watchedKeyCount() == 0;
+        && session.caching().tracking() == null
+        && session.multi().transaction() == null
+        && session.multi().watchedKeyCount() == 0;
   }
 }

@@ -50,7 +50,7 @@ final class HelloCommand {
     if (options.userAt > 0) {
       login.authenticate(call, call.argument(options.userAt), call.argument(options.userAt + 1));
     }
-    if (!session.authenticated()) {
+    if (!session.access().authenticated()) {
       throw new CommandException(MUST_AUTHENTICATE);
     }
     if (options.name != null) {

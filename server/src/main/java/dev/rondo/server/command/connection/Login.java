@@ -50,6 +50,6 @@ final class Login {
       call.dispatcher().access().loginRefused(call.session(), call.argument(0), user);
       throw new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
     }
-    call.session().logIn(account);
+    call.session().access().logIn(account);
   }
 }

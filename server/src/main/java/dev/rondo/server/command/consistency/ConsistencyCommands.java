@@ -91,7 +91,7 @@ public final class ConsistencyCommands {
     } else if (call.argumentCount() > 2 && call.argumentIs(1, "FOR")) {
       show(call, List.of(call.arguments()).subList(2, call.argumentCount()));
     } else {
-      call.session().ownConsistency(chosen(call));
+      call.session().levels().ownConsistency(chosen(call));
       call.replyOk();
     }
   }
@@ -103,7 +103,7 @@ public final class ConsistencyCommands {
       return new ConsistencyChoice(level, level);
     }
     Arguments.require(in.remaining() % 2 == 0);
-    ConsistencyChoice choice = call.session().ownConsistency();
+    ConsistencyChoice choice = call.session().levels().ownConsistency();
     while (in.hasNext()) {
       choice =
           in.nextIs("READ", "WRITE")
@@ -116,13 +116,13 @@ public final class ConsistencyCommands {
   private static void show(Invocation call, List<byte[]> keys) {
     Session session = call.session();
     ConsistencyPolicy policy = call.dispatcher().consistencyPolicy();
-    ConsistencyChoice own = session.ownConsistency();
-    ConsistencyChoice user = policy.ofUser(session.user());
-    String byUser = "user " + session.user();
+    ConsistencyChoice own = session.levels().ownConsistency();
+    ConsistencyChoice user = policy.ofUser(session.access().user());
+    String byUser = "user " + session.access().user();
     Decision read =
         firstOf(
             decision(own.read(), CONNECTION),
-            decision(session.consistency().read(), "readonly"),
+            decision(session.levels().consistency().read(), "readonly"),
             decision(user.read(), byUser),
             policy.read(keys));
     Decision write =

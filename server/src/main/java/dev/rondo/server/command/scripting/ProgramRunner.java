@@ -106,7 +106,7 @@ final class ProgramRunner {
   <T> void onScriptThread(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     if (scriptThreads.current() == null) {
-      long origin = call.session().origin();
+      long origin = call.session().caching().origin();
       call.inTurn(
           turn ->
               transactions.run(
@@ -156,8 +156,9 @@ final class ProgramRunner {
   /** A script's SELECT and protocol version do not affect its client. */
   private static Session session(Invocation call, long nowMillis, Execution execution) {
     Session client = call.session();
-    Session session = new Session(client.id(), client.connection(), nowMillis, client.account());
-    session.logIn(client.account());
+    Session session =
+        new Session(client.id(), client.connection(), nowMillis, client.access().account());
+    session.access().logIn(client.access().account());
     session.database(client.database());
     session.name(client.name());
     session.ofScript(execution::whenDone);

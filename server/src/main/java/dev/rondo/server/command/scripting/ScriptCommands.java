@@ -128,7 +128,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     if (spec.is(CommandFlag.NOSCRIPT)) {
       throw refused(spec, NOT_ALLOWED);
     }
-    Denial denial = AccessControl.denial(session.account(), command);
+    Denial denial = AccessControl.denial(session.access().account(), command);
     if (denial != null) {
       call.dispatcher().access().refused(call.session(), denial, Context.LUA);
       throw refused(spec, denial.replyToScript());
@@ -207,7 +207,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     if (!command.isKnown()) {
       throw LuaFailure.reply("ERR Invalid command passed to redis.acl_check_cmd()");
     }
-    return AccessControl.denial(session.account(), command) == null;
+    return AccessControl.denial(session.access().account(), command) == null;
   }
 
   @Override

@@ -13,7 +13,7 @@ final class ExecCommand {
 
   static void exec(Invocation call) {
     Session session = call.session();
-    TransactionState state = session.transaction();
+    TransactionState state = session.multi().transaction();
     if (state == null) {
       throw new CommandException("ERR EXEC without MULTI");
     }

@@ -110,15 +110,15 @@ public final class QueuedTransaction {
     List<Queued> commands = new ArrayList<>(queue.size());
     for (byte[][] arguments : queue) {
       Command command = table.command(arguments);
-      commands.add(new Queued(command, AccessControl.denial(session.account(), command)));
+      commands.add(new Queued(command, AccessControl.denial(session.access().account(), command)));
     }
-    return new QueuedTransaction(session.database(), commands, session.watched());
+    return new QueuedTransaction(session.database(), commands, session.multi().watched());
   }
 
   /** Ends a session's MULTI, and forgets what it watches. */
   public static void end(Session session) {
-    session.transaction(null);
-    session.watched(WatchedKeys.NONE);
+    session.multi().transaction(null);
+    session.multi().watched(WatchedKeys.NONE);
   }
 
   public List<Queued> commands() {
@@ -212,7 +212,7 @@ public final class QueuedTransaction {
     Run run = new Run(dispatcher, session, keyspace.replicas(), consistency, done);
     Transaction<Optional<Replies>> work =
         Transaction.of(Transaction.Kind.ISOLATED, run::work)
-            .by(session.origin(), session.otherAttempt(), null);
+            .by(session.caching().origin(), session.otherAttempt(), null);
     TransactionRunner runner = scriptRunner();
     if (runner != null) {
       runner.transact(keyspace, List.copyOf(keys()), consistency, work, run);
@@ -252,11 +252,11 @@ public final class QueuedTransaction {
           return Optional.empty();
         }
       }
-      session.executing(commands.size(), bytes());
+      session.multi().executing(commands.size(), bytes());
       try {
         return Optional.of(runCommands(new TransactionKeyspace(view, replicas)));
       } finally {
-        session.transactionChanged();
+        session.multi().transactionChanged();
       }
     }
 

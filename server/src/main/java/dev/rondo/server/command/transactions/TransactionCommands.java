@@ -64,31 +64,31 @@ public final class TransactionCommands {
 
   private static void multi(Invocation call) {
     Session session = call.session();
-    if (session.transaction() != null) {
+    if (session.multi().transaction() != null) {
       throw new CommandException("ERR MULTI calls can not be nested");
     }
-    session.transaction(new TransactionState());
+    session.multi().transaction(new TransactionState());
     call.replyOk();
   }
 
   private static void discard(Invocation call) {
     Session session = call.session();
-    if (session.transaction() == null) {
+    if (session.multi().transaction() == null) {
       throw new CommandException("ERR DISCARD without MULTI");
     }
-    session.transaction(null);
-    session.watched(WatchedKeys.NONE);
+    session.multi().transaction(null);
+    session.multi().watched(WatchedKeys.NONE);
     call.replyOk();
   }
 
   private static void unwatch(Invocation call) {
-    call.session().watched(WatchedKeys.NONE);
+    call.session().multi().watched(WatchedKeys.NONE);
     call.replyOk();
   }
 
   private static void watch(Invocation call) {
     Session session = call.session();
-    if (session.transaction() != null) {
+    if (session.multi().transaction() != null) {
       throw new CommandException("ERR WATCH inside MULTI is not allowed");
     }
     List<Key> keys = call.keys();
@@ -102,7 +102,7 @@ public final class TransactionCommands {
           return versions;
         },
         (versions, out) -> {
-          session.watched(session.watched().and(versions));
+          session.multi().watched(session.multi().watched().and(versions));
           out.ok();
         });
   }

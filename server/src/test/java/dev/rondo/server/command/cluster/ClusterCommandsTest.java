@@ -468,14 +468,14 @@ final class ClusterCommandsTest {
   void readOnlyConnectionsReadFromOneReplica() {
     CommandHarness client = member();
     ConsistencyChoice own = ConsistencyChoice.NONE.withWrite(Level.Named.ALL);
-    client.session().ownConsistency(own);
+    client.session().levels().ownConsistency(own);
     assertThat(client.run("READONLY")).isEqualTo("+OK\r\n");
-    assertThat(client.session().consistency()).isEqualTo(own.withRead(Level.Named.ONE));
-    client.session().ownConsistency(own.withRead(Level.Named.ALL));
-    assertThat(client.session().consistency()).isEqualTo(own.withRead(Level.Named.ALL));
-    client.session().ownConsistency(own);
+    assertThat(client.session().levels().consistency()).isEqualTo(own.withRead(Level.Named.ONE));
+    client.session().levels().ownConsistency(own.withRead(Level.Named.ALL));
+    assertThat(client.session().levels().consistency()).isEqualTo(own.withRead(Level.Named.ALL));
+    client.session().levels().ownConsistency(own);
     assertThat(client.run("READWRITE")).isEqualTo("+OK\r\n");
-    assertThat(client.session().consistency()).isEqualTo(own);
+    assertThat(client.session().levels().consistency()).isEqualTo(own);
   }
 
   @Test
