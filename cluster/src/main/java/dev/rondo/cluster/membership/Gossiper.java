@@ -37,6 +37,7 @@ final class Gossiper {
   private final Refutation refutation;
   private final OutdatedNodes outdated;
   private final long intervalNanos;
+  private final List<Outgoing> out = new ArrayList<>();
   private long lastTickNanos;
   private long suspicionsSentNanos;
   private long tableChangesSeen;
@@ -79,13 +80,12 @@ final class Gossiper {
 
   /** A round of gossip. */
   List<Outgoing> tick(long nowNanos, SharedState.Value shared) {
-    List<Outgoing> out = new ArrayList<>();
     discountOwnPause(nowNanos);
     Member self = table.self().member();
     table.replaceSelf(table.self().at(self.incarnation(), self.heartbeat() + 1));
     table.forgetLeft(nowNanos, TimeUnit.MILLISECONDS.toNanos(config.forgetLeftMillis()));
     detector.check(nowNanos);
-    settle(nowNanos, out);
+    settle(nowNanos);
     List<NodeAddress> to = new ArrayList<>(peers.members());
     to.addAll(peers.suspects(1));
     to.addAll(peers.seed());
@@ -94,7 +94,7 @@ final class Gossiper {
           new Outgoing(
               peer, outdated.isAt(peer) ? exchange.askForAll(shared) : exchange.open(shared)));
     }
-    return out;
+    return finish(nowNanos);
   }
 
   private void discountOwnPause(long nowNanos) {
@@ -108,14 +108,14 @@ final class Gossiper {
   /** A packet came from another node. */
   List<Outgoing> receive(
       NodeId from, GossipPacket packet, long nowNanos, SharedState.Value shared) {
-    List<Outgoing> out = new ArrayList<>();
     if (table.isSelf(from)) {
-      return out; // a seed may be this node, under an address that it does not know to be its own
+      return List
+          .of(); // a seed may be this node, under an address that it does not know to be its own
     }
     if (packet instanceof Digest digest && outdated.isAt(digest.sender())) {
       out.add(new Outgoing(digest.sender(), exchange.askForAll(shared))); // it may be upgraded
     } else if (packet instanceof Digest digest) {
-      digest(from, digest, nowNanos, shared, out);
+      digest(from, digest, nowNanos, shared);
     } else if (packet instanceof Delta delta) {
       for (Report report : delta.reports()) {
         if (outdated.admits(from, report.member())) {
@@ -123,12 +123,10 @@ final class Gossiper {
         }
       }
     }
-    settle(nowNanos, out);
-    return out;
+    return finish(nowNanos);
   }
 
-  private void digest(
-      NodeId from, Digest digest, long nowNanos, SharedState.Value shared, List<Outgoing> out) {
+  private void digest(NodeId from, Digest digest, long nowNanos, SharedState.Value shared) {
     ReportExchange.Comparison comparison = exchange.compare(digest);
     for (Row row : comparison.progressed()) {
       table.advance(row.id(), row.version().heartbeat());
@@ -171,10 +169,8 @@ final class Gossiper {
 
   /** A connection to a node broke. */
   List<Outgoing> disconnected(NodeId node, long nowNanos) {
-    List<Outgoing> out = new ArrayList<>();
     detector.disconnected(node);
-    settle(nowNanos, out);
-    return out;
+    return finish(nowNanos);
   }
 
   List<Outgoing> setState(MemberState state, long nowNanos) {
@@ -186,18 +182,15 @@ final class Gossiper {
   }
 
   private List<Outgoing> become(Member self, long nowNanos) {
-    List<Outgoing> out = new ArrayList<>();
     if (!self.equals(table.self().member())) {
       rewriteSelf(self);
-      announce(out);
+      send(table.self(), peers.members());
     }
-    settle(nowNanos, out);
-    return out;
+    return finish(nowNanos);
   }
 
   /** Declares that another member has left; a member that is live refutes that. */
   List<Outgoing> declareLeft(NodeId id, long nowNanos) {
-    List<Outgoing> out = new ArrayList<>();
     Report known = table.get(id);
     if (known != null
         && !known.member().hasLeft()
@@ -206,37 +199,40 @@ final class Gossiper {
       Member gone = member.at(member.incarnation() + 1, member.heartbeat());
       Report report = Report.of(gone.withState(MemberState.LEFT), List.of());
       merge(report, nowNanos);
-      for (NodeAddress peer : peers.members()) {
-        out.add(new Outgoing(peer, new Delta(List.of(report))));
-      }
+      send(report, peers.members());
     }
-    settle(nowNanos, out);
-    return out;
+    return finish(nowNanos);
   }
 
   List<Outgoing> setLoad(int loadPermille, long nowNanos) {
-    List<Outgoing> out = new ArrayList<>();
     Member self = table.self().member();
     if (Math.abs(loadPermille - self.loadPermille()) >= LOAD_STEP_PERMILLE) {
       rewriteSelf(self.withLoad(loadPermille));
     }
-    settle(nowNanos, out);
-    return out;
+    return finish(nowNanos);
+  }
+
+  /** Ends an event, and returns its packets. */
+  private List<Outgoing> finish(long nowNanos) {
+    settle(nowNanos);
+    List<Outgoing> packets = List.copyOf(out);
+    out.clear();
+    return packets;
   }
 
   /** Updates the view, the suspicions and this node's own report after a change. */
-  private void settle(long nowNanos, List<Outgoing> out) {
+  private void settle(long nowNanos) {
     if (suspicionChangesWritten != detector.changes()) {
       suspicionChangesWritten = detector.changes();
       rewriteSelf(table.self().member());
       if (nowNanos - suspicionsSentNanos >= intervalNanos / 4) {
         suspicionsSentNanos = nowNanos;
-        announce(out);
-        notifySuspects(out);
+        send(table.self(), peers.members());
+        send(table.self(), peers.suspects(MAX_NOTIFIED_SUSPECTS)); // so that they can refute it
       }
     }
     if (refutation.refute(nowNanos)) {
-      announce(out);
+      send(table.self(), peers.members());
     }
     if (tableChangesSeen != table.changes() || suspicionChangesSeen != detector.changes()) {
       tableChangesSeen = table.changes();
@@ -253,17 +249,8 @@ final class Gossiper {
             self.hasLeft() ? List.of() : detector.suspicions()));
   }
 
-  /** Notifies some suspects at once, so that they can refute the suspicion. */
-  private void notifySuspects(List<Outgoing> out) {
-    for (NodeAddress suspect : peers.suspects(MAX_NOTIFIED_SUSPECTS)) {
-      out.add(new Outgoing(suspect, new Delta(List.of(table.self()))));
-    }
-  }
-
-  /** Sends this node's new report to some members at once. */
-  private void announce(List<Outgoing> out) {
-    for (NodeAddress peer : peers.members()) {
-      out.add(new Outgoing(peer, new Delta(List.of(table.self()))));
-    }
+  /** Sends a report to some members at once. */
+  private void send(Report report, List<NodeAddress> to) {
+    to.forEach(peer -> out.add(new Outgoing(peer, new Delta(List.of(report)))));
   }
 }

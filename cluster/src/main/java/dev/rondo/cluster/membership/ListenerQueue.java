@@ -1,5 +1,6 @@
 package dev.rondo.cluster.membership;
 
+import dev.rondo.cluster.Loop;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,7 +20,7 @@ final class ListenerQueue {
 
   private final List<MembershipListener> listeners = new CopyOnWriteArrayList<>();
   private final ArrayDeque<Change> waiting = new ArrayDeque<>();
-  private boolean delivering;
+  private final Loop delivery = new Loop(loop -> deliverAll());
 
   void add(MembershipListener listener) {
     listeners.add(listener);
@@ -32,7 +33,11 @@ final class ListenerQueue {
 
   /** Notifies the listeners of all changes, unless another thread does so already. */
   void deliver() {
-    for (Change change = next(true); change != null; change = next(false)) {
+    delivery.next();
+  }
+
+  private void deliverAll() {
+    for (Change change = next(); change != null; change = next()) {
       for (MembershipListener listener : listeners) {
         try {
           listener.changed(change.before(), change.after());
@@ -43,12 +48,7 @@ final class ListenerQueue {
     }
   }
 
-  private synchronized @Nullable Change next(boolean first) {
-    if (first && delivering) {
-      return null;
-    }
-    Change change = waiting.poll();
-    delivering = change != null;
-    return change;
+  private synchronized @Nullable Change next() {
+    return waiting.poll();
   }
 }

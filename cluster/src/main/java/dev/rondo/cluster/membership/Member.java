@@ -58,94 +58,23 @@ public record Member(
   private static final int MAX_PORT = 65_535;
 
   public Member {
-    if (incarnation < 1
-        || incarnation > MAX_COUNTER
-        || heartbeat < 0
-        || heartbeat > MAX_COUNTER
-        || weight < 1
-        || weight > MAX_WEIGHT
-        || loadPermille < 0
-        || loadPermille > 1000
-        || protocolVersion < 0
-        || protocolVersion > 255
-        || tlsPort < 0
-        || tlsPort > MAX_PORT
-        || sentinelPort < 0
-        || sentinelPort > MAX_PORT) {
-      throw new IllegalArgumentException(
-          ("member %s: incarnation %d, heartbeat %d, weight %d, load %d, protocol %d, TLS port %d"
-                  + " or Sentinel port %d out of range")
-              .formatted(
-                  id,
-                  incarnation,
-                  heartbeat,
-                  weight,
-                  loadPermille,
-                  protocolVersion,
-                  tlsPort,
-                  sentinelPort));
-    }
+    checkRange("incarnation", incarnation, 1, MAX_COUNTER);
+    checkRange("heartbeat", heartbeat, 0, MAX_COUNTER);
+    checkRange("weight", weight, 1, MAX_WEIGHT);
+    checkRange("load", loadPermille, 0, 1000);
+    checkRange("protocol version", protocolVersion, 0, 255);
+    checkRange("TLS port", tlsPort, 0, MAX_PORT);
+    checkRange("Sentinel port", sentinelPort, 0, MAX_PORT);
     checkLength(busAddress.host());
     checkLength(clientAddress.host());
     checkLength(rack);
     checkLength(dataCentre);
   }
 
-  /** A member that runs this version, and listens for no clients that use TLS. */
-  public Member(
-      NodeId id,
-      long incarnation,
-      long heartbeat,
-      MemberState state,
-      NodeAddress busAddress,
-      NodeAddress clientAddress,
-      String rack,
-      String dataCentre,
-      int weight,
-      int loadPermille) {
-    this(
-        id,
-        incarnation,
-        heartbeat,
-        state,
-        busAddress,
-        clientAddress,
-        rack,
-        dataCentre,
-        weight,
-        loadPermille,
-        PROTOCOL_VERSION,
-        0);
-  }
-
-  /** A member at its start, which offers no Sentinel port yet. */
-  public Member(
-      NodeId id,
-      long incarnation,
-      long heartbeat,
-      MemberState state,
-      NodeAddress busAddress,
-      NodeAddress clientAddress,
-      String rack,
-      String dataCentre,
-      int weight,
-      int loadPermille,
-      int protocolVersion,
-      int tlsPort) {
-    this(
-        id,
-        incarnation,
-        heartbeat,
-        state,
-        busAddress,
-        clientAddress,
-        rack,
-        dataCentre,
-        weight,
-        loadPermille,
-        protocolVersion,
-        tlsPort,
-        0);
+  private static void checkRange(String name, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException("a member's " + name + " is out of range: " + value);
+    }
   }
 
   private static void checkLength(String text) {
@@ -182,67 +111,51 @@ public record Member(
   }
 
   Member at(long newIncarnation, long newHeartbeat) {
-    return with(newIncarnation, newHeartbeat, state, loadPermille);
+    return with(newIncarnation, newHeartbeat, state, clientAddress, loadPermille, sentinelPort);
   }
 
   /** The same member in another state. */
   public Member withState(MemberState newState) {
-    return with(incarnation, heartbeat, newState, loadPermille);
-  }
-
-  /** The same member, which listens for clients that use TLS. */
-  public Member withTlsPort(int port) {
-    return withPorts(clientAddress, port, sentinelPort);
+    return with(incarnation, heartbeat, newState, clientAddress, loadPermille, sentinelPort);
   }
 
   /** The same member, which offers this Sentinel port. */
   public Member withSentinelPort(int port) {
-    return withPorts(clientAddress, tlsPort, port);
+    return with(incarnation, heartbeat, state, clientAddress, loadPermille, port);
   }
 
   /** The same member as clients see it that use TLS. */
   public Member forEncryptedClients() {
-    return tlsPort == 0
-        ? this
-        : withPorts(new NodeAddress(clientAddress.host(), tlsPort), tlsPort, sentinelPort);
-  }
-
-  private Member withPorts(NodeAddress newClientAddress, int newTlsPort, int newSentinelPort) {
-    return new Member(
-        id,
-        incarnation,
-        heartbeat,
-        state,
-        busAddress,
-        newClientAddress,
-        rack,
-        dataCentre,
-        weight,
-        loadPermille,
-        protocolVersion,
-        newTlsPort,
-        newSentinelPort);
+    NodeAddress address =
+        tlsPort == 0 ? clientAddress : new NodeAddress(clientAddress.host(), tlsPort);
+    return with(incarnation, heartbeat, state, address, loadPermille, sentinelPort);
   }
 
   Member withLoad(int newLoadPermille) {
-    return with(incarnation, heartbeat, state, newLoadPermille);
+    return with(incarnation, heartbeat, state, clientAddress, newLoadPermille, sentinelPort);
   }
 
+  /** The fields that may differ in a copy. */
   private Member with(
-      long newIncarnation, long newHeartbeat, MemberState newState, int newLoadPermille) {
+      long newIncarnation,
+      long newHeartbeat,
+      MemberState newState,
+      NodeAddress newClientAddress,
+      int newLoad,
+      int newSentinelPort) {
     return new Member(
         id,
         newIncarnation,
         newHeartbeat,
         newState,
         busAddress,
-        clientAddress,
+        newClientAddress,
         rack,
         dataCentre,
         weight,
-        newLoadPermille,
+        newLoad,
         protocolVersion,
         tlsPort,
-        sentinelPort);
+        newSentinelPort);
   }
 }

@@ -64,19 +64,4 @@ public record MembershipConfig(
       throw new IllegalArgumentException(name + " is out of range");
     }
   }
-
-  MembershipConfig withForgetLeftMillis(int millis) {
-    return new MembershipConfig(
-        intervalMillis,
-        fanout,
-        packetBytes,
-        phiThreshold,
-        windowSize,
-        acceptablePauseMillis,
-        minDeviationMillis,
-        heartbeatsAfterBreak,
-        refuteIntervalMillis,
-        millis,
-        maxMembers);
-  }
 }

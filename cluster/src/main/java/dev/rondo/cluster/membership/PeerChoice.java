@@ -2,9 +2,7 @@ package dev.rondo.cluster.membership;
 
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Chooses the members for a round of gossip. */
@@ -38,47 +36,34 @@ final class PeerChoice {
 
   /** A few members that are not suspected. */
   List<NodeAddress> members() {
-    List<NodeAddress> trusted = new ArrayList<>();
-    for (Member member : table.others()) {
-      if (!detector.isSuspect(member.id())) {
-        trusted.add(member.busAddress());
-      }
-    }
-    return some(trusted, fanout);
+    return some(addresses(false), fanout);
   }
 
   /** Some suspects: each may be live again, or must learn that it is suspected. */
   List<NodeAddress> suspects(int most) {
-    List<NodeAddress> suspects = new ArrayList<>();
+    return some(addresses(true), most);
+  }
+
+  private List<NodeAddress> addresses(boolean areSuspected) {
+    List<NodeAddress> addresses = new ArrayList<>();
     for (Member member : table.others()) {
-      if (detector.isSuspect(member.id())) {
-        suspects.add(member.busAddress());
+      if (detector.isSuspect(member.id()) == areSuspected) {
+        addresses.add(member.busAddress());
       }
     }
-    return some(suspects, most);
+    return addresses;
   }
 
   /** At most one seed, if no trusted member has its address. */
   List<NodeAddress> seed() {
-    List<NodeAddress> unknown = unknownSeeds();
+    List<NodeAddress> unknown = new ArrayList<>(seeds);
+    unknown.removeAll(addresses(false));
+    unknown.removeIf(table.self().member().busAddress()::equals);
     boolean few = table.others().size() < FEW_MEMBERS - 1;
     if (unknown.isEmpty() || !(few || random.nextInt(ROUNDS_PER_SEED) == 0)) {
       return List.of();
     }
     return some(unknown, 1);
-  }
-
-  private List<NodeAddress> unknownSeeds() {
-    Set<NodeAddress> known = new HashSet<>();
-    known.add(table.self().member().busAddress());
-    for (Member member : table.others()) {
-      if (!detector.isSuspect(member.id())) {
-        known.add(member.busAddress());
-      }
-    }
-    List<NodeAddress> unknown = new ArrayList<>(seeds);
-    unknown.removeAll(known);
-    return unknown;
   }
 
   /** Some random elements of a list; shuffles the list. */

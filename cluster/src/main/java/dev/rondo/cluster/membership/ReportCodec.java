@@ -76,9 +76,6 @@ final class ReportCodec {
     String rack = readText(from);
     String dataCentre = readText(from);
     List<Suspicion> suspicions = readSuspicions(from);
-    int protocolVersion = from.hasRemaining() ? Byte.toUnsignedInt(from.get()) : 0;
-    int tlsPort = from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
-    int sentinelPort = from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
     Member member =
         new Member(
             id,
@@ -91,10 +88,14 @@ final class ReportCodec {
             dataCentre,
             weight,
             loadPermille,
-            protocolVersion,
-            tlsPort,
-            sentinelPort);
+            from.hasRemaining() ? Byte.toUnsignedInt(from.get()) : 0,
+            readOptionalPort(from),
+            readOptionalPort(from));
     return Report.received(member, suspicions, contents);
+  }
+
+  private static int readOptionalPort(ByteBuffer from) {
+    return from.remaining() >= 2 ? Short.toUnsignedInt(from.getShort()) : 0;
   }
 
   private static List<Suspicion> readSuspicions(ByteBuffer from) {

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.ring.SlotRun;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -91,18 +91,14 @@ final class SlotClearing {
     store.dropSlots(
         run.first(),
         run.last(),
-        new Completion<>() {
-          @Override
-          public void success(Long rows) {
-            dropped(rows);
-            dropFirst();
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.warn("rows of slots {} to {} cannot be dropped", run.first(), run.last(), cause);
-            var unused = scheduler.schedule(RETRY_MILLIS, SlotClearing.this::dropFirst);
-          }
-        });
+        Completions.of(
+            rows -> {
+              dropped(rows);
+              dropFirst();
+            },
+            cause -> {
+              LOG.warn("rows of slots {} to {} cannot be dropped", run.first(), run.last(), cause);
+              var unused = scheduler.schedule(RETRY_MILLIS, this::dropFirst);
+            }));
   }
 }

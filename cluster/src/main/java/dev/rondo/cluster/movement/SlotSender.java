@@ -1,5 +1,7 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaService;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -7,7 +9,6 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
@@ -45,21 +46,15 @@ public final class SlotSender {
         pull.lastSlot(),
         pull.cursor(),
         MAX_ROWS,
-        new Completion<>() {
-          @Override
-          public void success(ScanPage page) {
-            if (store.isWhole(pull.firstSlot(), pull.lastSlot())) {
-              new Filling(pull, page, replyTo).next();
-            } else {
-              refuse(pull, replyTo);
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            fail(pull, cause, replyTo);
-          }
-        });
+        Completions.of(
+            page -> {
+              if (store.isWhole(pull.firstSlot(), pull.lastSlot())) {
+                new Loop(new Filling(pull, page, replyTo)::turn).next();
+              } else {
+                refuse(pull, replyTo);
+              }
+            },
+            cause -> fail(pull, cause, replyTo)));
   }
 
   private static void fail(Message.FetchRows pull, Throwable cause, ReplyTo replyTo) {
@@ -93,20 +88,28 @@ public final class SlotSender {
       this.filled = new RowPage(entry -> ReplicaService.encode(entry, pull.kind(), local));
     }
 
-    void next() {
-      // a loop, because most reads complete at once, and nested calls would overflow the stack
-      while (at < rows.size()) {
-        if (isFull()) {
-          send(position(at));
-          return;
-        }
-        Row row = new Row();
-        local.stored(rows.get(at).key(), pull.kind() != ReadKind.VERSION, row);
-        if (!row.endsHere()) {
-          return;
-        }
+    /** One turn for each row. */
+    void turn(Loop loop) {
+      if (at == rows.size()) {
+        send(endCursor);
+      } else if (isFull()) {
+        send(position(at));
+      } else {
+        Completion<Boolean> next =
+            Completions.of(added -> loop.next(), cause -> fail(pull, cause, replyTo));
+        local.stored(
+            rows.get(at).key(),
+            pull.kind() != ReadKind.VERSION,
+            Completions.<@Nullable Entry, Boolean>attempt(next, this::add));
       }
-      send(endCursor);
+    }
+
+    private boolean add(@Nullable Entry entry) {
+      if (entry != null) {
+        filled.add(rows.get(at).key(), entry);
+      }
+      at++;
+      return entry != null;
     }
 
     /** Rows with the same cursor stay on one page, because a cursor cannot separate them. */
@@ -121,45 +124,6 @@ public final class SlotSender {
 
     private void send(long cursor) {
       replyTo.send(new Message.FetchRowsReply(pull.id(), Status.OK, cursor, filled.toBytes()));
-    }
-
-    /** A row that is being read. */
-    private final class Row implements Completion<@Nullable Entry> {
-      private boolean ended;
-      private boolean returned;
-
-      /** Called after the read was started: whether it has already ended. */
-      synchronized boolean endsHere() {
-        returned = true;
-        return ended;
-      }
-
-      @Override
-      @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
-      public void success(@Nullable Entry entry) {
-        try {
-          if (entry != null) {
-            filled.add(rows.get(at).key(), entry);
-          }
-        } catch (StoreException missingPages) {
-          failure(missingPages);
-          return;
-        }
-        at++;
-        boolean goOn;
-        synchronized (this) {
-          ended = true;
-          goOn = returned;
-        }
-        if (goOn) {
-          next();
-        }
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        fail(pull, cause, replyTo);
-      }
     }
   }
 }

@@ -1,12 +1,11 @@
 package dev.rondo.cluster.netty;
 
 import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.NodeAddress;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** What the transport and the listener of a node's bus share. */
 public final class BusContext {
@@ -41,18 +40,14 @@ public final class BusContext {
     }
   }
 
-  /** The latest reason why the connection with a peer was refused; null after a success. */
-  public @Nullable Refusal lastRefusal(NodeAddress peer) {
-    return refusals.last(peer);
+  /** How many messages this node has sent to others since its start. */
+  public long sentMessages() {
+    return traffic.values().stream().mapToLong(each -> each.sentMessages.sum()).sum();
   }
 
-  /** Figures for metrics. */
-  public BusStatistics statistics() {
-    Map<ConnectionClass, ConnectionStatistics> connectionClasses =
-        new EnumMap<>(ConnectionClass.class);
-    traffic.forEach(
-        (connectionClass, counters) -> connectionClasses.put(connectionClass, counters.snapshot()));
-    return new BusStatistics(connectionClasses);
+  /** How many it has received. */
+  public long receivedMessages() {
+    return traffic.values().stream().mapToLong(each -> each.receivedMessages.sum()).sum();
   }
 
   Identity self() {
@@ -80,11 +75,7 @@ public final class BusContext {
   }
 
   ConnectionTraffic traffic(ConnectionClass connectionClass) {
-    ConnectionTraffic counters = traffic.get(connectionClass);
-    if (counters == null) {
-      throw new IllegalStateException("no counters for " + connectionClass);
-    }
-    return counters;
+    return Objects.requireNonNull(traffic.get(connectionClass));
   }
 
   byte[] newNonce() {

@@ -2,7 +2,10 @@ package dev.rondo.cluster.netty;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the traffic of one class of connections. Thread-safe. */
+/**
+ * Counts the traffic of one class of connections, with all peers and in both directions, without
+ * handshakes. Thread-safe.
+ */
 final class ConnectionTraffic {
   final LongAdder sentMessages = new LongAdder();
   final LongAdder sentBytes = new LongAdder();
@@ -11,15 +14,4 @@ final class ConnectionTraffic {
   final LongAdder droppedMessages = new LongAdder();
   final LongAdder connections = new LongAdder();
   final LongAdder reconnections = new LongAdder();
-
-  ConnectionStatistics snapshot() {
-    return new ConnectionStatistics(
-        sentMessages.sum(),
-        sentBytes.sum(),
-        receivedMessages.sum(),
-        receivedBytes.sum(),
-        droppedMessages.sum(),
-        connections.sum(),
-        reconnections.sum());
-  }
 }

@@ -68,82 +68,6 @@ final class Plans {
     }
   }
 
-  /** Removes a node from the ring; its data move to the others first. */
-  void leave(MembershipView view, NodeId node) {
-    change(
-        view,
-        Kind.LEAVE,
-        List.of(),
-        ring -> {
-          require(ring.contains(node), "node " + node + " is not in the ring");
-          require(
-              ring.nodes().size() > ring.replicas(),
-              "%d nodes are the minimum, because each key has %d replicas"
-                  .formatted(ring.nodes().size(), ring.replicas()));
-          return allocator.leave(ring, node);
-        });
-  }
-
-  /** Replaces a lost node by a new one. */
-  void replace(MembershipView view, NodeId lost, NodeId fresh) {
-    change(
-        view,
-        Kind.REPLACE,
-        List.of(lost),
-        ring -> {
-          require(ring.contains(lost), "node " + lost + " is not in the ring");
-          require(!view.isLive(lost), "node " + lost + " is live: use leave");
-          Member member = view.member(fresh);
-          if (member == null
-              || !view.isLive(fresh)
-              || member.state() != MemberState.JOINING
-              || ring.contains(fresh)) {
-            throw new PlanRefusedException("node " + fresh + " does not wait to join");
-          }
-          // with the old weight: otherwise all slots would be distributed anew
-          int weight = ring.node(lost).orElseThrow().weight();
-          return allocator.replace(
-              ring, lost, new RingNode(fresh, weight, member.rack(), member.dataCentre()));
-        });
-  }
-
-  /** Gives a node another weight. */
-  void reweigh(MembershipView view, NodeId node, int weight) {
-    change(
-        view,
-        Kind.REWEIGH,
-        List.of(),
-        ring -> {
-          require(ring.contains(node), "node " + node + " is not in the ring");
-          require(
-              weight >= 1 && weight <= RingNode.MAX_WEIGHT,
-              "a weight is 1 to " + RingNode.MAX_WEIGHT);
-          RingNode old = ring.node(node).orElseThrow();
-          require(old.weight() != weight, "node " + node + " has this weight already");
-          return allocator.replace(
-              ring, node, new RingNode(node, weight, old.rack(), old.dataCentre()));
-        });
-  }
-
-  /** Lets one node coordinate all slots, or ends that; no data move. */
-  void keepTogether(MembershipView view, boolean together) {
-    change(
-        view,
-        Kind.REARRANGE,
-        List.of(),
-        ring -> {
-          require(ring.keepsTogether() != together, "this is already the case");
-          if (together) {
-            Ring.whyNotTogether(ring.nodes(), ring.replicas()).ifPresent(Plans::refuse);
-          }
-          return ring.withTogether(together);
-        });
-  }
-
-  private static void refuse(String reason) {
-    throw new PlanRefusedException(reason);
-  }
-
   /**
    * Whether unreachable nodes may be finishing the plan without this one: then their topology
    * counts.
@@ -170,7 +94,8 @@ final class Plans {
     rings.propose(topology.cancel(self));
   }
 
-  private synchronized void change(
+  /** Starts a plan towards the ring that a function makes of the present one. */
+  synchronized void change(
       MembershipView view, Kind kind, List<NodeId> gone, Function<Ring, Ring> target) {
     Topology topology = rings.topology();
     if (topology == null) {
@@ -181,11 +106,7 @@ final class Plans {
       topology = topology.withoutPlan();
     }
     Ring made = target.apply(topology.ring());
-    obstacle(view, topology, gone)
-        .ifPresent(
-            reason -> {
-              throw new PlanRefusedException(reason);
-            });
+    requireNone(obstacle(view, topology, gone));
     begin(topology, kind, made, gone);
   }
 
@@ -195,9 +116,13 @@ final class Plans {
     rings.propose(begun);
   }
 
-  private static void require(boolean holds, String otherwise) {
+  static void require(boolean holds, String otherwise) {
     if (!holds) {
-      refuse(otherwise);
+      throw new PlanRefusedException(otherwise);
     }
+  }
+
+  static void requireNone(Optional<String> obstacle) {
+    require(obstacle.isEmpty(), obstacle.orElse(""));
   }
 }

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.node;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
@@ -94,26 +94,22 @@ final class Transfer {
         database,
         cursor,
         PAGE_ROWS,
-        new Completion<>() {
-          @Override
-          public void success(ScanPage page) {
-            page.rows().forEach(row -> transferRow(row, step));
-            boolean ended = page.nextCursor() == ScanPage.END;
-            if (!ended) {
-              page(database, page.nextCursor());
-            } else if (database + 1 < databases) {
-              page(database + 1, ScanPage.END);
-            } else {
-              finished();
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.warn("rows to transfer cannot be read, trying again", cause);
-            var unused = scheduler.schedule(RETRY_MILLIS, () -> page(database, cursor));
-          }
-        });
+        Completions.of(
+            page -> {
+              page.rows().forEach(row -> transferRow(row, step));
+              boolean ended = page.nextCursor() == ScanPage.END;
+              if (!ended) {
+                page(database, page.nextCursor());
+              } else if (database + 1 < databases) {
+                page(database + 1, ScanPage.END);
+              } else {
+                finished();
+              }
+            },
+            cause -> {
+              LOG.warn("rows to transfer cannot be read, trying again", cause);
+              var unused = scheduler.schedule(RETRY_MILLIS, () -> page(database, cursor));
+            }));
   }
 
   private void transferRow(ScanPage.Row row, Step step) {

@@ -8,7 +8,6 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
@@ -224,17 +223,9 @@ public final class AntiEntropy {
 
   private void round(Pass current, SlotRange range) {
     promises.obtain(
-        new Completion<>() {
-          @Override
-          public void success(Long promisedUpTo) {
-            RangeRound round = new RangeRound(parts, purge, range, promisedUpTo);
-            round.run(() -> ended(current, round));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            throw new IllegalStateException("a request for a promise never fails", cause);
-          }
+        promisedUpTo -> {
+          RangeRound round = new RangeRound(parts, purge, range, promisedUpTo);
+          round.run(() -> ended(current, round));
         });
   }
 

@@ -1,16 +1,16 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.version.HybridClock;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -89,41 +89,28 @@ final class Promises {
    *
    * @param done receives the event up to which all have promised; 0 when one did not
    */
-  void obtain(Completion<Long> done) {
+  void obtain(LongConsumer done) {
     long epoch = state.epoch();
     long now = requests.deadlineIn(0);
     long known = known(epoch, now);
     if (known != 0) {
-      done.success(known);
+      done.accept(known);
       return;
     }
     long upTo = (local.nowMillis() - settleAgeMillis) << HYBRID_BITS;
     List<NodeId> others =
         members.get().stream().filter(node -> !node.equals(state.self())).toList();
     if (!others.stream().allMatch(state::isLive) || !give(upTo)) {
-      done.success(0L);
+      done.accept(0);
       return;
     }
-    AtomicBoolean all = new AtomicBoolean(true);
     Loop.forEach(
         others,
-        (node, next) ->
-            client.promise(
-                node,
-                upTo,
-                new Completion<>() {
-                  @Override
-                  public void success(Boolean given) {
-                    next.run();
-                  }
-
-                  @Override
-                  public void failure(Throwable cause) {
-                    all.set(false);
-                    next.run();
-                  }
-                }),
-        () -> done.success(all.get() && state.epoch() == epoch ? remember(upTo, epoch, now) : 0L));
+        1,
+        (node, given) -> client.promise(node, upTo, given),
+        Completions.of(
+            all -> done.accept(state.epoch() == epoch ? remember(upTo, epoch, now) : 0),
+            cause -> done.accept(0)));
   }
 
   private synchronized long known(long epoch, long nowNanos) {

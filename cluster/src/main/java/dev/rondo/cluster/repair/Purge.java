@@ -1,5 +1,6 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.storage.Completion;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +94,7 @@ final class Purge {
       position = last + 1;
     }
     int from = first;
-    store.leaves(first, last, orNext(leaves -> slots(from, leaves)));
+    store.leaves(first, last, orElse(this::nextSoon, leaves -> slots(from, leaves)));
   }
 
   private void slots(int first, List<SlotLeaves> leaves) {
@@ -135,13 +137,27 @@ final class Purge {
         && entry.clock().latest() <= store.settledUpTo(key.slot());
   }
 
-  private void purge(Key key, Runnable done) {
+  /**
+   * Drops this node's row of a key that another replica has purged, unless it has seen a later
+   * event, or this node's slot is settled up to that event as well: then the row would have been
+   * purged here.
+   */
+  static void dropLeftOver(Store store, Key key, long upTo, Completion<Boolean> done) {
+    dropIf(
+        store,
+        key,
+        stored -> stored.clock().latest() <= upTo && store.settledUpTo(key.slot()) < upTo,
+        done);
+  }
+
+  private static void dropIf(
+      Store store, Key key, Predicate<Entry> mayGo, Completion<Boolean> done) {
     store.mutate(
         key,
         new Mutation<Boolean>() {
           @Override
           public Outcome<Boolean> apply(@Nullable Entry stored) {
-            return stored != null && mayGo(key, stored) ? Outcome.purge(true) : Outcome.keep(false);
+            return stored != null && mayGo.test(stored) ? Outcome.purge(true) : Outcome.keep(false);
           }
 
           @Override
@@ -149,37 +165,24 @@ final class Purge {
             return false;
           }
         },
-        new Completion<>() {
-          @Override
-          public void success(Boolean gone) {
-            purged.add(gone ? 1 : 0);
-            done.run();
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.warn("a tombstone could not be purged", cause);
-            done.run();
-          }
-        });
+        done);
   }
 
-  private <T> Completion<T> orNext(Consumer<T> then) {
-    return orElse(this::nextSoon, then);
+  private void purge(Key key, Runnable done) {
+    Consumer<Boolean> count =
+        isGone -> {
+          purged.add(isGone ? 1 : 0);
+          done.run();
+        };
+    dropIf(store, key, stored -> mayGo(key, stored), orElse(done, count));
   }
 
   private static <T> Completion<T> orElse(Runnable otherwise, Consumer<T> then) {
-    return new Completion<>() {
-      @Override
-      public void success(T value) {
-        then.accept(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        LOG.warn("some tombstones could not be purged yet", cause);
-        otherwise.run();
-      }
-    };
+    return Completions.of(
+        then,
+        cause -> {
+          LOG.warn("some tombstones could not be purged yet", cause);
+          otherwise.run();
+        });
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
@@ -57,22 +58,13 @@ final class RangeRound {
   }
 
   private void compareWith(NodeId peer, Runnable next) {
-    parts
-        .store()
-        .leaves(
-            range.first(),
-            range.last(),
-            orFailing(
-                next,
-                mine ->
-                    parts
-                        .client()
-                        .hashes(
-                            peer,
-                            false,
-                            range.first(),
-                            range.last(),
-                            orFailing(next, theirs -> compare(peer, mine, theirs, next)))));
+    Consumer<List<SlotLeaves>> askPeer =
+        mine -> {
+          Completion<long[]> compared =
+              orFailing(next, theirs -> compare(peer, mine, theirs, next));
+          parts.client().hashes(peer, false, range.first(), range.last(), compared);
+        };
+    parts.store().leaves(range.first(), range.last(), orFailing(next, askPeer));
   }
 
   private void compare(NodeId peer, List<SlotLeaves> mine, long[] theirs, Runnable next) {
@@ -118,20 +110,14 @@ final class RangeRound {
   }
 
   private <T> Completion<T> orFailing(Runnable end, Consumer<T> next) {
-    return new Completion<>() {
-      @Override
-      public void success(T value) {
-        next.accept(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        LOG.debug("slots {} to {} could not be compared", range.first(), range.last(), cause);
-        unequal.set(range.first(), range.last() + 1);
-        tally.failed();
-        end.run();
-      }
-    };
+    return Completions.of(
+        next,
+        cause -> {
+          LOG.debug("slots {} to {} could not be compared", range.first(), range.last(), cause);
+          unequal.set(range.first(), range.last() + 1);
+          tally.failed();
+          end.run();
+        });
   }
 
   private void settle(Runnable done) {
@@ -142,30 +128,13 @@ final class RangeRound {
       done.run();
       return;
     }
-    byte[] slots = SlotNumbers.encode(equal);
+    byte[] slots = SlotNumbers.encode(equal); // a node that misses them receives the next ones
     Loop.forEach(
         range.peers(),
-        (peer, next) ->
-            parts.client().settle(peer, slots, promisedUpTo, ignoringFailure(peer, next)),
+        (peer, next) -> parts.client().settle(peer, slots, promisedUpTo, Completions.always(next)),
         () -> {
           purge.settled(equal, promisedUpTo);
           done.run();
         });
-  }
-
-  /** A node that misses this receives the next one. */
-  private static Completion<Boolean> ignoringFailure(NodeId peer, Runnable next) {
-    return new Completion<>() {
-      @Override
-      public void success(Boolean settled) {
-        next.run();
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        LOG.debug("node {} did not settle", peer, cause);
-        next.run();
-      }
-    };
   }
 }

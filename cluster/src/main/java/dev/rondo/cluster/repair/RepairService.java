@@ -1,5 +1,6 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.transport.Handlers;
@@ -10,9 +11,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
@@ -20,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -155,52 +153,20 @@ final class RepairService {
       answer.accept(Status.NOT_MINE);
       return;
     }
-    drop(
+    Purge.dropLeftOver(
         store,
         purgeRow.key(),
         purgeRow.upTo(),
         orFailing(answer, dropped -> answer.accept(Status.OK)));
   }
 
-  /**
-   * Drops this node's row of a key that another replica has purged, unless it has seen a later
-   * event, or this node's slot is settled up to that event as well: then the row would have been
-   * purged here.
-   */
-  static void drop(Store store, Key key, long upTo, Completion<Boolean> done) {
-    store.mutate(
-        key,
-        new Mutation<Boolean>() {
-          @Override
-          public Outcome<Boolean> apply(@Nullable Entry stored) {
-            boolean leftOver =
-                stored != null
-                    && stored.clock().latest() <= upTo
-                    && store.settledUpTo(key.slot()) < upTo;
-            return leftOver ? Outcome.purge(true) : Outcome.keep(false);
-          }
-
-          @Override
-          public boolean needsElements() {
-            return false;
-          }
-        },
-        done);
-  }
-
   private static <T> Completion<T> orFailing(Consumer<Status> answer, Consumer<T> next) {
-    return new Completion<>() {
-      @Override
-      public void success(T value) {
-        next.accept(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        LOG.warn("a request of another replica's comparison failed", cause);
-        answer.accept(Status.FAILED);
-      }
-    };
+    return Completions.of(
+        next,
+        cause -> {
+          LOG.warn("a request of another replica's comparison failed", cause);
+          answer.accept(Status.FAILED);
+        });
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.repair;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -33,91 +34,55 @@ final class RowRepair {
 
   /** Repairs a key and counts the result. */
   void repairRow(Difference different, Runnable done) {
-    Consumer<Runnable> repaired =
-        next -> {
-          tally.repaired();
-          next.run();
-        };
+    Key key = different.key();
+    Completion<Boolean> counted =
+        Completions.of(
+            changed -> {
+              tally.repaired();
+              done.run();
+            },
+            cause -> {
+              LOG.debug("a key could not be repaired with node {}", peer, cause);
+              tally.failed();
+              done.run();
+            });
+    long settledUpTo = different.mySettledUpTo();
     switch (different.verdict()) {
       case SAME -> done.run();
-      case PULL -> pull(different, done, () -> repaired.accept(done));
-      case PUSH -> push(different, done, () -> repaired.accept(done));
-      case BOTH -> pull(different, done, () -> push(different, done, () -> repaired.accept(done)));
+      case PULL -> pull(key, settledUpTo, counted);
+      case PUSH -> push(key, settledUpTo, counted);
+      case BOTH ->
+          pull(
+              key,
+              settledUpTo,
+              Completions.then(counted, pulled -> push(key, settledUpTo, counted)));
       case DROP_MINE ->
-          RepairService.drop(
-              parts.store(),
-              different.key(),
-              different.theirSettledUpTo(),
-              then(done, dropped -> repaired.accept(done)));
-      case DROP_THEIRS ->
-          parts
-              .client()
-              .purgeRow(
-                  peer,
-                  different.key(),
-                  different.mySettledUpTo(),
-                  then(done, dropped -> repaired.accept(done)));
+          Purge.dropLeftOver(parts.store(), key, different.theirSettledUpTo(), counted);
+      case DROP_THEIRS -> parts.client().purgeRow(peer, key, settledUpTo, counted);
     }
   }
 
-  @SuppressWarnings("NullAway") // then takes null: the checker ignores type arguments
-  private void pull(Difference different, Runnable failed, Runnable done) {
-    Completion<@Nullable Entry> read =
-        then(
-            failed,
-            entry -> {
-              if (entry == null) {
-                done.run(); // it was deleted meanwhile
-              } else {
-                parts
-                    .client()
-                    .merge(
-                        peer,
-                        different.key(),
-                        entry,
-                        different.mySettledUpTo(),
-                        then(failed, changed -> done.run()));
-              }
-            });
-    parts.client().entry(peer, different.key(), read);
+  private void pull(Key key, long settledUpTo, Completion<Boolean> done) {
+    RepairClient client = parts.client();
+    client.entry(
+        peer, key, ifPresent(done, entry -> client.merge(peer, key, entry, settledUpTo, done)));
   }
 
-  @SuppressWarnings("NullAway") // then takes null: the checker ignores type arguments
-  private void push(Difference different, Runnable failed, Runnable done) {
-    Completion<@Nullable Entry> read =
-        then(
-            failed,
-            entry -> {
-              if (entry == null) {
-                done.run(); // it was deleted meanwhile
-              } else {
-                parts
-                    .client()
-                    .repairRow(
-                        peer,
-                        different.key(),
-                        entry,
-                        different.mySettledUpTo(),
-                        then(failed, stored -> done.run()));
-              }
-            });
-    parts.local().stored(different.key(), true, read);
+  private void push(Key key, long settledUpTo, Completion<Boolean> done) {
+    Consumer<Entry> send = entry -> parts.client().repairRow(peer, key, entry, settledUpTo, done);
+    parts.local().stored(key, true, ifPresent(done, send));
   }
 
-  /** Continues with the result; a failure is counted, and ends the key. */
-  private <T extends @Nullable Object> Completion<T> then(Runnable done, Consumer<T> next) {
-    return new Completion<>() {
-      @Override
-      public void success(T value) {
-        next.accept(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        LOG.debug("a key could not be repaired with node {}", peer, cause);
-        tally.failed();
-        done.run();
-      }
-    };
+  private static Completion<@Nullable Entry> ifPresent(
+      Completion<Boolean> done, Consumer<Entry> next) {
+    return Completions.<@Nullable Entry>then(
+        done,
+        entry -> {
+          if (entry == null) {
+            done.success(false); // it was deleted meanwhile
+          } else {
+            next.accept(entry);
+          }
+        });
   }
 }

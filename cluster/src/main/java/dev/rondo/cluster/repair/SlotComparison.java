@@ -67,22 +67,12 @@ final class SlotComparison {
   }
 
   private void leaves() {
-    parts
-        .store()
-        .leaves(
-            slot,
-            slot,
-            orFailing(
-                done,
-                mine ->
-                    parts
-                        .client()
-                        .hashes(
-                            peer,
-                            true,
-                            slot,
-                            slot,
-                            orFailing(done, theirs -> compare(mine.get(0), theirs)))));
+    Consumer<List<SlotLeaves>> askPeer =
+        mine -> {
+          Completion<long[]> compared = orFailing(done, theirs -> compare(mine.get(0), theirs));
+          parts.client().hashes(peer, true, slot, slot, compared);
+        };
+    parts.store().leaves(slot, slot, orFailing(done, askPeer));
   }
 
   private void compare(SlotLeaves mine, long[] theirs) {
@@ -115,23 +105,13 @@ final class SlotComparison {
 
   /** Compares a page of each side, up to the end of the shorter one. */
   private void pages(int leaf, long cursor, Runnable next) {
-    parts
-        .pages()
-        .page(
-            slot,
-            leaf,
-            cursor,
-            orFailing(
-                next,
-                mine ->
-                    parts
-                        .client()
-                        .versions(
-                            peer,
-                            slot,
-                            leaf,
-                            cursor,
-                            orFailing(next, theirs -> compare(leaf, mine, theirs, next)))));
+    Consumer<ScanPage> askPeer =
+        mine -> {
+          Completion<RepairClient.Versions> compared =
+              orFailing(next, theirs -> compare(leaf, mine, theirs, next));
+          parts.client().versions(peer, slot, leaf, cursor, compared);
+        };
+    parts.pages().page(slot, leaf, cursor, orFailing(next, askPeer));
   }
 
   private void compare(int leaf, ScanPage mine, RepairClient.Versions theirs, Runnable next) {
@@ -206,18 +186,12 @@ final class SlotComparison {
 
   /** Continues with the result; a failure is counted, and ends this part. */
   private <T> Completion<T> orFailing(Runnable end, Consumer<T> next) {
-    return new Completion<>() {
-      @Override
-      public void success(T value) {
-        next.accept(value);
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        LOG.debug("slot {} could not be compared with node {}", slot, peer, cause);
-        tally.failed();
-        end.run();
-      }
-    };
+    return Completions.of(
+        next,
+        cause -> {
+          LOG.debug("slot {} could not be compared with node {}", slot, peer, cause);
+          tally.failed();
+          end.run();
+        });
   }
 }

@@ -176,4 +176,19 @@ final class Cluster {
     String text = view.toString();
     return text.substring(text.indexOf(':'));
   }
+
+  static MembershipConfig forgettingAfter(int millis) {
+    return new MembershipConfig(
+        CONFIG.intervalMillis(),
+        CONFIG.fanout(),
+        CONFIG.packetBytes(),
+        CONFIG.phiThreshold(),
+        CONFIG.windowSize(),
+        CONFIG.acceptablePauseMillis(),
+        CONFIG.minDeviationMillis(),
+        CONFIG.heartbeatsAfterBreak(),
+        CONFIG.refuteIntervalMillis(),
+        millis,
+        CONFIG.maxMembers());
+  }
 }

@@ -22,6 +22,9 @@ final class Members {
         "r" + actor % 3,
         "",
         100,
+        0,
+        Member.PROTOCOL_VERSION,
+        0,
         0);
   }
 

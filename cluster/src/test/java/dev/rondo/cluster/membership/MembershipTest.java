@@ -71,7 +71,7 @@ final class MembershipTest {
     Seeds.run(
         10,
         simulation -> {
-          Cluster cluster = new Cluster(simulation, Cluster.CONFIG.withForgetLeftMillis(2000));
+          Cluster cluster = new Cluster(simulation, Cluster.forgettingAfter(2000));
           for (int i = 1; i <= 4; i++) {
             cluster.add(i, List.of(Members.address(1)));
           }

@@ -20,18 +20,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the bytes that {@code cluster/GOSSIP.md} specifies. */
 final class PacketCodecTest {
-  private static final Member MEMBER =
-      new Member(
-          new NodeId(0xA1),
-          0x0102,
-          0x0304,
-          MemberState.LEAVING,
-          new NodeAddress("h1", 0x1F90),
-          new NodeAddress("é", 65535),
-          "r",
-          "dc",
-          100,
-          1000);
+  private static final Member MEMBER = withTlsPort(0);
+
+  private static Member withTlsPort(int port) {
+    return new Member(
+        new NodeId(0xA1),
+        0x0102,
+        0x0304,
+        MemberState.LEAVING,
+        new NodeAddress("h1", 0x1F90),
+        new NodeAddress("é", 65535),
+        "r",
+        "dc",
+        100,
+        1000,
+        Member.PROTOCOL_VERSION,
+        port,
+        0);
+  }
 
   private static final String DELTA_HEX =
       "01"
@@ -147,7 +153,7 @@ final class PacketCodecTest {
   @Test
   void aPortForTlsFollowsTheProtocolVersion() {
     String longer = DELTA_HEX.replace("0029" + "04", "002b" + "04") + "18ec";
-    Member member = MEMBER.withTlsPort(6380);
+    Member member = withTlsPort(6380);
     List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));
     assertThat(hex(new Delta(List.of(Report.of(member, suspicions))))).isEqualTo(longer);
     assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().get(0).member())
@@ -254,9 +260,20 @@ final class PacketCodecTest {
     String longest = "x".repeat(255);
     NodeAddress address = new NodeAddress(longest, 1);
     Member member =
-        new Member(new NodeId(1), 1, 1, MemberState.UP, address, address, longest, longest, 1, 0)
-            .withTlsPort(1)
-            .withSentinelPort(1);
+        new Member(
+            new NodeId(1),
+            1,
+            1,
+            MemberState.UP,
+            address,
+            address,
+            longest,
+            longest,
+            1,
+            0,
+            Member.PROTOCOL_VERSION,
+            1,
+            1);
     List<Suspicion> suspicions =
         LongStream.rangeClosed(1, Report.MAX_SUSPICIONS)
             .mapToObj(actor -> new Suspicion(new NodeId(actor), 1))

@@ -73,7 +73,15 @@ final class BusTest {
   /** Makes all connections of a class that this thread uses, and forgets how. */
   private static void connect(TestNode from, TestNode to, ConnectionClass connectionClass) {
     from.transport.send(to.address, connectionClass, forward(-1, NOTHING));
-    await().until(() -> !from.received.isEmpty());
+    await()
+        .until(
+            () -> {
+              if (from.unsent.remove(
+                  -1L)) { // on a busy machine the handshake outlasts a waiting message
+                from.transport.send(to.address, connectionClass, forward(-1, NOTHING));
+              }
+              return !from.received.isEmpty();
+            });
     from.received.clear();
   }
 
@@ -89,7 +97,7 @@ final class BusTest {
     assertThat(received.message())
         .usingRecursiveComparison()
         .isEqualTo(new ForwardReply(7, Status.OK, command));
-    assertThat(one.context.lastRefusal(two.address)).isNull();
+    assertThat(one.context.refusals().last(two.address)).isNull();
   }
 
   @Test
@@ -129,9 +137,9 @@ final class BusTest {
           .containsExactlyElementsOf(LongStream.range(0, 10_000).boxed().toList());
       two.received.clear();
     }
-    assertThat(two.context.statistics().of(ConnectionClass.GOSSIP).receivedMessages())
+    assertThat(two.context.traffic(ConnectionClass.GOSSIP).receivedMessages.sum())
         .isEqualTo(10_000);
-    assertThat(one.context.statistics().of(ConnectionClass.GOSSIP).connections()).isEqualTo(1);
+    assertThat(one.context.traffic(ConnectionClass.GOSSIP).connections.sum()).isEqualTo(1);
   }
 
   /** 102,000 requests and as many replies, each of the three to both others at once. */
@@ -156,13 +164,13 @@ final class BusTest {
           .atMost(60, TimeUnit.SECONDS)
           .untilAsserted(
               () -> {
-                ConnectionStatistics soFar = from.context.statistics().of(ConnectionClass.DATA);
-                assertThat(soFar.sentMessages()).isGreaterThanOrEqualTo(4L * each);
-                assertThat(soFar.receivedMessages()).isGreaterThanOrEqualTo(4L * each);
+                ConnectionTraffic soFar = from.context.traffic(ConnectionClass.DATA);
+                assertThat(soFar.sentMessages.sum()).isGreaterThanOrEqualTo(4L * each);
+                assertThat(soFar.receivedMessages.sum()).isGreaterThanOrEqualTo(4L * each);
               });
-      ConnectionStatistics data = from.context.statistics().of(ConnectionClass.DATA);
-      assertThat(data.droppedMessages()).isZero();
-      assertThat(data.receivedBytes()).isGreaterThan(data.receivedMessages() * 10);
+      ConnectionTraffic data = from.context.traffic(ConnectionClass.DATA);
+      assertThat(data.droppedMessages.sum()).isZero();
+      assertThat(data.receivedBytes.sum()).isGreaterThan(data.receivedMessages.sum() * 10);
     }
   }
 
@@ -213,7 +221,7 @@ final class BusTest {
     Gossip packet = new Gossip(new byte[128 << 10]);
     assertThat(one.transport.send(two.address, ConnectionClass.GOSSIP, packet)).isFalse();
     assertThat(one.transport.send(two.address, ConnectionClass.DATA, packet)).isTrue();
-    assertThat(one.context.statistics().of(ConnectionClass.GOSSIP).droppedMessages()).isEqualTo(1);
+    assertThat(one.context.traffic(ConnectionClass.GOSSIP).droppedMessages.sum()).isEqualTo(1);
     await().until(() -> !two.received.isEmpty());
   }
 
@@ -231,7 +239,7 @@ final class BusTest {
       assertThat(one.received).allMatch(received -> loop.inEventLoop(received.thread()));
       one.received.clear();
     }
-    assertThat(one.context.statistics().of(ConnectionClass.DATA).connections()).isEqualTo(2);
+    assertThat(one.context.traffic(ConnectionClass.DATA).connections.sum()).isEqualTo(2);
   }
 
   private static void keepBusyUntil(CountDownLatch idle) {
@@ -247,10 +255,10 @@ final class BusTest {
     TestNode one = start(node(1));
     TestNode two = start(node(2));
     one.transport.connect(two.address);
-    await().until(() -> one.context.statistics().of(ConnectionClass.DATA).connections() == 2);
+    await().until(() -> one.context.traffic(ConnectionClass.DATA).connections.sum() == 2);
     one.transport.connect(two.address);
     connect(one, two, ConnectionClass.DATA);
-    assertThat(one.context.statistics().of(ConnectionClass.DATA).connections()).isEqualTo(2);
+    assertThat(one.context.traffic(ConnectionClass.DATA).connections.sum()).isEqualTo(2);
   }
 
   @Test
@@ -322,7 +330,7 @@ final class BusTest {
     start(node(2).port(two.address.port()));
     for (ConnectionClass connectionClass : ConnectionClass.values()) {
       converse(one, two.address, connectionClass);
-      assertThat(one.context.statistics().of(connectionClass).reconnections()).isEqualTo(1);
+      assertThat(one.context.traffic(connectionClass).reconnections.sum()).isEqualTo(1);
     }
     assertThat(one.disconnected).hasSize(2);
   }
@@ -348,7 +356,7 @@ final class BusTest {
     converse(one, two.address, ConnectionClass.GOSSIP);
     one.transport.reset(two.address);
     converse(one, two.address, ConnectionClass.GOSSIP);
-    assertThat(one.context.statistics().of(ConnectionClass.GOSSIP).reconnections()).isEqualTo(1);
+    assertThat(one.context.traffic(ConnectionClass.GOSSIP).reconnections.sum()).isEqualTo(1);
     assertThat(two.disconnected).isEmpty();
     assertThat(one.disconnected).isEmpty();
   }
@@ -419,7 +427,7 @@ final class BusTest {
         .isTrue();
     await()
         .until(() -> !one.transport.send(gone.address, ConnectionClass.DATA, forward(1, NOTHING)));
-    assertThat(one.context.statistics().of(ConnectionClass.DATA).connections()).isZero();
+    assertThat(one.context.traffic(ConnectionClass.DATA).connections.sum()).isZero();
     assertThat(one.disconnected).isEmpty();
   }
 

@@ -59,8 +59,8 @@ final class HostileBusTest {
   }
 
   private static Refusal refusal(TestNode at, NodeAddress of) {
-    await().until(() -> at.context.lastRefusal(of) != null);
-    return requireNonNull(at.context.lastRefusal(of));
+    await().until(() -> at.context.refusals().last(of) != null);
+    return requireNonNull(at.context.refusals().last(of));
   }
 
   private static BusLimits limits(long maxUnsentBytes, int handshakeTimeoutMillis) {
@@ -290,7 +290,7 @@ final class HostileBusTest {
       NodeAddress address = RawPeer.addressOf(listening);
       assertThat(one.transport.send(address, ConnectionClass.DATA, forward(1, NOTHING))).isTrue();
       assertThat(refusal(one, address).reason()).isEqualTo(Reason.TIMEOUT);
-      assertThat(one.context.statistics().of(ConnectionClass.DATA).droppedMessages()).isEqualTo(1);
+      assertThat(one.context.traffic(ConnectionClass.DATA).droppedMessages.sum()).isEqualTo(1);
     }
     assertThat(one.disconnected).as("it was never connected").isEmpty();
   }
@@ -314,7 +314,7 @@ final class HostileBusTest {
           }
         }
         assertThat(sent).isLessThan(5_000);
-        long dropped = one.context.statistics().of(ConnectionClass.BULK).droppedMessages();
+        long dropped = one.context.traffic(ConnectionClass.BULK).droppedMessages.sum();
         assertThat(dropped).isEqualTo(10_001 - sent);
         // what was taken arrives, in order
         for (int i = 0; i < sent; i++) {

@@ -43,7 +43,20 @@ class MemberLifecycleTest {
     SimNode machine = network.addNode(SELF, ADDRESS);
     return new Membership(
         MembershipConfig.DEFAULTS,
-        new Member(SELF, 1, 0, MemberState.UP, ADDRESS, ADDRESS, "", "", 1, 0),
+        new Member(
+            SELF,
+            1,
+            0,
+            MemberState.UP,
+            ADDRESS,
+            ADDRESS,
+            "",
+            "",
+            1,
+            0,
+            Member.PROTOCOL_VERSION,
+            0,
+            0),
         List.of(),
         machine.transport(),
         machine.scheduler(),

@@ -3,7 +3,6 @@ package dev.rondo.server.net;
 import dev.rondo.cluster.netty.BusContext;
 import dev.rondo.cluster.netty.BusLimits;
 import dev.rondo.cluster.netty.BusListener;
-import dev.rondo.cluster.netty.ConnectionStatistics;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.netty.NettyTransport;
@@ -46,16 +45,12 @@ public final class ClusterBus implements AutoCloseable {
 
   /** How many messages this node sent to others since it started. */
   public long messagesSent() {
-    return context.statistics().connectionClasses().values().stream()
-        .mapToLong(ConnectionStatistics::sentMessages)
-        .sum();
+    return context.sentMessages();
   }
 
   /** How many messages it got from others. */
   public long messagesReceived() {
-    return context.statistics().connectionClasses().values().stream()
-        .mapToLong(ConnectionStatistics::receivedMessages)
-        .sum();
+    return context.receivedMessages();
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MemberState;
+import dev.rondo.cluster.membership.MembershipConfig;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.quorum.RequestSettings;
@@ -42,30 +43,34 @@ final class ClusterConfig {
         config.get(ClusterSettings.WEIGHT),
         0,
         Member.PROTOCOL_VERSION,
-        config.get(TlsSettings.PORT));
+        config.get(TlsSettings.PORT),
+        0);
   }
 
   static NodeSettings node(Config config, NodeAddresses addresses) {
     List<NodeAddress> seeds = config.get(ClusterSettings.SEEDS);
     boolean mayFound = seeds.isEmpty() || addresses.isAmong(seeds);
-    return NodeSettings.of(
-            config.get(ClusterSettings.REPLICAS), config.get(StorageSettings.DATABASES), mayFound)
-        .with(
-            new RequestSettings(
-                config.get(ClusterSettings.REQUEST_TIMEOUT),
-                config.get(ClusterSettings.SLOPPY_QUORUM),
-                config.get(ClusterSettings.HEDGED_READS),
-                config.get(ClusterSettings.RETRIES),
-                new InFlightLimits(
-                    config.get(ClusterSettings.MAX_REQUESTS_PER_NODE),
-                    config.get(ClusterSettings.MAX_REQUEST_BYTES_PER_NODE),
-                    config.get(ClusterSettings.MAX_REQUESTS),
-                    config.get(ClusterSettings.MAX_REQUEST_BYTES))))
-        .withTogether(config.get(ClusterSettings.KEEP_TOGETHER))
-        .withMovement(
-            config.get(ClusterSettings.JOIN_PATIENCE) * 1000,
-            config.get(ClusterSettings.MOVE_BANDWIDTH))
-        .with(repairSettings(config));
+    return new NodeSettings(
+        config.get(ClusterSettings.REPLICAS),
+        config.get(StorageSettings.DATABASES),
+        config.get(ClusterSettings.KEEP_TOGETHER),
+        mayFound,
+        NodeSettings.FOUNDING_DELAY_MILLIS,
+        NodeSettings.CATCH_UP_MILLIS,
+        config.get(ClusterSettings.JOIN_PATIENCE) * 1000,
+        config.get(ClusterSettings.MOVE_BANDWIDTH),
+        MembershipConfig.DEFAULTS,
+        new RequestSettings(
+            config.get(ClusterSettings.REQUEST_TIMEOUT),
+            config.get(ClusterSettings.SLOPPY_QUORUM),
+            config.get(ClusterSettings.HEDGED_READS),
+            config.get(ClusterSettings.RETRIES),
+            new InFlightLimits(
+                config.get(ClusterSettings.MAX_REQUESTS_PER_NODE),
+                config.get(ClusterSettings.MAX_REQUEST_BYTES_PER_NODE),
+                config.get(ClusterSettings.MAX_REQUESTS),
+                config.get(ClusterSettings.MAX_REQUEST_BYTES))),
+        repairSettings(config));
   }
 
   private static RepairSettings repairSettings(Config config) {

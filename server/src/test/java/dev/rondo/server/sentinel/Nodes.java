@@ -13,7 +13,20 @@ final class Nodes {
 
   static Member offered(int number) {
     NodeAddress address = new NodeAddress("10.0.0." + number, 6379);
-    return new Member(new NodeId(number), 1, 0, MemberState.UP, address, address, "", "", 1, 0)
+    return new Member(
+            new NodeId(number),
+            1,
+            0,
+            MemberState.UP,
+            address,
+            address,
+            "",
+            "",
+            1,
+            0,
+            Member.PROTOCOL_VERSION,
+            0,
+            0)
         .withSentinelPort(26_379);
   }
 

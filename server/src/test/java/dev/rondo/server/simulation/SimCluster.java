@@ -143,19 +143,17 @@ final class SimCluster {
   }
 
   private NodeSettings settings(boolean mayFound) {
-    NodeSettings usual = NodeSettings.of(REPLICAS, 1, mayFound);
-    RequestSettings coordinator = usual.coordinator();
     return new NodeSettings(
-        usual.replicas(),
-        usual.databases(),
-        usual.keepsTogether(),
-        usual.mayFound(),
-        usual.foundingDelayMillis(),
-        usual.catchUpMillis(),
+        REPLICAS,
+        1,
+        false,
+        mayFound,
+        NodeSettings.FOUNDING_DELAY_MILLIS,
+        NodeSettings.CATCH_UP_MILLIS,
         JOIN_PATIENCE_MILLIS,
-        usual.moveBytesPerSecond(),
+        NodeSettings.MOVE_BYTES_PER_SECOND,
         MembershipConfig.DEFAULTS,
-        coordinator.withSloppy(sloppy),
+        RequestSettings.DEFAULT.withSloppy(sloppy),
         repair);
   }
 

@@ -243,6 +243,9 @@ final class SimMember implements Inbox {
         "",
         dataCentre,
         100,
+        0,
+        Member.PROTOCOL_VERSION,
+        0,
         0);
   }
 

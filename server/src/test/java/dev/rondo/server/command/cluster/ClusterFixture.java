@@ -62,6 +62,9 @@ final class ClusterFixture {
         "r" + node,
         dataCentre,
         100 * node,
+        0,
+        Member.PROTOCOL_VERSION,
+        0,
         0);
   }
 
