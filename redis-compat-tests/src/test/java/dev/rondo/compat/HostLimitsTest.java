@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,32 @@ class HostLimitsTest {
       assertThat(packaged.map(file -> file.getFileName().toString()))
           .anyMatch(name -> name.matches("netty-transport-native-epoll-.*-linux-x86_64.jar"))
           .anyMatch(name -> name.matches("netty-transport-native-epoll-.*-linux-aarch_64.jar"));
+    }
+  }
+
+  @Test
+  void theDoctorFindsAStoreThatCannotWrite() {
+    try (RondoProcess node = RondoProcess.start("--min-free-disk", "1mb");
+        RawClient writer = node.connect()) {
+      Program.Result limited =
+          Program.run(
+              Duration.ofMinutes(1), "", List.of("prlimit", "--pid", "" + node.pid(), "--fsize=0"));
+      assertThat(limited.exitCode()).as(limited.output()).isZero();
+      writer.send("SET", "k", "v");
+      writer.endOutput();
+      assertThat(writer.readToEnd()).doesNotContain("OK");
+
+      // after the failure, each event loop closes the connections of its next replies
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreException(UncheckedIOException.class)
+          .untilAsserted(
+              () -> {
+                try (RawClient client = node.connect()) {
+                  assertThat(client.call("DOCTOR", "VERDICT").text())
+                      .contains("\"status\":\"critical\"", "\"finding\":\"writes-refused\"");
+                }
+              });
     }
   }
 }

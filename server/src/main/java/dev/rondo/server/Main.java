@@ -15,6 +15,8 @@ public final class Main {
   public static void main(String[] arguments) {
     // Java remembers for ten seconds that a name is unknown: as long as a node waits for its seeds
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    // by default, Java's HTTP server gives a thread to an incomplete request forever
+    System.setProperty("sun.net.httpserver.maxReqTime", "10");
     NodeStarter starter = config -> new Running(RondoServer.start(config));
     System.exit(RondoCli.execute(starter, System.getenv(), arguments));
   }

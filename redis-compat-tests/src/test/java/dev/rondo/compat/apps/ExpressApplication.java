@@ -27,6 +27,7 @@ public final class ExpressApplication implements AutoCloseable {
           "package.json",
           "package-lock.json",
           "application.js",
+          "browser.js",
           "servers.js",
           "sessions.js");
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(3);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -48,11 +49,21 @@ public final class RondoCluster implements AutoCloseable {
 
   /** As {@link #start}, with the version whose jars are in {@code lib}. */
   public static RondoCluster startFrom(Path lib, int nodes, String... options) {
+    return startFrom(lib, nodes, node -> List.of(), options);
+  }
+
+  /** As {@link #start}, with further options for each node, which is counted from 0. */
+  public static RondoCluster start(int nodes, IntFunction<List<String>> own, String... options) {
+    return startFrom(RondoProcess.libDirectory(), nodes, own, options);
+  }
+
+  private static RondoCluster startFrom(
+      Path lib, int nodes, IntFunction<List<String>> own, String... options) {
     List<Integer> ports = freePorts(nodes);
     String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     RondoCluster cluster = new RondoCluster(seeds, List.of(options));
     try {
-      ports.forEach(port -> cluster.startNode(lib, port));
+      ports.forEach(port -> cluster.startNode(lib, port, own.apply(ports.indexOf(port))));
       cluster.awaitAllUp();
     } catch (RuntimeException e) {
       cluster.close();
@@ -61,11 +72,12 @@ public final class RondoCluster implements AutoCloseable {
     return cluster;
   }
 
-  private RondoProcess startNode(Path lib, int port) {
+  private RondoProcess startNode(Path lib, int port, List<String> own) {
     List<String> all =
         new ArrayList<>(
             List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--seeds", seeds));
     all.addAll(options);
+    all.addAll(own);
     RondoProcess node =
         RondoProcess.startFrom(lib, List.of(), RondoProcess.jvmOptions("256m"), all);
     nodes.add(node);
@@ -74,7 +86,7 @@ public final class RondoCluster implements AutoCloseable {
 
   /** Starts one more node, which joins by itself; it is not waited for. */
   public RondoProcess add() {
-    return startNode(RondoProcess.libDirectory(), freePorts(1).get(0));
+    return startNode(RondoProcess.libDirectory(), freePorts(1).get(0), List.of());
   }
 
   /** Ports that are free, and whose bus ports are. */

@@ -3,6 +3,7 @@ package dev.rondo.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.client.RedisValue;
+import dev.rondo.server.health.Agreement;
 import dev.rondo.server.json.Json;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
@@ -37,9 +38,6 @@ final class KeyCommand implements Callable<Integer> {
   private static final List<String> TIMES = List.of("created", "changed", "expires");
   private static final List<String> COLUMNS =
       List.of(ADDRESS, STATE, "type", "bytes", "created", "changed", "expires", VERSION);
-
-  /** States in which the key is visible to clients. */
-  private static final List<String> PRESENT = List.of("live", "unreadable");
 
   private static final String ABSENT = "absent";
   private static final String SILENT = "no answer";
@@ -104,25 +102,10 @@ final class KeyCommand implements Callable<Integer> {
     return row;
   }
 
-  /** Summarizes whether the replicas agree. A deleted key equals one that never existed. */
   private static String agreement(List<Map<String, Object>> replicas) {
-    List<Map<String, Object>> answers =
-        replicas.stream().filter(replica -> !SILENT.equals(replica.get(STATE))).toList();
-    if (answers.isEmpty()) {
-      return "no replica answers";
-    }
-    long versions =
-        answers.stream()
-            .map(each -> PRESENT.contains(each.get(STATE)) ? each.get(VERSION) : ABSENT)
-            .distinct()
-            .count();
-    String verdict = "the replicas differ";
-    if (versions == 1) {
-      boolean isPresent = PRESENT.contains(answers.get(0).get(STATE));
-      verdict = isPresent ? "the replicas agree" : "there is no such key";
-    }
-    int silent = replicas.size() - answers.size();
-    return silent == 0 ? verdict : verdict + ", but " + silent + " did not answer";
+    return Agreement.of(
+        replicas.stream().filter(replica -> !SILENT.equals(replica.get(STATE))).toList(),
+        replicas.size());
   }
 
   private static Map<String, Object> readable(Map<String, Object> replica) {

@@ -50,7 +50,7 @@ public enum CommandFlag {
   EVERYWHERE(false),
   /**
    * In a cluster it runs on the node that was asked, whatever its keys: MIGRATE, which waits for
-   * another server.
+   * another server; ENTRY.
    */
   NEVER_FORWARDED(false),
   /**

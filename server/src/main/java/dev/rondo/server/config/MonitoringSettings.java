@@ -30,10 +30,14 @@ public final class MonitoringSettings {
           "admin-port",
           integer(0, 65535),
           0,
-          "Port for HTTP with /metrics (Prometheus) and /health; 0 for none.");
+          "Port for HTTP with the console, /metrics (Prometheus) and /health; 0 for none.");
 
   public static final Setting<String> ADMIN_BIND =
-      fixed("admin-bind", text(), "127.0.0.1", "Address for HTTP, which needs no password.");
+      fixed(
+          "admin-bind",
+          text(),
+          "127.0.0.1",
+          "Address for HTTP; metrics and probes need no password.");
 
   public static final Setting<Boolean> ADMIN_TLS =
       fixed(
@@ -41,6 +45,14 @@ public final class MonitoringSettings {
           yesNo(),
           false,
           "Whether HTTP is encrypted, with the certificate in tls-cert-file.");
+
+  public static final Setting<Integer> CONSOLE_TLS_PORT =
+      fixed(
+          "console-tls-port",
+          integer(0, 65535),
+          0,
+          "Port for the console with TLS, while admin-port stays as it is; 0 for none. Where clients use TLS,"
+              + " a login needs this or admin-tls.");
 
   public static final Setting<Long> SLOWLOG_LOG_SLOWER_THAN =
       changeable(
@@ -110,6 +122,7 @@ public final class MonitoringSettings {
           ADMIN_PORT,
           ADMIN_BIND,
           ADMIN_TLS,
+          CONSOLE_TLS_PORT,
           SLOWLOG_LOG_SLOWER_THAN,
           SLOWLOG_MAX_LEN,
           LATENCY_MONITOR_THRESHOLD,

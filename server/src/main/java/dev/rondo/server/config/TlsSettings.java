@@ -179,6 +179,7 @@ public final class TlsSettings {
   public static boolean isUsed(Config config) {
     return config.get(PORT) != 0
         || config.get(CLUSTER) != BetweenNodes.NO
-        || config.get(MonitoringSettings.ADMIN_TLS);
+        || config.get(MonitoringSettings.ADMIN_TLS)
+        || config.get(MonitoringSettings.CONSOLE_TLS_PORT) != 0;
   }
 }

@@ -105,7 +105,7 @@ final class ClusterChecks {
             nodes ->
                 findings.accept(
                     Check.BUS_WITHOUT_SECRET.found(
-                        "There is no cluster-secret on %s, so a program that reaches the port for nodes may get at all data."
+                        "There is no cluster-secret on %s, so the port for nodes does not protect the data."
                             .formatted(nodes),
                         "Set the same cluster-secret on all nodes, or encrypt with tls-cluster.",
                         "")));

@@ -5,6 +5,9 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.storage.key.Slots;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +67,11 @@ public record Layout(
    * @param alsoWritten the ranges of the other ring, if writes need its quorums, too
    */
   public record Change(String kind, List<NodeId> participants, List<SlotRange> alsoWritten) {}
+
+  /** The ids of the nodes that meet a condition. */
+  Set<NodeId> ids(Predicate<Node> condition) {
+    return nodes.stream().filter(condition).map(Node::id).collect(Collectors.toSet());
+  }
 
   /** The layout of a node without a cluster. */
   public static Layout single(NodeId self, String address) {

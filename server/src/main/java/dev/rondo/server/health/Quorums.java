@@ -69,7 +69,7 @@ final class Quorums {
   }
 
   /** How many more replicas may fail; negative if there is no quorum. */
-  private int spare(List<NodeId> replicas, Predicate<NodeId> isPresent) {
+  int spare(List<NodeId> replicas, Predicate<NodeId> isPresent) {
     int least = Integer.MAX_VALUE;
     for (Level level : levels) {
       for (List<NodeId> voters : electorates(level, replicas)) {

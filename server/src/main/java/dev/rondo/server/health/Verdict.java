@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Whether the cluster is all right, as one node sees it.
@@ -54,11 +52,11 @@ public record Verdict(
   public static Verdict of(Survey survey) {
     Layout layout = survey.layout();
     Quorums quorums = new Quorums(layout);
-    Set<NodeId> sound = ids(layout, survey::isSound);
+    Set<NodeId> sound = layout.ids(survey::isSound);
     boolean hasRing = !layout.ranges().isEmpty();
     int lost =
         hasRing
-            ? quorums.slotsLost(ids(layout, node -> node.state() != State.DOWN), 0)
+            ? quorums.slotsLost(layout.ids(node -> node.state() != State.DOWN), 0)
             : Slots.COUNT;
     int atRisk = hasRing ? quorums.slotsLost(sound, 1) : Slots.COUNT;
 
@@ -69,7 +67,7 @@ public record Verdict(
     layout.nodes().forEach(node -> NodeChecks.run(survey, node, findings::add));
     if (lost == 0 && atRisk > 0) {
       findings.add(
-          noSpareReplica(layout, atRisk, quorums.slotsLost(ids(layout, node -> true), 1) > 0));
+          noSpareReplica(layout, atRisk, quorums.slotsLost(layout.ids(node -> true), 1) > 0));
     }
     ClusterChecks.run(survey, findings::add);
     findings.sort(Comparator.comparing(Finding::severity));
@@ -84,10 +82,6 @@ public record Verdict(
         layout.nodes().stream()
             .map(node -> ofNode(survey, node, quorums.slotsThatNeed(node.id(), sound)))
             .toList());
-  }
-
-  private static Set<NodeId> ids(Layout layout, Predicate<Node> condition) {
-    return layout.nodes().stream().filter(condition).map(Node::id).collect(Collectors.toSet());
   }
 
   private static Finding noQuorum(boolean hasRing, int slots) {
@@ -137,7 +131,7 @@ public record Verdict(
     if (lost > 0) {
       return "Failing: there is no quorum for %s.".formatted(count(lost, "slot"));
     } else if (atRisk > 0) {
-      return "At risk: the next node that fails can take the quorum of some slots with it.";
+      return "At risk: if one more node fails, slots can lose their quorum.";
     }
     return status == Status.OK
         ? "Safe: any one node may fail, and every slot keeps its quorum."

@@ -1,14 +1,15 @@
 package dev.rondo.server.metrics;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -21,15 +22,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP pages for monitoring: {@code /metrics} is Prometheus's text, and each probe, such as
- * {@code /health}, answers 200 or 503 with one line. It asks for no password and changes nothing.
- * Two threads serve it; what exceeds a short queue makes the accepting thread wait.
+ * {@code /health}, answers 200 or 503 with one line. These ask for no password. All other paths are
+ * the console's. What exceeds its threads and a short queue makes the accepting thread wait.
  */
 public final class AdminServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-  private static final int THREADS = 2;
+
+  /** A browser opens six connections, and with TLS each holds a thread until its first request. */
+  private static final int THREADS = 32;
+
+  private static final int IDLE_SECONDS = 60;
   private static final int QUEUE = 16;
   private static final int OK = 200;
-  private static final int NOT_FOUND = 404;
+
   private static final int METHOD_NOT_ALLOWED = 405;
   private static final int INTERNAL_ERROR = 500;
   private static final int UNAVAILABLE = 503;
@@ -63,13 +68,15 @@ public final class AdminServer implements AutoCloseable {
    * @param tls encrypts the pages; null for none
    * @param metrics gives the text of {@code /metrics}
    * @param probes by their paths
+   * @param console serves all other paths
    * @throws IOException when the address cannot be listened on
    */
   public static AdminServer start(
       InetSocketAddress address,
       @Nullable SSLContext tls,
       Supplier<String> metrics,
-      Map<String, Supplier<Health>> probes)
+      Map<String, Supplier<Health>> probes,
+      HttpHandler console)
       throws IOException {
     HttpServer http = create(address, tls);
     AtomicInteger number = new AtomicInteger();
@@ -77,7 +84,7 @@ public final class AdminServer implements AutoCloseable {
         new ThreadPoolExecutor(
             THREADS,
             THREADS,
-            0,
+            IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE),
             task -> {
@@ -86,8 +93,22 @@ public final class AdminServer implements AutoCloseable {
               return thread;
             },
             new ThreadPoolExecutor.CallerRunsPolicy());
+    threads.allowCoreThreadTimeOut(true);
     http.setExecutor(threads);
-    http.createContext("/", exchange -> answer(exchange, () -> page(exchange, metrics, probes)));
+    Map<String, Supplier<Page>> pages = new HashMap<>();
+    pages.put(
+        "/metrics", () -> new Page(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+    probes.forEach((path, probe) -> pages.put(path, () -> page(probe.get())));
+    http.createContext(
+        "/",
+        exchange -> {
+          Supplier<Page> page = pages.get(exchange.getRequestURI().getPath());
+          if (page == null) {
+            console.handle(exchange);
+          } else {
+            answer(exchange, page);
+          }
+        });
     http.start();
     return new AdminServer(http, threads);
   }
@@ -113,36 +134,23 @@ public final class AdminServer implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  private static Page page(
-      HttpExchange exchange, Supplier<String> metrics, Map<String, Supplier<Health>> probes) {
-    String method = exchange.getRequestMethod();
-    if (!method.equals("GET") && !method.equals("HEAD")) {
-      return Page.plain(METHOD_NOT_ALLOWED, "method not allowed");
-    }
-    String path = exchange.getRequestURI().getPath();
-    if (path.equals("/metrics")) {
-      return new Page(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get());
-    }
-    Supplier<Health> probe = probes.get(path);
-    if (probe == null) {
-      return Page.plain(
-          NOT_FOUND,
-          "not found; there are /metrics and " + String.join(", ", new TreeSet<>(probes.keySet())));
-    }
-    Health now = probe.get();
+  private static Page page(Health now) {
     return Page.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
   }
 
   private static void answer(HttpExchange exchange, Supplier<Page> pages) throws IOException {
+    boolean head = exchange.getRequestMethod().equals("HEAD");
     Page page;
     try {
-      page = pages.get();
+      page =
+          head || exchange.getRequestMethod().equals("GET")
+              ? pages.get()
+              : Page.plain(METHOD_NOT_ALLOWED, "method not allowed");
     } catch (RuntimeException e) {
       LOG.error("event=admin-page-failed path={}", exchange.getRequestURI().getPath(), e);
       page = Page.plain(INTERNAL_ERROR, "internal error");
     }
     byte[] body = page.text().getBytes(StandardCharsets.UTF_8);
-    boolean head = exchange.getRequestMethod().equals("HEAD");
     try (exchange) {
       exchange.getResponseHeaders().set("Content-Type", page.type());
       exchange.sendResponseHeaders(page.status(), head ? -1 : body.length);

@@ -1,8 +1,13 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.Version;
+import dev.rondo.server.console.Access;
+import dev.rondo.server.console.Console;
+import dev.rondo.server.console.Pages;
 import dev.rondo.server.health.HealthMeters;
 import dev.rondo.server.metrics.AdminServer;
 import dev.rondo.server.metrics.NodeMetrics;
@@ -11,38 +16,71 @@ import dev.rondo.server.metrics.TlsMeters;
 import dev.rondo.server.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Connects the HTTP pages for metrics and health with the parts of a node. */
+/** Connects the HTTP pages for the console, metrics and health with the parts of a node. */
 final class AdminPages {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminPages.class);
+
+  private record Port(int number, boolean isEncrypted) {}
+
   private AdminPages() {}
 
-  /** Serves the pages, if {@code admin-port} is set. */
-  static void open(NodeParts parts, NodeDoctor doctor, BooleanSupplier isStopping)
+  /** Serves the pages, if {@code admin-port} or {@code console-tls-port} is set. */
+  static void open(
+      NodeParts parts, NodeDoctor doctor, CommandTable commands, BooleanSupplier isStopping)
       throws IOException {
     NodeBase base = parts.base();
     Config config = base.config();
-    int port = config.get(MonitoringSettings.ADMIN_PORT);
-    if (port == 0) {
+    List<Port> ports =
+        Stream.of(
+                new Port(
+                    config.get(MonitoringSettings.ADMIN_PORT),
+                    config.get(MonitoringSettings.ADMIN_TLS)),
+                new Port(config.get(MonitoringSettings.CONSOLE_TLS_PORT), true))
+            .filter(port -> port.number() != 0)
+            .toList();
+    if (ports.isEmpty()) {
       return;
     }
-    Tls tls = base.tls();
     NodeMetrics meters = meters(parts);
     HealthMeters health = new HealthMeters(doctor.doctor(), meters.registry());
-    AdminServer pages =
-        AdminServer.start(
-            new InetSocketAddress(config.get(MonitoringSettings.ADMIN_BIND), port),
-            tls != null && config.get(MonitoringSettings.ADMIN_TLS) ? tls.forPages() : null,
-            () -> {
-              health.update();
-              return meters.scrape();
-            },
-            new Probes(
-                    () -> isStopping.getAsBoolean() ? Service.STOPPING : parts.others().service(),
-                    () -> base.store().statistics().writable(),
-                    base.loops().executors())
-                .byPath());
-    base.resources().add(pages, AdminServer::close);
+    Supplier<String> scrape =
+        () -> {
+          health.update();
+          return meters.scrape();
+        };
+    Probes probes =
+        new Probes(
+            () -> isStopping.getAsBoolean() ? Service.STOPPING : parts.others().service(),
+            () -> base.store().statistics().writable(),
+            base.loops().executors());
+    UsersConfig users = parts.clients().users();
+    Access access =
+        new Access(config, users.users(), users.log(), commands, base.clock(), new SecureRandom());
+    Console console = new Console(access, new Pages(doctor.doctor(), doctor, access));
+    String host = config.get(MonitoringSettings.ADMIN_BIND);
+    for (Port port : ports) {
+      AdminServer pages =
+          AdminServer.start(
+              new InetSocketAddress(host, port.number()),
+              port.isEncrypted() ? Objects.requireNonNull(base.tls()).forPages() : null,
+              scrape,
+              probes.byPath(),
+              console);
+      base.resources().add(pages, AdminServer::close);
+      LOG.info(
+          "the console is at {}://{}/",
+          port.isEncrypted() ? "https" : "http",
+          new NodeAddress(host.isEmpty() ? "localhost" : host, port.number()));
+    }
   }
 
   private static NodeMetrics meters(NodeParts parts) {

@@ -66,7 +66,7 @@ public final class RondoServer {
     ClientPorts ports =
         new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
     address = ports.open();
-    AdminPages.open(parts, doctor, stopping::get);
+    AdminPages.open(parts, doctor, table, stopping::get);
     parts.others().start(dispatcher);
     clients
         .housekeeping()

@@ -59,7 +59,7 @@ final class Router {
     if (spec.is(CommandFlag.EVERYWHERE)) {
       return Route.EVERYWHERE;
     }
-    if (!mayRunElsewhere(spec)) {
+    if (!mayRunElsewhere(spec) || (spec.is(CommandFlag.NEVER_FORWARDED) && !call.writes())) {
       return Route.HERE;
     }
     Consistency consistency = call.consistency;

@@ -3,6 +3,7 @@ package dev.rondo.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import dev.rondo.server.metrics.AdminServer.Health;
 import java.io.IOException;
 import java.net.BindException;
@@ -32,7 +33,14 @@ class AdminServerTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             null,
             () -> text.get(),
-            Map.of("/health", () -> health));
+            Map.of("/health", () -> health),
+            AdminServerTest::notFound);
+  }
+
+  private static void notFound(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      exchange.sendResponseHeaders(404, -1);
+    }
   }
 
   @AfterEach
@@ -104,7 +112,10 @@ class AdminServerTest {
 
   @Test
   void saysWhenThePortIsTaken() {
-    assertThatThrownBy(() -> AdminServer.start(server.address(), null, () -> "", Map.of()))
+    assertThatThrownBy(
+            () ->
+                AdminServer.start(
+                    server.address(), null, () -> "", Map.of(), AdminServerTest::notFound))
         .isInstanceOf(BindException.class);
   }
 }

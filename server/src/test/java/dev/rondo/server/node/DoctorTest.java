@@ -120,6 +120,16 @@ class DoctorTest {
   }
 
   @Test
+  void everyReplicaDescribesItsOwnCopyOfAKey() throws IOException {
+    awaitHealthy();
+
+    assertThat(first.rondo("key", "k").out()).contains("there is no such key");
+    for (LocalNode node : CLUSTER) {
+      assertThat(node.send("INFO commandstats")).contains("cmdstat_entry:calls=1,");
+    }
+  }
+
+  @Test
   void findsANodeByIdOrAddress() {
     String id = awaitHealthy().self();
 

@@ -55,6 +55,11 @@ final class DiskGuard {
     return freeBytes.getAsLong();
   }
 
+  /** Whether it is full because space is missing, and not because the reserve cannot be written. */
+  boolean lacksSpace() {
+    return full && freeBytes() < neededBytes();
+  }
+
   boolean isFull() {
     return full;
   }

@@ -495,7 +495,7 @@ public final class RocksStore implements Store {
 
   /** Whether changes that add data are refused for lack of space. */
   public boolean isDiskFull() {
-    return parts.guard().isFull();
+    return parts.guard().lacksSpace();
   }
 
   /** Stops and resumes the removal of expired keys, for the node's start and for tests. */

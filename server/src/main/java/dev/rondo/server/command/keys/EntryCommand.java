@@ -1,6 +1,7 @@
 package dev.rondo.server.command.keys;
 
 import static dev.rondo.server.command.CommandFlag.FAST;
+import static dev.rondo.server.command.CommandFlag.NEVER_FORWARDED;
 import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.CommandFlag.NO_MULTI;
 import static dev.rondo.server.command.CommandFlag.READONLY;
@@ -38,7 +39,7 @@ public final class EntryCommand {
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("entry", 2, RONDO, this::entry)
-            .flags(READONLY, FAST, NOSCRIPT, NO_MULTI)
+            .flags(READONLY, FAST, NOSCRIPT, NO_MULTI, NEVER_FORWARDED)
             .categories("keyspace")
             .keys(KeySpec.one("RO"))
             .complexity("O(1)")

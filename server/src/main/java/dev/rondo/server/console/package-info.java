@@ -1,0 +1,14 @@
+/**
+ * The console in the browser: its files, its logins, and the JSON that its pages show.
+ *
+ * <p>{@link dev.rondo.server.console.Console} routes the requests, {@code Access} has the rules of
+ * access, and {@code Pages} asks the nodes. Nothing here changes the cluster. The files are in this
+ * package's directory of the resources; they need no build.
+ *
+ * <p>In this module it may use {@code acl}, {@code command}, {@code config}, {@code health} and
+ * {@code json}.
+ */
+@NullMarked
+package dev.rondo.server.console;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+// The slow commands and the clients of all nodes.
+
+import {get} from './api.js';
+import {h} from './dom.js';
+import {count, date, duration, micros, whole} from './format.js';
+import {empty, heading, nodeName, rowsOf, section, table, withoutNodes} from './parts.js';
+
+const MAX_ROWS = 100;
+
+const command = (name) => h('code', name.toUpperCase().replace('|', ' ') || '–');
+const client = (address, name) => h('span.client', name ? [h('span.name', name), h('small', address)] : address);
+
+export const slowPage = {
+  title: 'Slow commands',
+  periodMillis: 5000,
+  load: () => get('slow'),
+  view({verdict}, data) {
+    const rows = data && rowsOf(data, (answer) => answer.commands).sort((a, b) => b.timeMillis - a.timeMillis).slice(0, MAX_ROWS);
+    return [
+      heading('Slow commands', 'Commands that took longer than ', h('code', 'slowlog-log-slower-than'),
+        '. Of their arguments, only the first keys that you may read are shown.'),
+      data && withoutNodes(verdict, data.missing),
+      data && section('Latest', 'The newest first', rows.length
+        ? table([
+          ['Command', (row) => [command(row.command), row.keys.map((key) => [' ', h('span.key', key)])], 'main'],
+          ['Duration', (row) => micros(row.micros), 'number'],
+          ['Time', (row) => date(row.timeMillis)],
+          ['Node', (row) => nodeName(verdict, row.node)],
+          ['Client', (row) => client(row.client, row.clientName)],
+        ], rows)
+        : empty('No command was slow.')),
+    ];
+  },
+};
+
+export const clientsPage = {
+  title: 'Clients',
+  periodMillis: 5000,
+  load: () => get('clients'),
+  view({verdict}, data) {
+    const rows = data && rowsOf(data, (answer) => answer.clients).sort((a, b) => b.commands - a.commands).slice(0, MAX_ROWS);
+    const connected = data && Object.values(data.answers).reduce((sum, answer) => sum + answer.connected, 0);
+    return [
+      heading('Clients', 'The connections of all nodes.'),
+      data && withoutNodes(verdict, data.missing),
+      data && section(count(connected, 'connection'), connected > rows.length ? `The ${rows.length} busiest` : 'The busiest first', rows.length
+        ? table([
+          ['Client', (row) => client(row.address, row.name), 'main'],
+          ['Node', (row) => nodeName(verdict, row.node)],
+          ['User', (row) => h('span.name', row.user)],
+          ['Library', (row) => h('span.name', row.library || '–')],
+          ['Last command', (row) => command(row.lastCommand)],
+          ['Commands', (row) => whole(row.commands), 'number'],
+          ['Idle', (row) => duration(row.idleMillis), 'number'],
+          ['Age', (row) => duration(row.ageMillis), 'number'],
+        ], rows)
+        : empty('No client is connected.')),
+    ];
+  },
+};

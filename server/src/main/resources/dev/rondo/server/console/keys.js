@@ -1,0 +1,101 @@
+// The hot and the large keys, and the page of one key.
+
+import {get} from './api.js';
+import {h} from './dom.js';
+import {bytes, capital, date, whole} from './format.js';
+import {badge, bar, empty, heading, nodeName, notice, rowsOf, section, table, withoutNodes} from './parts.js';
+
+const MAX_ROWS = 25;
+const STATES = {live: 'ok', unreadable: 'critical'};
+
+const addressOf = (key, database) => `#/key?${new URLSearchParams({key, database})}`;
+
+const keyLink = (key, database = 0) => h('a.key', {href: addressOf(key, database)}, key || '""');
+
+function search({key = '', database = 0}) {
+  function submit(event) {
+    event.preventDefault();
+    const fields = event.target.elements;
+    location.hash = addressOf(fields.key.value, fields.database.value);
+  }
+  return h('form.search', {role: 'search', onsubmit: submit},
+    h('label.wide', 'Key', h('input', {name: 'key', value: key, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false'})),
+    h('label', 'Database', h('input', {name: 'database', value: database, type: 'number', min: 0})),
+    h('button', 'Show replicas'));
+}
+
+/** The first rows by a field. Several nodes may report a key; merge gives its figure from two of theirs. */
+function ranking(rows, field, merge) {
+  const byKey = new Map();
+  for (const row of rows.toSorted((a, b) => b[field] - a[field])) {
+    const id = `${row.database} ${row.key}`;
+    const first = byKey.get(id);
+    byKey.set(id, first ? {...first, [field]: merge(first[field], row[field])} : row);
+  }
+  return [...byKey.values()].sort((a, b) => b[field] - a[field] || (a.key < b.key ? -1 : 1)).slice(0, MAX_ROWS);
+}
+
+function lists(verdict, data) {
+  const hot = ranking(rowsOf(data, (answer) => answer.hot), 'operations', (a, b) => a + b);
+  const large = ranking(rowsOf(data, (answer) => answer.large), 'bytes', Math.max);
+  const key = [['Key', (row) => keyLink(row.key, row.database), 'main'], ['Database', (row) => row.database, 'number']];
+  const measure = (rows, field, text) => (row) => h('span.measure', bar(row[field] / rows[0][field], 'Compared with the first'), h('span', text(row[field])));
+  return [
+    withoutNodes(verdict, data.missing),
+    section('Hot keys', 'Estimated over about the last minute', hot.length
+      ? table([...key, ['Busiest on', (row) => nodeName(verdict, row.node)], ['Requests per second', measure(hot, 'operations', whole)]], hot)
+      : empty('No key has more requests than the others.')),
+    section('Large keys', 'Written since the nodes started', large.length
+      ? table([...key, ['Type', (row) => row.type], ['Elements', (row) => whole(row.elements), 'number'], ['Size', measure(large, 'bytes', bytes)]], large)
+      : empty('No value has 64 KB or more.')),
+  ];
+}
+
+const refusal = (failure) => failure && notice('warning', failure.message, ' ', h('a', {href: '#/login'}, 'Log in as another user'));
+
+export const keysPage = {
+  title: 'Keys',
+  periodMillis: 5000,
+  showsFailure: true,
+  load: () => get('keys'),
+  view: ({verdict}, data, fields, failure) => [
+    heading('Keys', 'Only keys that you may read are listed. Write a byte that you cannot type as \\xNN, and a backslash twice.'),
+    search({}),
+    refusal(failure),
+    data && lists(verdict, data),
+  ],
+};
+
+function replicas(verdict, {slot, replicas: ids, agreement, copies}) {
+  const moment = (field) => ({fields}) => (fields?.[field] >= 0 ? date(fields[field]) : '–');
+  const state = ({fields}) => (fields ? badge(STATES[fields.state] ?? 'unknown', capital(fields.state ?? 'absent')) : badge('warning', 'No answer'));
+  const kind = /differ|answer/.test(agreement) ? 'warning' : /agree/.test(agreement) ? 'ok' : 'advice';
+  return [
+    notice(kind, `${capital(agreement)}.`, /differ/.test(agreement)
+      && [' That is usual for a moment while the key is written. If it lasts, run ', h('code', 'rondo repair'), '.']),
+    section(`Replicas of slot ${slot}`, 'The primary first', table([
+      ['Node', ({id}) => nodeName(verdict, id), 'main'],
+      ['State', state],
+      ['Type', ({fields}) => fields?.type ?? '–'],
+      ['Size', ({fields}) => (fields?.type ? bytes(fields.bytes) : '–'), 'number'],
+      ['Created', moment('created')],
+      ['Changed', moment('changed')],
+      ['Expires', moment('expires')],
+      ['Version', ({fields}) => h('code.version', fields?.version ?? '–')],
+    ], ids.map((id) => ({id, ...copies[id]})))),
+  ];
+}
+
+export const keyPage = {
+  title: 'Key',
+  tab: 'keys',
+  periodMillis: 2000,
+  showsFailure: true,
+  load: (fields) => get('key', fields),
+  view: ({verdict}, data, fields, failure) => [
+    heading(h('span.key', fields.key || '""'), 'Which replica has which version. The value is never shown.'),
+    search(fields),
+    refusal(failure),
+    data && replicas(verdict, data),
+  ],
+};

@@ -1,0 +1,87 @@
+// The first page: the verdict, its findings, the nodes and the graphs.
+
+import {h} from './dom.js';
+import {bytes, capital, duration, short} from './format.js';
+import {drawGraphs, graphs, loadHistory} from './graphs.js';
+import {badge, icon, nodeName, section} from './parts.js';
+
+const STATES = {
+  up: ['ok', 'Up'],
+  joining: ['advice', 'Joining'],
+  'catching-up': ['warning', 'Catching up'],
+  silent: ['warning', 'Silent'],
+  down: ['critical', 'Down'],
+};
+
+/** The summary is a word or two, a colon, and a sentence. */
+const partsOf = (verdict) => verdict.summary.split(/: (.*)/s);
+
+export const titleOf = (verdict) => partsOf(verdict)[0];
+
+export const overviewPage = {
+  title: 'Overview',
+  periodMillis: 5000,
+  load: loadHistory,
+  drawn: drawGraphs,
+  view(overview, history) {
+    const {verdict} = overview;
+    const advice = verdict.findings.filter((each) => each.severity === 'advice');
+    return [
+      banner(overview),
+      section('Nodes', '', nodes(overview)),
+      section('Last hour', 'One line for each node', graphs(history)),
+      advice.length > 0 && section('Advice', '', h('ul.card.findings', advice.map(finding))),
+    ];
+  },
+};
+
+function banner({verdict, change}) {
+  const urgent = verdict.findings.filter((each) => each.severity !== 'advice');
+  const up = verdict.nodes.filter((node) => node.state === 'up').length;
+  return h(`section.card.verdict.${verdict.status}`, {'aria-label': 'Verdict'},
+    h('div.summary',
+      icon(verdict.status),
+      h('div',
+        h('h1', {id: 'verdict'}, titleOf(verdict)),
+        h('p', capital(partsOf(verdict)[1]), ' ', change && h('a', {href: '#/ring'}, `The ring is changing (${change}).`))),
+      h('p.tally', h('strong', `${up} of ${verdict.nodes.length}`), verdict.nodes.length === 1 ? 'node up' : 'nodes up')),
+    urgent.length > 0 && h('ul.findings', urgent.map(finding)));
+}
+
+function finding({finding: name, severity, text, remedy, command}) {
+  return h('li',
+    icon(severity),
+    h('div', h('p.found', text), h('p.remedy', remedy, ' ', command && h('code.command', command))),
+    h('span.check', {title: `The manual explains ${name} in DOCTOR.md`}, name));
+}
+
+function groups(items, keyOf) {
+  const byKey = new Map();
+  for (const item of items) byKey.set(keyOf(item), [...(byKey.get(keyOf(item)) ?? []), item]);
+  return [...byKey];
+}
+
+/** The nodes arrive in the order of data centres and racks. */
+function nodes(overview) {
+  return groups(overview.verdict.nodes, (node) => node.dataCentre).map(([centre, members]) =>
+    h('div.centre',
+      centre && h('h3', `Data centre ${centre}`),
+      h('ul.nodes', groups(members, (node) => node.rack).map(([rack, inRack]) => inRack.map((node, i) =>
+        h(i ? 'li.same-rack' : 'li', members.some((each) => each.rack) && h('p.rack', i ? '' : rack ? `Rack ${rack}` : 'No rack'), card(overview, node)))))));
+}
+
+function card({verdict, figures}, node) {
+  const its = figures[node.id];
+  const figure = (name, value) => h('div', h('dt', name), h('dd', its ? value() : '–'));
+  return h(`div.card.node.${node.state}`,
+    h('div.node-head', nodeName(verdict, node.id), badge(...STATES[node.state])),
+    h('p.details', node.id, its && ` · version ${its.version} · up ${duration(its.uptimeMillis)}`),
+    h('dl',
+      figure('Keys', () => short(its.keys)),
+      figure('Data', () => bytes(its.storedBytes)),
+      figure('Disk free', () => bytes(its.disk.freeBytes)),
+      figure('Clients', () => short(its.clients))),
+    h(`p.may-stop.${node.mayStop ? 'yes' : 'no'}`,
+      node.state !== 'down' && h('strong', node.mayStop ? 'May be stopped. ' : 'Do not stop. '),
+      node.state === 'down' ? 'The other nodes cannot reach it.' : node.reason));
+}
