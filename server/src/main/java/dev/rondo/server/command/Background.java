@@ -1,6 +1,7 @@
 package dev.rondo.server.command;
 
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.replies.Reply;
 import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -19,7 +19,7 @@ public final class CommandException extends RuntimeException {
   }
 
   /** The first word, which in RESP names the kind of an error. */
-  String code() {
+  public String code() {
     return reply().split(" ", 2)[0];
   }
 

@@ -10,6 +10,15 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.ErrorReplies;
+import dev.rondo.server.command.replies.LongReply;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.replies.StreamTarget;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.waiting.Attempt;
 import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.text.Arguments;
@@ -47,7 +56,7 @@ public final class Invocation {
   private long replyBytes;
   private boolean repliesError;
 
-  Invocation(
+  public Invocation(
       Dispatcher dispatcher,
       Command command,
       Session session,

@@ -4,6 +4,8 @@ import dev.rondo.cluster.forward.TooLongException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
+import dev.rondo.server.command.replies.LongReply;
+import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;

@@ -1,10 +1,10 @@
 /**
  * Commands: how they are declared, found, checked and run.
  *
- * <p>A command is declared in one place, as a {@link dev.rondo.server.command.CommandSpec} with its
- * name, number of arguments, flags, keys, documentation and handler. The {@link
- * dev.rondo.server.command.CommandTable} holds all of them. The {@link
- * dev.rondo.server.command.Dispatcher}'s checks, the rules for MULTI, {@code COMMAND}, ACL
+ * <p>A command is declared in one place, as a {@link dev.rondo.server.command.table.CommandSpec}
+ * with its name, number of arguments, flags, keys, documentation and handler. The {@link
+ * dev.rondo.server.command.table.CommandTable} holds all of them. The {@link
+ * dev.rondo.server.command.dispatch.Dispatcher}'s checks, the rules for MULTI, {@code COMMAND}, ACL
  * categories, metrics and {@code docs/COMMANDS.md} follow from these declarations; no other code
  * compares names of commands.
  *
@@ -12,6 +12,10 @@
  * a pure function to the keyspace, and says how the result is written as a reply. It uses neither
  * Netty nor RocksDB, and runs unchanged on a single node, inside MULTI and in a cluster. The
  * handlers are in the packages below, one for each family of commands.
+ *
+ * <p>This package has what handlers use. Five packages below it serve all families: {@code table}
+ * (declarations), {@code dispatch} (checks), {@code access} (permissions), {@code replies} and
+ * {@code waiting} (blocking commands).
  *
  * <p>In this module it may use {@code acl}, {@code backup}, {@code config}, {@code consistency},
  * {@code functions}, {@code health}, {@code json}, {@code load}, {@code lua}, {@code metrics},

@@ -1,7 +1,7 @@
 package dev.rondo.server.eviction;
 
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.server.command.DataLimit;
+import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import java.time.InstantSource;

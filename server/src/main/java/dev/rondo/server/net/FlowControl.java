@@ -1,6 +1,6 @@
 package dev.rondo.server.net;
 
-import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Session;
 import io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;

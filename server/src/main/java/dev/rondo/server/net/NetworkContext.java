@@ -3,7 +3,7 @@ package dev.rondo.server.net;
 import dev.rondo.resp.PayloadBudget;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;
-import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;

@@ -1,8 +1,8 @@
 package dev.rondo.server.net;
 
-import dev.rondo.server.command.Command;
-import dev.rondo.server.command.CommandFlag;
-import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.Collections;

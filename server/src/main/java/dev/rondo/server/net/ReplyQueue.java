@@ -3,7 +3,7 @@ package dev.rondo.server.net;
 import dev.rondo.resp.HeapUse;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.session.Session;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
@@ -110,7 +110,7 @@ final class ReplyQueue {
     }
   }
 
-  /** See {@link dev.rondo.server.command.StreamTarget#deliverPart}. */
+  /** See {@link dev.rondo.server.command.replies.StreamTarget#deliverPart}. */
   void givePart(Place place, Reply part, Consumer<Boolean> next) {
     place.streams = true;
     place.nextPart = next;

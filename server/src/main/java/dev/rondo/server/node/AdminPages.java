@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.Version;

@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
 import dev.rondo.server.acl.Users;
-import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;

@@ -2,8 +2,6 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.command.Background;
-import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.BackupCommands;
 import dev.rondo.server.command.admin.CommandCommands;
@@ -44,6 +42,8 @@ import dev.rondo.server.command.sort.SortCommands;
 import dev.rondo.server.command.sortedsets.SortedSetCommands;
 import dev.rondo.server.command.streams.StreamCommands;
 import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.ClusterSettings.PubSubCounts;

@@ -1,9 +1,9 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.command.CommandFlag;
-import dev.rondo.server.command.CommandObserver;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.dispatch.CommandObserver;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.load.LoadMeter;

@@ -1,9 +1,9 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.keys.EntryCommand;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.health.Activity;
 import dev.rondo.server.health.KeyText;

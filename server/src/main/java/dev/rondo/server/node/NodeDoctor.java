@@ -3,7 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.health.Doctor;
 import dev.rondo.server.health.Inquiry;
 import dev.rondo.server.health.Topic;

@@ -1,11 +1,11 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.server.command.AccessControl;
-import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.command.Dispatcher;
-import dev.rondo.server.command.MinReplicas;
+import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.connection.ClientLine;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.MinReplicas;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;

@@ -1,6 +1,6 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;

@@ -1,8 +1,8 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.command.Dispatcher;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.TooLongException;
-import dev.rondo.server.command.ReplyTarget;
-import dev.rondo.server.command.StreamTarget;
+import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.storage.Completion;
 import org.jspecify.annotations.Nullable;
 

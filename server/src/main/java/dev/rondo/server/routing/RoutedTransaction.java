@@ -2,10 +2,10 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.Command;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Reply;
-import dev.rondo.server.command.ReplyTarget;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;

@@ -4,7 +4,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.server.command.TransactionRunner;
+import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.List;

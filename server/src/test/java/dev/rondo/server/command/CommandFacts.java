@@ -2,6 +2,9 @@ package dev.rondo.server.command;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import java.util.List;
 import java.util.stream.Stream;
 

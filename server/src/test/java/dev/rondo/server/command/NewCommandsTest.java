@@ -6,6 +6,7 @@ import dev.rondo.server.command.admin.CommandCommands;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.streams.StreamCommands;
+import dev.rondo.server.command.table.CommandSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

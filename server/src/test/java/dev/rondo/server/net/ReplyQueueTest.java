@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.resp.HeapUse;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.routing.RecordingConnection;
 import dev.rondo.server.session.Session;
 import io.netty.buffer.UnpooledByteBufAllocator;

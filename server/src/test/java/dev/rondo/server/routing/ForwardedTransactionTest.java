@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.command.ErrorReplies;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.routing.FrontEnds.Fault;
 import dev.rondo.server.routing.FrontEnds.Node;
 import java.nio.file.Path;

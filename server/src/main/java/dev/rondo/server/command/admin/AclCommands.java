@@ -1,10 +1,10 @@
 package dev.rondo.server.command.admin;
 
-import static dev.rondo.server.command.CommandFlag.ADMIN;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.SERVER;
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog;
@@ -16,16 +16,16 @@ import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.UserFile;
 import dev.rondo.server.acl.Users;
-import dev.rondo.server.command.AccessControl;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.Denial;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.access.AccessControl;
+import dev.rondo.server.command.access.Denial;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.text.Numbers;
 import java.io.IOException;
 import java.security.SecureRandom;

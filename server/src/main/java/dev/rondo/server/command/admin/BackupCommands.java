@@ -1,13 +1,13 @@
 package dev.rondo.server.command.admin;
 
-import static dev.rondo.server.command.CommandFlag.ADMIN;
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.NO_MULTI;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandFlag.WRITE;
-import static dev.rondo.server.command.CommandGroup.RONDO;
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -18,12 +18,12 @@ import dev.rondo.server.backup.BackupWriter;
 import dev.rondo.server.backup.NodeBackups;
 import dev.rondo.server.backup.SavedParts;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.Completion;

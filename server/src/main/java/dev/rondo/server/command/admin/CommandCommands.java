@@ -1,16 +1,16 @@
 package dev.rondo.server.command.admin;
 
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.SERVER;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.SERVER;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.CommandTable;
+import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.GlobPattern;
 import java.util.ArrayList;

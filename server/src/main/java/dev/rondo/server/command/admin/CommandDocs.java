@@ -1,7 +1,7 @@
 package dev.rondo.server.command.admin;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.table.CommandSpec;
 import java.util.Collection;
 import java.util.List;
 

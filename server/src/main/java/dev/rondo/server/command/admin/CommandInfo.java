@@ -2,15 +2,15 @@ package dev.rondo.server.command.admin;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.Categories;
-import dev.rondo.server.command.CommandFlag;
-import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.KeyRange;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.KeySpec.Index;
-import dev.rondo.server.command.KeySpec.KeyCount;
-import dev.rondo.server.command.KeySpec.Keyword;
-import dev.rondo.server.command.KeySpec.Range;
-import dev.rondo.server.command.KeySpec.Unknown;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeyRange;
+import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.command.table.KeySpec.Index;
+import dev.rondo.server.command.table.KeySpec.KeyCount;
+import dev.rondo.server.command.table.KeySpec.Keyword;
+import dev.rondo.server.command.table.KeySpec.Range;
+import dev.rondo.server.command.table.KeySpec.Unknown;
 import java.util.List;
 
 /** A declaration as COMMAND INFO shows it: ten elements (Redis command page COMMAND). */

@@ -1,10 +1,10 @@
 package dev.rondo.server.command.admin;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandFlag;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeyUse;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeyUse;
 import java.util.Arrays;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.rondo.server.command.admin;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.Reply;
 
 /**
  * DEBUG PROTOCOL: a sample of each reply type. The values match Redis's, because client test suites

@@ -1,18 +1,18 @@
 package dev.rondo.server.command.admin;
 
-import static dev.rondo.server.command.CommandFlag.ADMIN;
-import static dev.rondo.server.command.CommandFlag.FOR_DOCTOR;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.NO_MULTI;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.RONDO;
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.FOR_DOCTOR;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.health.Topic;
 import dev.rondo.server.health.Verdict;
 import dev.rondo.server.json.Json;

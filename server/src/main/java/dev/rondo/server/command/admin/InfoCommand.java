@@ -1,12 +1,12 @@
 package dev.rondo.server.command.admin;
 
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.SERVER;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,14 +1,14 @@
 package dev.rondo.server.command.admin;
 
-import static dev.rondo.server.command.CommandFlag.ADMIN;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.SERVER;
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Monitors;
 import java.util.List;
 

@@ -3,7 +3,7 @@
  * BACKUP, SHUTDOWN and others.
  *
  * <p>COMMAND and ACL CAT read the declarations in the {@link
- * dev.rondo.server.command.CommandTable}.
+ * dev.rondo.server.command.table.CommandTable}.
  */
 @NullMarked
 package dev.rondo.server.command.admin;

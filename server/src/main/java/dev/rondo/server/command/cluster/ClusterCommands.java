@@ -1,24 +1,24 @@
 package dev.rondo.server.command.cluster;
 
-import static dev.rondo.server.command.CommandFlag.ADMIN;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.NO_ASYNC_LOADING;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.CLUSTER;
-import static dev.rondo.server.command.CommandGroup.RONDO;
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.NO_ASYNC_LOADING;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.CLUSTER;
+import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.Reply;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

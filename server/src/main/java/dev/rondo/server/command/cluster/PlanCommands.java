@@ -1,9 +1,9 @@
 package dev.rondo.server.command.cluster;
 
-import static dev.rondo.server.command.CommandFlag.ADMIN;
-import static dev.rondo.server.command.CommandFlag.NO_ASYNC_LOADING;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.RONDO;
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.NO_ASYNC_LOADING;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.movement.MoveProgress;
@@ -14,9 +14,9 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.text.Numbers;
 import java.util.LinkedHashMap;
 import java.util.Locale;

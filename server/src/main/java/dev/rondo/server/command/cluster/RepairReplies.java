@@ -2,7 +2,7 @@ package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.repair.RepairStatus;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.text.Arguments;
 import java.util.LinkedHashMap;
 import java.util.Map;

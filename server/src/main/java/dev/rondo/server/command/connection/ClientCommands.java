@@ -1,18 +1,18 @@
 package dev.rondo.server.command.connection;
 
-import static dev.rondo.server.command.CommandFlag.ABOUT_CONNECTIONS;
-import static dev.rondo.server.command.CommandFlag.ADMIN;
-import static dev.rondo.server.command.CommandFlag.KEEPS_CACHING_FLAG;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandFlag.WHOLE_KEYSPACE;
-import static dev.rondo.server.command.CommandGroup.CONNECTION;
+import static dev.rondo.server.command.table.CommandFlag.ABOUT_CONNECTIONS;
+import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.KEEPS_CACHING_FLAG;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandFlag.WHOLE_KEYSPACE;
+import static dev.rondo.server.command.table.CommandGroup.CONNECTION;
 
 import dev.rondo.server.acl.Users;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.tracking.TrackedKeys;

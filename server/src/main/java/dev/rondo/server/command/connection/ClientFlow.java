@@ -2,7 +2,7 @@ package dev.rondo.server.command.connection;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.WaitTimeout;
+import dev.rondo.server.command.waiting.WaitTimeout;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.ClientPause.Mode;
 import dev.rondo.server.text.Arguments;

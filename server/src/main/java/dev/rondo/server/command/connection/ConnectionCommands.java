@@ -1,21 +1,21 @@
 package dev.rondo.server.command.connection;
 
-import static dev.rondo.server.command.CommandFlag.ALLOW_BUSY;
-import static dev.rondo.server.command.CommandFlag.CONTROLS_TRANSACTION;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.FOR_SUBSCRIBERS;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.NO_AUTH;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandFlag.WHOLE_KEYSPACE;
-import static dev.rondo.server.command.CommandGroup.CONNECTION;
+import static dev.rondo.server.command.table.CommandFlag.ALLOW_BUSY;
+import static dev.rondo.server.command.table.CommandFlag.CONTROLS_TRANSACTION;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.FOR_SUBSCRIBERS;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.NO_AUTH;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandFlag.WHOLE_KEYSPACE;
+import static dev.rondo.server.command.table.CommandGroup.CONNECTION;
 
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.keys.DatabaseIndex;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;

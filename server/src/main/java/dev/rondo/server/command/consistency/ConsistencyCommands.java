@@ -1,19 +1,19 @@
 package dev.rondo.server.command.consistency;
 
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.NO_MULTI;
-import static dev.rondo.server.command.CommandFlag.SKIP_MONITOR;
-import static dev.rondo.server.command.CommandFlag.SKIP_SLOWLOG;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.RONDO;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
+import static dev.rondo.server.command.table.CommandFlag.SKIP_MONITOR;
+import static dev.rondo.server.command.table.CommandFlag.SKIP_SLOWLOG;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.Dispatcher.Verdict;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.dispatch.Dispatcher.Verdict;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.consistency.ConsistencyChoice;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.consistency.ConsistencyPolicy.Decision;

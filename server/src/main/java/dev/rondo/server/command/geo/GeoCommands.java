@@ -1,17 +1,17 @@
 package dev.rondo.server.command.geo;
 
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.command.CommandGroup;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.KeySpec.Keyword;
-import dev.rondo.server.command.KeySpec.Range;
-import dev.rondo.server.command.KeyUse;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.command.table.KeySpec.Keyword;
+import dev.rondo.server.command.table.KeySpec.Range;
+import dev.rondo.server.command.table.KeyUse;
 import dev.rondo.server.text.Arguments;
 import java.util.Arrays;
 import java.util.List;

@@ -1,20 +1,20 @@
 package dev.rondo.server.command.hyperloglog;
 
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.MAY_REPLICATE;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.MAY_REPLICATE;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.server.command.CommandGroup;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.command.strings.Strings;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.List;

@@ -1,21 +1,21 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.MAY_TAKE_LONG;
-import static dev.rondo.server.command.CommandFlag.MOVES;
-import static dev.rondo.server.command.CommandFlag.WRITE;
-import static dev.rondo.server.command.CommandGroup.GENERIC;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.MAY_TAKE_LONG;
+import static dev.rondo.server.command.table.CommandFlag.MOVES;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;

@@ -1,16 +1,16 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.ONE_NODE_ONLY;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WHOLE_KEYSPACE;
-import static dev.rondo.server.command.CommandFlag.WRITE;
-import static dev.rondo.server.command.CommandGroup.SERVER;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.ONE_NODE_ONLY;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WHOLE_KEYSPACE;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.text.Arguments;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,12 +1,12 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.ASKING;
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.MAY_TAKE_LONG;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WRITE;
-import static dev.rondo.server.command.CommandGroup.GENERIC;
-import static dev.rondo.server.command.CommandGroup.SERVER;
+import static dev.rondo.server.command.table.CommandFlag.ASKING;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.MAY_TAKE_LONG;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.GENERIC;
+import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -16,13 +16,13 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandGroup;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.LongReply;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.LongReply;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.rdb.BadPayloadException;
 import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.UnsupportedRdbTypeException;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.server.command.LazyList;
 import dev.rondo.server.command.lists.ListItems;
+import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.command.streams.StreamDump;
 import dev.rondo.server.rdb.RestoredValue;
 import dev.rondo.server.rdb.RestoredValue.HashValue;

@@ -1,15 +1,15 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WRITE;
-import static dev.rondo.server.command.CommandGroup.GENERIC;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.Entry;
 import java.time.InstantSource;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.Background;
-import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.table.CommandSpec;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;

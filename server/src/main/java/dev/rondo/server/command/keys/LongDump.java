@@ -1,7 +1,7 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.LongReply;
+import dev.rondo.server.command.replies.LongReply;
 import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.RestoredValue;
 import dev.rondo.storage.entry.Entry;

@@ -1,17 +1,17 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.NEVER_FORWARDED;
-import static dev.rondo.server.command.CommandFlag.WRITE;
-import static dev.rondo.server.command.CommandGroup.GENERIC;
+import static dev.rondo.server.command.table.CommandFlag.NEVER_FORWARDED;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;

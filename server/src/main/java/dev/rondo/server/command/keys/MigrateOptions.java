@@ -2,7 +2,7 @@ package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.KeyUse;
+import dev.rondo.server.command.table.KeyUse;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.util.ArrayList;

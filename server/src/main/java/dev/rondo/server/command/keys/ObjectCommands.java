@@ -1,16 +1,16 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.GENERIC;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;

@@ -1,12 +1,12 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WHOLE_KEYSPACE;
-import static dev.rondo.server.command.CommandGroup.GENERIC;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WHOLE_KEYSPACE;
+import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.rondo.server.command.keys;
 
-import static dev.rondo.server.command.CommandFlag.BLOCKING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandGroup.GENERIC;
+import static dev.rondo.server.command.table.CommandFlag.BLOCKING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.WaitTimeout;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.waiting.WaitTimeout;
 import dev.rondo.server.text.Numbers;
 import java.time.InstantSource;
 import java.util.List;

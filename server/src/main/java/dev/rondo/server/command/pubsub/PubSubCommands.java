@@ -1,24 +1,24 @@
 package dev.rondo.server.command.pubsub;
 
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.FOR_SUBSCRIBERS;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.MAY_REPLICATE;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.PUBSUB;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.FOR_SUBSCRIBERS;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.MAY_REPLICATE;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.PUBSUB;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.command.ChannelSpec;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandFlag;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.table.ChannelSpec;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.session.OwnSubscriptions;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;

@@ -5,7 +5,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.Reply;
+import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.functions.Edit;
 import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.functions.Library;

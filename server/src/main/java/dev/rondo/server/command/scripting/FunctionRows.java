@@ -1,17 +1,17 @@
 package dev.rondo.server.command.scripting;
 
-import static dev.rondo.server.command.CommandFlag.ALLOW_BUSY;
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandFlag.WRITE;
-import static dev.rondo.server.command.CommandGroup.SCRIPTING;
+import static dev.rondo.server.command.table.CommandFlag.ALLOW_BUSY;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandGroup.SCRIPTING;
 
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
-import dev.rondo.server.command.TransactionRunner;
+import dev.rondo.server.command.dispatch.TransactionRunner;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
 
 /** Declares FUNCTION. */
 final class FunctionRows {

@@ -1,22 +1,22 @@
 package dev.rondo.server.command.scripting;
 
-import static dev.rondo.server.command.CommandFlag.ALLOW_BUSY;
-import static dev.rondo.server.command.CommandFlag.EVERYWHERE;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.MAY_REPLICATE;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.NO_MANDATORY_KEYS;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.SKIP_MONITOR;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.SCRIPTING;
+import static dev.rondo.server.command.table.CommandFlag.ALLOW_BUSY;
+import static dev.rondo.server.command.table.CommandFlag.EVERYWHERE;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.MAY_REPLICATE;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.NO_MANDATORY_KEYS;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.SKIP_MONITOR;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.SCRIPTING;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.HelpReply;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.HelpReply;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.script.ScriptCache;
 import dev.rondo.server.script.ScriptThreads;

@@ -1,9 +1,9 @@
 package dev.rondo.server.command.sort;
 
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WHOLE_KEYSPACE;
-import static dev.rondo.server.command.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WHOLE_KEYSPACE;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -11,14 +11,14 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandGroup;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.KeySpec.Unknown;
-import dev.rondo.server.command.KeyUse;
 import dev.rondo.server.command.lists.ListItems;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.command.table.KeySpec.Unknown;
+import dev.rondo.server.command.table.KeyUse;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;

@@ -2,7 +2,7 @@ package dev.rondo.server.command.sortedsets;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.command.LongReply;
+import dev.rondo.server.command.replies.LongReply;
 import java.util.List;
 
 /**

@@ -1,21 +1,21 @@
 package dev.rondo.server.command.sortedsets;
 
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.command.CommandGroup;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.KeySpec.Index;
-import dev.rondo.server.command.KeySpec.KeyCount;
 import dev.rondo.server.command.sortedsets.CombineOptions.Kind;
 import dev.rondo.server.command.sortedsets.RangeQuery.Form;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.command.table.KeySpec.Index;
+import dev.rondo.server.command.table.KeySpec.KeyCount;
 import dev.rondo.storage.entry.DataType;
 import java.util.Arrays;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.KeyUse;
-import dev.rondo.server.command.WaitTimeout;
+import dev.rondo.server.command.table.KeyUse;
+import dev.rondo.server.command.waiting.WaitTimeout;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import java.util.List;

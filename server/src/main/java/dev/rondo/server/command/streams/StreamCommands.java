@@ -1,18 +1,18 @@
 package dev.rondo.server.command.streams;
 
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
-import dev.rondo.server.command.CommandGroup;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.KeySpec.Keyword;
-import dev.rondo.server.command.KeySpec.Range;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.command.table.KeySpec.Keyword;
+import dev.rondo.server.command.table.KeySpec.Range;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;

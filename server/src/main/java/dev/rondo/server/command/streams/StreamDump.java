@@ -1,6 +1,6 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.server.command.LazyList;
+import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.command.streams.GroupView.Consumer;
 import dev.rondo.server.command.streams.GroupView.Pending;
 import dev.rondo.server.rdb.RestoredValue.StreamValue;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.streams;
 
-import dev.rondo.server.command.LazyList;
 import dev.rondo.server.command.TypeChecks;
+import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;

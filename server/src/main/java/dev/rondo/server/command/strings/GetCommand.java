@@ -6,7 +6,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.LongReply;
+import dev.rondo.server.command.replies.LongReply;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;

@@ -1,15 +1,15 @@
 package dev.rondo.server.command.strings;
 
-import static dev.rondo.server.command.CommandFlag.DENYOOM;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.READONLY;
-import static dev.rondo.server.command.CommandFlag.WRITE;
+import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.READONLY;
+import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.command.CommandGroup;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Handler;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

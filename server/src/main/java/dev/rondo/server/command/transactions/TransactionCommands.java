@@ -1,20 +1,20 @@
 package dev.rondo.server.command.transactions;
 
-import static dev.rondo.server.command.CommandFlag.ALLOW_BUSY;
-import static dev.rondo.server.command.CommandFlag.CONTROLS_TRANSACTION;
-import static dev.rondo.server.command.CommandFlag.ENDS_TRANSACTION;
-import static dev.rondo.server.command.CommandFlag.FAST;
-import static dev.rondo.server.command.CommandFlag.KEEPS_CACHING_FLAG;
-import static dev.rondo.server.command.CommandFlag.LOADING;
-import static dev.rondo.server.command.CommandFlag.NOSCRIPT;
-import static dev.rondo.server.command.CommandFlag.SKIP_SLOWLOG;
-import static dev.rondo.server.command.CommandFlag.STALE;
-import static dev.rondo.server.command.CommandGroup.TRANSACTIONS;
+import static dev.rondo.server.command.table.CommandFlag.ALLOW_BUSY;
+import static dev.rondo.server.command.table.CommandFlag.CONTROLS_TRANSACTION;
+import static dev.rondo.server.command.table.CommandFlag.ENDS_TRANSACTION;
+import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.KEEPS_CACHING_FLAG;
+import static dev.rondo.server.command.table.CommandFlag.LOADING;
+import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
+import static dev.rondo.server.command.table.CommandFlag.SKIP_SLOWLOG;
+import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.TRANSACTIONS;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.server.session.WatchedKeys;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandFacts;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Transcript;
+import dev.rondo.server.command.table.CommandSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

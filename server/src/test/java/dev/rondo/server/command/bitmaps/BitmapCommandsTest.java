@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandFacts;
 import dev.rondo.server.command.CommandHarness;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Transcript;
 import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.CommandSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
-import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.session.ClientPause.Mode;
 import dev.rondo.server.tracking.TrackedKeys;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.CommandHarness;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.CommandSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

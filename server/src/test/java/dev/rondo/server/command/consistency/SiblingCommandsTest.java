@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandHarness;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;

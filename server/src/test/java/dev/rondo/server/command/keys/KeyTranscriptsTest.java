@@ -1,11 +1,11 @@
 package dev.rondo.server.command.keys;
 
-import dev.rondo.server.command.CommandGroup;
 import dev.rondo.server.command.CommandHarness;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.Transcript;
 import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
 import java.nio.file.Path;
 import java.util.ArrayList;

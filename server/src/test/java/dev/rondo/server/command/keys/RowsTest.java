@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandFacts;
-import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.table.CommandSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.InstantSource;

@@ -1,0 +1,48 @@
+package dev.rondo.server.command.dispatch;
+
+import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives every command, for statistics, slow log and others. Must be cheap; called on any thread.
+ */
+public interface CommandObserver {
+  /** Observes nothing. */
+  CommandObserver NONE =
+      new CommandObserver() {
+        @Override
+        public void completed(Invocation call, long elapsedNanos, @Nullable String error) {}
+
+        @Override
+        public void errorReplied(String error) {}
+
+        @Override
+        public void rejected(@Nullable CommandSpec spec, String error) {}
+
+        @Override
+        public void lookedUp(boolean found) {}
+      };
+
+  /**
+   * A command ran and its reply was written.
+   *
+   * @param elapsedNanos since it was dispatched
+   * @param error the error it answered, code first; null on success
+   */
+  void completed(Invocation call, long elapsedNanos, @Nullable String error);
+
+  /** Called for an error inside a reply that is being written; the text starts with the code. */
+  void errorReplied(String error);
+
+  /**
+   * A command was refused before it ran.
+   *
+   * @param spec null when there is no such command
+   * @param error the reply, code first
+   */
+  void rejected(@Nullable CommandSpec spec, String error);
+
+  /** A read-only command looked up a key. */
+  void lookedUp(boolean found);
+}

@@ -1,0 +1,27 @@
+package dev.rondo.server.command.dispatch;
+
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs transactions with commands that must not run on an event loop or while keys are locked. The
+ * work may be retried; only its last run takes effect.
+ */
+public interface TransactionRunner {
+  /**
+   * Runs a transaction.
+   *
+   * @param keys the keys known in advance; the work may access others if one node has all keys
+   */
+  <T extends @Nullable Object> void transact(
+      Keyspace keyspace,
+      List<Key> keys,
+      Consistency consistency,
+      Transaction<T> work,
+      Completion<T> done);
+}

@@ -1,0 +1,10 @@
+package dev.rondo.server.command.replies;
+
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.CommandException;
+
+/** Writes one whole reply. May throw {@link CommandException} before it has written anything. */
+@FunctionalInterface
+public interface Reply {
+  void writeTo(ReplyWriter out);
+}

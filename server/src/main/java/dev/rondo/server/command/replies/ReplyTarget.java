@@ -1,0 +1,49 @@
+package dev.rondo.server.command.replies;
+
+import org.jspecify.annotations.Nullable;
+
+/** The destination of a command's reply: the connection's reply queue, or EXEC's array. */
+@FunctionalInterface
+public interface ReplyTarget {
+  /** Receives the reply; called once per command, on any thread. */
+  void deliver(Reply reply);
+
+  /** Whether the reply goes to another node, in one message. */
+  default boolean isRemote() {
+    return false;
+  }
+
+  /** The same target if it takes a reply in parts; otherwise null. */
+  default @Nullable StreamTarget stream() {
+    return null;
+  }
+
+  /** Replaces {@link #deliver} for a reply that is sent regardless of CLIENT REPLY. */
+  default void deliverAlways(Reply reply) {
+    deliver(reply);
+  }
+
+  /**
+   * Receives the reply of a blocking command that found nothing, instead of {@link #deliver}: the
+   * implementation may let the client wait, and then writes no reply now.
+   */
+  default void deliverNothing(Reply reply) {
+    deliver(reply);
+  }
+
+  /**
+   * As {@link #deliverNothing(Reply)}; if the client waits, its next attempt uses other arguments.
+   */
+  default void deliverNothing(byte[][] again, Reply reply) {
+    deliverNothing(reply);
+  }
+
+  /**
+   * Receives the error reply of a failed command, instead of {@link #deliver}.
+   *
+   * @param cause the reason
+   */
+  default void deliverFailure(Throwable cause, Reply reply) {
+    deliver(reply);
+  }
+}
