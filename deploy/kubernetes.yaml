@@ -7,6 +7,17 @@
 # Applications connect to the service "rondo", port 6379, or use the sentinels rondo-0.rondo-nodes:26379,
 # rondo-1.rondo-nodes:26379 and rondo-2.rondo-nodes:26379. A pod that is restarted stops cleanly and
 # catches up afterwards. Only deploy/scale-in removes pods for good: their data move to the others first.
+---
+# With three replicas of each key, one node may be missing.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: rondo
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: rondo}
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -33,16 +44,6 @@ spec:
     - {name: sentinel, port: 26379}
     - {name: metrics, port: 9121}
 ---
-# With three replicas of each key, one node may be missing.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: rondo
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: rondo}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -62,6 +63,8 @@ spec:
     spec:
       # a clean stop writes changed rows to the table; after a kill the next start takes longer
       terminationGracePeriodSeconds: 300
+      # otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 900
@@ -86,7 +89,7 @@ spec:
               valueFrom: {secretKeyRef: {name: rondo, key: password}}
             - name: RONDO_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: rondo, key: cluster}}
-            - {name: RONDO_NODE_MEMORY, value: 3gb}
+            - {name: RONDO_NODE_MEMORY, value: "3gb"}
             - {name: RONDO_SENTINEL_PORT, value: "26379"}
             - {name: RONDO_ADMIN_PORT, value: "9121"}
             - {name: RONDO_ADMIN_BIND, value: 0.0.0.0}
@@ -113,8 +116,11 @@ spec:
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: {cpu: "2", memory: 4Gi}
-            limits: {memory: 4Gi}
+            limits:
+              memory: 4Gi
+            requests:
+              cpu: "2"
+              memory: 4Gi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
@@ -127,3 +133,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
+# Written by "scripts/chart generate" from deploy/chart: e33bed0769f2f08a

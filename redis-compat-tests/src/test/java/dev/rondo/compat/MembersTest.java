@@ -7,8 +7,10 @@ import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,6 +151,17 @@ class MembersTest {
     }
   }
 
+  /** Metrics of commands and errors appear with the first one. */
+  private void assertHasMonitoredMetrics(RondoProcess node) throws IOException {
+    call(node, "GET", "k");
+    call(node, "GET");
+    try (InputStream page =
+        URI.create("http://127.0.0.1:" + port(3) + "/metrics").toURL().openStream()) {
+      MonitoringFiles.assertNameOnlyMetricsOf(
+          new String(page.readAllBytes(), StandardCharsets.UTF_8));
+    }
+  }
+
   private void assertServesNothing(RondoProcess node) throws IOException {
     assertThat(probe("/health")).isEqualTo(503);
     assertThat(probe("/ready")).isEqualTo(503);
@@ -165,6 +178,7 @@ class MembersTest {
     RondoProcess other = start(0, seed);
     await(() -> RondoCluster.upNodes(watched) == 2 && probe("/health") == 200);
     assertThat(probe("/ready")).isEqualTo(200);
+    assertHasMonitoredMetrics(watched);
 
     lose(other);
     await(() -> RondoCluster.upNodes(watched) == 1);

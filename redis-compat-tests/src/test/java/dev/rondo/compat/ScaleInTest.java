@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,20 +27,20 @@ class ScaleInTest {
 
   @TempDir private Path directory;
 
-  private Program.Result scaleIn(String replicas, String stuck) throws IOException {
+  private Program.Result scaleIn(String stuck, String... arguments) throws IOException {
     Path kubectl = Files.writeString(directory.resolve("kubectl"), KUBECTL);
     assertThat(kubectl.toFile().setExecutable(true)).isTrue();
-    return Program.run(
-        LIMIT,
-        "",
-        List.of(
-            "env",
-            "PATH=" + directory + ":" + System.getenv("PATH"),
-            "CALLS=" + directory.resolve("calls"),
-            "STUCK=" + stuck,
-            "../deploy/scale-in",
-            replicas,
-            "--namespace=shop"));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "PATH=" + directory + ":" + System.getenv("PATH"),
+                "CALLS=" + directory.resolve("calls"),
+                "STUCK=" + stuck,
+                "../deploy/scale-in"));
+    command.addAll(List.of(arguments));
+    command.add("--namespace=shop");
+    return Program.run(LIMIT, "", command);
   }
 
   private List<String> calls() throws IOException {
@@ -48,7 +49,7 @@ class ScaleInTest {
 
   @Test
   void eachPodLeavesTheRingBeforeItIsRemoved() throws IOException {
-    Program.Result result = scaleIn("3", "none");
+    Program.Result result = scaleIn("none", "3");
 
     assertThat(result.exitCode()).as(result.output()).isZero();
     assertThat(calls().subList(1, calls().size()))
@@ -63,8 +64,20 @@ class ScaleInTest {
 
   @Test
   void aPodThatCannotLeaveStays() throws IOException {
-    assertThat(scaleIn("3", "rondo-4").exitCode()).isNotZero();
+    assertThat(scaleIn("rondo-4", "3").exitCode()).isNotZero();
 
     assertThat(calls()).hasSize(2).last().asString().contains("exec rondo-4");
+  }
+
+  @Test
+  void aReleaseMayHaveAnotherNameAndTls() throws IOException {
+    assertThat(scaleIn("none", "--release", "s", "--tls", "4").exitCode()).isZero();
+
+    assertThat(calls())
+        .containsExactly(
+            "--namespace=shop get statefulset s --output jsonpath={.spec.replicas}",
+            "--namespace=shop exec s-4 -- rondo leave myself --wait --tls",
+            "--namespace=shop scale statefulset s --current-replicas 5 --replicas 4",
+            "--namespace=shop delete pvc data-s-4 --ignore-not-found");
   }
 }

@@ -1,13 +1,19 @@
 package dev.rondo.server.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,13 +21,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The settings in {@code deploy}, which no compiler checks. */
 class DeployedSettingsTest {
   private static final Path DEPLOY = Path.of("../deploy");
-  private static final Pattern VARIABLE = Pattern.compile("\\bRONDO_([A-Z_]+)\\b");
+  private static final Pattern VARIABLE = Pattern.compile("\\bRONDO_([A-Z][A-Z_]*)\\b");
 
   /** A setting that is commented out begins in lower case; explanations begin in upper case. */
   private static final Pattern COMMENTED = Pattern.compile("^# ([a-z-]+ \\S+)$");
 
   @ParameterizedTest
-  @ValueSource(strings = {"compose.yaml", "kubernetes.yaml", "Dockerfile"})
+  @ValueSource(
+      strings = {
+        "compose.yaml",
+        "kubernetes.yaml",
+        "Dockerfile",
+        "chart/templates/nodes.yaml",
+        "chart/templates/_helpers.tpl"
+      })
   void everyVariableIsASetting(String file) throws IOException {
     List<String> names =
         VARIABLE
@@ -62,6 +75,25 @@ class DeployedSettingsTest {
 
     assertThat(probes)
         .containsExactly("startupProbe /live", "readinessProbe /ready", "livenessProbe /live");
+  }
+
+  /** The last line has a checksum of the chart and of the lines before it, so no Helm is needed. */
+  @Test
+  void theManifestsAreThoseOfTheChart() throws IOException, NoSuchAlgorithmException {
+    MessageDigest sum = MessageDigest.getInstance("SHA-256");
+    try (Stream<Path> all = Files.walk(DEPLOY.resolve("chart"))) {
+      for (Path file :
+          all.filter(Files::isRegularFile).sorted(Comparator.comparing(Path::toString)).toList()) {
+        sum.update(Files.readAllBytes(file));
+      }
+    }
+    String manifests = Files.readString(DEPLOY.resolve("kubernetes.yaml"));
+    int lastLine = manifests.stripTrailing().lastIndexOf('\n') + 1;
+    sum.update(manifests.substring(0, lastLine).getBytes(UTF_8));
+
+    assertThat(manifests.substring(lastLine))
+        .as("change deploy/chart, and run scripts/chart generate")
+        .endsWith(HexFormat.of().formatHex(sum.digest(), 0, 8) + "\n");
   }
 
   @Test

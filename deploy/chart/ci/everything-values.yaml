@@ -1,0 +1,17 @@
+# Turns everything on, for scripts/chart validate.
+imagePullSecrets: [{name: registry}]
+nodes: 4
+volume: {size: 100Gi, storageClass: fast}
+secret: {name: credentials, password: for-clients, cluster: for-nodes}
+settings: {cluster-keep-together: "yes", maxclients: "1000000"}
+tls: {secret: certificate}
+sentinel: {masterNames: [sessions, cache], passwordKey: password}
+zones: {enabled: true}
+nodeSelector: {disk: ssd}
+tolerations: [{key: database, operator: Exists}]
+networkPolicy:
+  enabled: true
+  monitoring: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+serviceMonitor: {enabled: true, labels: {release: prometheus}}
+autoscaling: {enabled: true}
+backups: {claim: backups}

@@ -1,0 +1,57 @@
+{{- define "rondo.secret" -}}
+{{ .Values.secret.name | default .Release.Name }}
+{{- end }}
+
+{{/* The first three pods. */}}
+{{- define "rondo.seeds" -}}
+{{- range $i := until (int (min 3 .Values.nodes)) -}}
+{{ if $i }},{{ end }}{{ $.Release.Name }}-{{ $i }}.{{ $.Release.Name }}-nodes:6379
+{{- end -}}
+{{- end }}
+
+{{/* Never fewer than there are: a node must leave the ring before its pod is removed. */}}
+{{- define "rondo.replicas" -}}
+{{- $present := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name) | int -}}
+{{- if and (gt $present (int .Values.nodes)) (not .Values.autoscaling.enabled) -}}
+{{- fail (printf "there are %d nodes: set nodes to that, or remove some with deploy/scale-in first" $present) -}}
+{{- end -}}
+{{ max $present .Values.nodes }}
+{{- end }}
+
+{{/* What the pods of nodes and of backups have in common. */}}
+{{- define "rondo.pod" -}}
+# otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 900
+  runAsGroup: 900
+  fsGroup: 900
+  fsGroupChangePolicy: OnRootMismatch
+{{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- with index $.Values $field }}
+{{ $field }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "rondo.privileges" -}}
+securityContext:
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* Both a node and the command line read these. */}}
+{{- define "rondo.credentials" -}}
+- name: RONDO_REQUIREPASS
+  valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: password}}
+{{- if .Values.tls.secret }}
+- {name: RONDO_TLS_CERT_FILE, value: /etc/rondo-tls/tls.crt}
+- {name: RONDO_TLS_KEY_FILE, value: /etc/rondo-tls/tls.key}
+- {name: RONDO_TLS_CA_CERT_FILE, value: /etc/rondo-tls/ca.crt}
+{{- end }}
+{{- end }}
+
+{{- define "rondo.tlsVolume" -}}
+- {name: tls, secret: {secretName: {{ .Values.tls.secret }}, defaultMode: 0440}}
+{{- end }}

@@ -1,0 +1,44 @@
+{{- if .Values.backups.claim }}
+# The job only asks for the backup. Each node writes its own part.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ .Release.Name }}-backup
+  labels: {app: {{ .Release.Name }}}
+spec:
+  schedule: {{ quote .Values.backups.schedule }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      template:
+        metadata:
+          # not the nodes' label, which would make it a member of their services
+          labels: {app: {{ .Release.Name }}-backup}
+        spec:
+          restartPolicy: Never
+          {{- include "rondo.pod" . | nindent 10 }}
+          containers:
+            - name: backup
+              image: {{ .Values.image }}
+              args:
+                - backup
+                - --host={{ .Release.Name }}
+                - --all-nodes
+                - --keep={{ .Values.backups.keep }}
+                {{- if .Values.tls.secret }}
+                - --tls
+                {{- end }}
+              env:
+                {{- include "rondo.credentials" . | nindent 16 }}
+              resources:
+                requests: {cpu: 100m, memory: 256Mi}
+                limits: {memory: 256Mi}
+              {{- include "rondo.privileges" . | nindent 14 }}
+          {{- if .Values.tls.secret }}
+              volumeMounts:
+                - {name: tls, mountPath: /etc/rondo-tls, readOnly: true}
+          volumes:
+            {{- include "rondo.tlsVolume" . | nindent 12 }}
+          {{- end }}
+{{- end }}

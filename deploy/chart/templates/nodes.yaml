@@ -1,0 +1,137 @@
+{{- $name := .Release.Name }}
+{{- $scheme := ternary ", scheme: HTTPS" "" (not (empty .Values.tls.secret)) }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {app: {{ $name }}}
+spec:
+  serviceName: {{ $name }}-nodes
+  replicas: {{ include "rondo.replicas" . }}
+  podManagementPolicy: Parallel
+  # between two pods of an update, so that the first receives what it missed
+  minReadySeconds: 30
+  selector:
+    matchLabels: {app: {{ $name }}}
+  template:
+    metadata:
+      labels: {app: {{ $name }}}
+    spec:
+      # a clean stop writes changed rows to the table; after a kill the next start takes longer
+      terminationGracePeriodSeconds: 300
+      {{- include "rondo.pod" . | nindent 6 }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: {{ $name }}}
+        {{- if .Values.zones.enabled }}
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {app: {{ $name }}}
+        {{- end }}
+      containers:
+        - name: rondo
+          image: {{ .Values.image }}
+          {{- if .Values.tls.secret }}
+          # not a variable, because the commands in the pod would take it for the node's port
+          args: [server, --dir, /var/lib/rondo, --port, "0"]
+          {{- end }}
+          env:
+            - name: RONDO_SEEDS
+              value: {{ include "rondo.seeds" . }}
+            - name: RONDO_CLUSTER_ANNOUNCE_IP
+              valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            {{- include "rondo.credentials" . | nindent 12 }}
+            - name: RONDO_CLUSTER_SECRET
+              valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: cluster}}
+            - {name: RONDO_NODE_MEMORY, value: {{ quote .Values.memory }}}
+            {{- if .Values.sentinel.enabled }}
+            - {name: RONDO_SENTINEL_PORT, value: "26379"}
+            {{- with .Values.sentinel.masterNames }}
+            - {name: RONDO_SENTINEL_MASTER_NAMES, value: {{ join " " . | quote }}}
+            {{- end }}
+            {{- with .Values.sentinel.passwordKey }}
+            - name: RONDO_SENTINEL_PASSWORD
+              valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" $ }}, key: {{ . }}}}
+            {{- end }}
+            {{- end }}
+            - {name: RONDO_ADMIN_PORT, value: "9121"}
+            - {name: RONDO_ADMIN_BIND, value: 0.0.0.0}
+            {{- if .Values.tls.secret }}
+            - {name: RONDO_TLS_PORT, value: "6379"}
+            - {name: RONDO_TLS_CLUSTER, value: {{ quote .Values.tls.betweenNodes }}}
+            - {name: RONDO_TLS_AUTH_CLIENTS, value: {{ quote .Values.tls.authClients }}}
+            - {name: RONDO_SENTINEL_TLS, value: "yes"}
+            - {name: RONDO_ADMIN_TLS, value: "yes"}
+            {{- end }}
+            {{- if .Values.zones.enabled }}
+            - name: RONDO_RACK
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            {{- end }}
+            {{- if .Values.autoscaling.enabled }}
+            - {name: RONDO_CAPACITY_TARGET, value: {{ quote .Values.autoscaling.targetPercent }}}
+            {{- end }}
+            {{- if .Values.backups.claim }}
+            - {name: RONDO_BACKUP_DIR, value: /backup}
+            {{- end }}
+            {{- range $setting, $value := .Values.settings }}
+            - {name: RONDO_{{ $setting | upper | replace "-" "_" }}, value: {{ quote $value }}}
+            {{- end }}
+          ports:
+            - {name: redis, containerPort: 6379}
+            - {name: nodes, containerPort: 16379}
+            {{- if .Values.sentinel.enabled }}
+            - {name: sentinel, containerPort: 26379}
+            {{- end }}
+            - {name: metrics, containerPort: 9121}
+          # a node that reads a long log after a crash may take an hour
+          startupProbe:
+            httpGet: {path: /live, port: metrics{{ $scheme }}}
+            timeoutSeconds: 4
+            periodSeconds: 5
+            failureThreshold: 720
+          # not ready: too few other nodes are reachable. A full disk still allows reads and deletes
+          readinessProbe:
+            httpGet: {path: /ready, port: metrics{{ $scheme }}}
+            timeoutSeconds: 4
+            periodSeconds: 5
+          # only a node that hangs is restarted
+          livenessProbe:
+            httpGet: {path: /live, port: metrics{{ $scheme }}}
+            timeoutSeconds: 5
+            periodSeconds: 10
+            failureThreshold: 6
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          {{- include "rondo.privileges" . | nindent 10 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/rondo}
+            {{- if .Values.tls.secret }}
+            - {name: tls, mountPath: /etc/rondo-tls, readOnly: true}
+            {{- end }}
+            {{- if .Values.backups.claim }}
+            - {name: backups, mountPath: /backup}
+            {{- end }}
+      {{- if or .Values.tls.secret .Values.backups.claim }}
+      volumes:
+        {{- if .Values.tls.secret }}
+        {{- include "rondo.tlsVolume" . | nindent 8 }}
+        {{- end }}
+        {{- with .Values.backups.claim }}
+        - {name: backups, persistentVolumeClaim: {claimName: {{ . }}}}
+        {{- end }}
+      {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.volume.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.volume.size }}}
