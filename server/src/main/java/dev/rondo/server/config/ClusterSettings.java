@@ -146,8 +146,7 @@ public final class ClusterSettings {
           "cluster-max-request-bytes",
           memory(1 << 10, Long.MAX_VALUE),
           InFlightLimits.DEFAULT.bytes(),
-          "How many bytes of requests may wait for one other node; beyond that, new ones "
-              + "avoid it.");
+          "How many bytes of requests may wait for all other nodes; beyond that, commands get BUSY.");
 
   public static final Setting<Integer> CLOCK_MAX_ACTORS =
       fixed(

@@ -1,0 +1,115 @@
+package dev.rondo.server.config;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks that {@code docs/SETTINGS.md} is up to date. With {@code -Drondo.docs.write=true} the test
+ * writes the page instead.
+ */
+class SettingsPageTest {
+  private static final Path PAGE = Path.of("..", "docs", "SETTINGS.md");
+
+  private static final String INTRODUCTION =
+      """
+      # Settings
+
+      <!-- Generated from the declarations: see "A new setting" in HACKING.md. -->
+
+      Each setting can be a flag (`--port 7000`), an environment variable (`RONDO_PORT=7000`) or a line of the config
+      file (`port 7000`). Flags take precedence over variables, and those over the file. `CONFIG SET` changes the
+      settings that are marked *live* while the node runs. `rondo config --defaults` prints this list as a config file.
+      """;
+
+  private record Section(String title, List<Setting<?>> settings) {}
+
+  @Test
+  void thePageIsUpToDate() throws IOException {
+    if (Boolean.getBoolean("rondo.docs.write")) {
+      Files.writeString(PAGE, page());
+    }
+
+    assertThat(PAGE).as("run this test with -Drondo.docs.write=true").content().isEqualTo(page());
+  }
+
+  private static String page() {
+    List<Setting<?>> unlisted = new ArrayList<>(Settings.all());
+    unlisted.removeAll(Settings.refused());
+    List<Setting<?>> ignored =
+        unlisted.stream().filter(each -> each.ignoredBecause() != null).toList();
+    unlisted.removeAll(ignored);
+
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    for (Section section :
+        List.of(
+            new Section("Network and clients", NetworkSettings.ALL),
+            new Section("TLS", TlsSettings.ALL),
+            new Section("Storage", StorageSettings.ALL),
+            new Section("Limits of the data", EvictionSettings.ALL),
+            new Section("Cluster", ClusterSettings.ALL),
+            new Section("Moving clients to another node", FailoverSettings.ALL),
+            new Section("Monitoring", MonitoringSettings.ALL),
+            new Section("Process", ProcessSettings.ALL))) {
+      page.append("\n## " + section.title() + "\n\n");
+      page.append("| setting | default | live | | allowed |\n| --- | --- | --- | --- | --- |\n");
+      for (Setting<?> setting : section.settings()) {
+        if (unlisted.remove(setting)) {
+          page.append(row(setting));
+        }
+      }
+    }
+    assertThat(unlisted).as("settings without a section").isEmpty();
+    page.append(
+        "\n## Without effect\n\nThese settings of Redis are accepted, so that a redis.conf works.\n\n");
+    page.append("| because | settings |\n| --- | --- |\n");
+    ignored.stream()
+        .map(Setting::ignoredBecause)
+        .distinct()
+        .forEach(
+            why ->
+                page.append(
+                    cells(
+                        String.valueOf(why),
+                        names(
+                            ignored.stream()
+                                .filter(each -> Objects.equals(why, each.ignoredBecause()))))));
+    page.append(
+        "\n## Refused\n\nRondo does not have these features of Redis, and accepts only their defaults.\n\n");
+    return page + names(Settings.refused().stream()) + "\n";
+  }
+
+  private static String row(Setting<?> setting) {
+    String byDefault = setting.documentedDefault();
+    return cells(
+        names(Stream.of(setting)),
+        byDefault.isEmpty() ? "" : "`" + byDefault + "`",
+        setting.isChangeable() ? "live" : "",
+        plain(setting.help()),
+        plain(setting.type().allowed()));
+  }
+
+  private static String names(Stream<Setting<?>> settings) {
+    return settings
+        .flatMap(each -> Stream.concat(Stream.of(each.name()), each.aliases().stream()))
+        .map(name -> "`" + name + "`")
+        .collect(joining(", "));
+  }
+
+  /** Text that Markdown leaves as it is. */
+  private static String plain(String text) {
+    return text.replaceAll("[*<|$]", "\\\\$0");
+  }
+
+  private static String cells(String... cells) {
+    return "| " + String.join(" | ", cells) + " |\n";
+  }
+}
