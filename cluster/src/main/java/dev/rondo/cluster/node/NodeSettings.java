@@ -17,7 +17,7 @@ import dev.rondo.cluster.repair.RepairSettings;
  * @param joinTimeoutMillis how long a joining node may be unreachable before its plan is cancelled
  * @param moveBytesPerSecond the limit for fetching moving slots
  * @param membership of gossip and failure detection
- * @param coordinator of requests
+ * @param requests of requests
  * @param repair of anti-entropy
  */
 public record NodeSettings(
@@ -30,7 +30,7 @@ public record NodeSettings(
     int joinTimeoutMillis,
     long moveBytesPerSecond,
     MembershipConfig membership,
-    RequestSettings coordinator,
+    RequestSettings requests,
     RepairSettings repair) {
   /** The default limit for fetching: half the capacity of a gigabit network. */
   public static final long MOVE_BYTES_PER_SECOND = 64L << 20;

@@ -45,6 +45,10 @@ final class NodeState implements ClusterState {
     this.absences = absences;
   }
 
+  NewSlots newSlots() {
+    return newSlots;
+  }
+
   /** Sets the test for slots that are being cleared. */
   void beingCleared(IntPredicate isBeingCleared) {
     this.beingCleared = isBeingCleared;

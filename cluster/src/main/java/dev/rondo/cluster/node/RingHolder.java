@@ -4,12 +4,14 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.membership.SharedState;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ring.TopologyCodec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,5 +147,17 @@ final class RingHolder implements SharedState {
 
   private static Value valueOf(Topology topology, byte[] bytes) {
     return new Value(topology.epoch(), topology.ring().proposer().actor(), bytes);
+  }
+
+  /** All nodes that may coordinate writes. */
+  List<NodeId> members() {
+    Topology topology = topology();
+    if (topology == null) {
+      return List.of();
+    }
+    return Stream.concat(topology.ring().nodes().stream(), topology.target().nodes().stream())
+        .map(RingNode::id)
+        .distinct()
+        .toList();
   }
 }

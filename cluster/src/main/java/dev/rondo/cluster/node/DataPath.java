@@ -1,0 +1,128 @@
+package dev.rondo.cluster.node;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.claim.ClaimService;
+import dev.rondo.cluster.forward.ForwardHandler;
+import dev.rondo.cluster.forward.PeerForwarder;
+import dev.rondo.cluster.lease.CopyComparison;
+import dev.rondo.cluster.lease.Leases;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.Hints;
+import dev.rondo.cluster.replication.PeerCopies;
+import dev.rondo.cluster.replication.RangeService;
+import dev.rondo.cluster.replication.ReplicaService;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import java.util.BitSet;
+
+/** The parts of a node that serve requests for keys: its own clients', and those of other nodes. */
+final class DataPath {
+
+  final PeerForwarder forwarder;
+  final Leases leases;
+  final ReplicatedKeyspace keyspace;
+  final HintDelivery hintDelivery;
+
+  private final UnconfirmedKeys unconfirmed;
+  private final CopyComparison copies;
+  private final ReplicaService service;
+  private final RangeService ranges;
+
+  /**
+   * @param forwards runs commands of other nodes' clients
+   */
+  DataPath(Node.Core node, ForwardHandler forwards) {
+    Node.World world = node.world();
+    NodeState state = node.state();
+    Replica local = node.local();
+    Requests requests = node.requests();
+    RequestSettings settings = node.settings().requests();
+    long timeoutMillis = settings.requestTimeoutMillis();
+    Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
+    this.forwarder = new PeerForwarder(state, requests, withClaims(forwards), timeoutMillis);
+    this.unconfirmed = new UnconfirmedKeys(local, SlotLeases.NONE);
+    this.leases =
+        new Leases(
+            state,
+            requests,
+            local,
+            world.store(),
+            world.clock(),
+            world.nanoClock(),
+            () -> node.membership().view().self().incarnation(),
+            this::slotsInUse);
+    unconfirmed.leases(leases);
+    state.leases(leases);
+    this.copies = new CopyComparison(state, leases, requests, world.store(), world.nanoClock());
+    this.keyspace =
+        new ReplicatedKeyspace(
+            state,
+            local,
+            requests,
+            forwarder,
+            hints,
+            settings,
+            node.settings().replicas(),
+            leases,
+            unconfirmed);
+    local.others(new PeerCopies(state, local, requests, timeoutMillis));
+    this.hintDelivery = new HintDelivery(state, local, world.hints(), requests, timeoutMillis);
+    this.service =
+        new ReplicaService(
+            state, local, requests, hints, node.receiver()::writtenEarly, leases, unconfirmed);
+    this.ranges = new RangeService(local, world.nanoClock());
+  }
+
+  private ForwardHandler withClaims(ForwardHandler commands) {
+    return (request, timeoutMillis, lateMillis, done) -> {
+      if (ClaimService.isRequest(request)) {
+        keyspace.claims().answer(request, done);
+      } else {
+        commands.run(request, timeoutMillis, lateMillis, done);
+      }
+    };
+  }
+
+  /** The slots with open writes or claims, whose leases this node must not return. */
+  private BitSet slotsInUse() {
+    BitSet slots = unconfirmed.slotsBeingWritten();
+    keyspace.claims().addClaimedSlots(slots);
+    return slots;
+  }
+
+  void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table
+        .on(Message.Read.class, (from, read, replyTo) -> service.read(read, replyTo))
+        .on(Message.ReadChanges.class, (from, read, replyTo) -> service.readChanges(read, replyTo))
+        .on(Message.ReadRanges.class, this::readRanges)
+        .on(Message.Write.class, service::write)
+        .on(Message.WriteAll.class, service::writeAll)
+        .on(Message.Forward.class, forwarder::run)
+        .on(Message.LeaseRequest.class, leases::answer);
+  }
+
+  private void readRanges(NodeId from, Message.ReadRanges read, ReplyTo replyTo) {
+    if (!keyspace.cloneDelivery().answer(read, replyTo)) {
+      ranges.answer(from, read, replyTo);
+    }
+  }
+
+  /** Renews leases and claims, and ends waits; called every few milliseconds. */
+  void tick(long nowNanos) {
+    leases.tick();
+    copies.tick();
+    unconfirmed.tick(nowNanos);
+    service.tick(nowNanos);
+    keyspace.tick(nowNanos);
+  }
+
+  /** Ends the snapshots that are not read any more; called several times a second. */
+  void expire() {
+    ranges.tick();
+  }
+}
