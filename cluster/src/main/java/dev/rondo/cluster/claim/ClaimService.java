@@ -6,6 +6,7 @@ import dev.rondo.cluster.claim.ClaimReply.Status;
 import dev.rondo.cluster.claim.ClaimRequest.Claimant;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
@@ -16,13 +17,14 @@ import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,8 @@ public final class ClaimService {
   private final Writes writes;
   private final CoordinatedWrites coordinated;
   private final Map<Claimant, Holding> holdings = new ConcurrentHashMap<>();
+  private final Handlers<ClaimRequest, Optional<Holding>, Completion<ClaimReply>> handlers =
+      handlers();
 
   public ClaimService(
       Replica local,
@@ -120,7 +124,7 @@ public final class ClaimService {
           ClaimRequest request;
           try {
             request = ClaimCodec.decode(forwarded);
-          } catch (StoreException malformed) {
+          } catch (MalformedForwardException malformed) {
             done.failure(ClusterException.unavailable(String.valueOf(malformed.getMessage())));
             return;
           }
@@ -134,23 +138,35 @@ public final class ClaimService {
     if (holding != null) {
       holding.endNanos = requests.deadlineIn(LIFE_MILLIS);
     }
-    if (request instanceof ClaimRequest.Acquire acquire) {
-      new Acquisition(acquire.claimant(), acquire.key(), acquire.hasOtherKeys(), done)
-          .start(Acquisition::readVersion);
-    } else if (request instanceof ClaimRequest.Insert insert
-        && holding != null
-        && holding.grants.containsKey(insert.key())) {
-      insert(insert, holding, done);
-    } else if (request instanceof ClaimRequest.Insert insert) {
+    handlers.handle(Optional.ofNullable(holding), request, done);
+  }
+
+  private Handlers<ClaimRequest, Optional<Holding>, Completion<ClaimReply>> handlers() {
+    return new Handlers<ClaimRequest, Optional<Holding>, Completion<ClaimReply>>(ClaimRequest.class)
+        .on(
+            ClaimRequest.Acquire.class,
+            (holding, m, done) ->
+                new Acquisition(m.claimant(), m.key(), m.hasOtherKeys(), done)
+                    .start(Acquisition::readVersion))
+        .on(ClaimRequest.Insert.class, this::claimAndInsert)
+        .on(ClaimRequest.Write.class, (holding, m, done) -> write(m, holding.orElse(null), done))
+        .on(ClaimRequest.Renew.class, (holding, m, done) -> done.success(reply(Status.DONE)))
+        .on(
+            ClaimRequest.Release.class,
+            (holding, m, done) -> {
+              holding.ifPresent(Holding::close);
+              done.success(reply(Status.DONE));
+            })
+        .complete();
+  }
+
+  private void claimAndInsert(
+      Optional<Holding> holding, ClaimRequest.Insert insert, Completion<ClaimReply> done) {
+    if (holding.isPresent() && holding.get().grants.containsKey(insert.key())) {
+      insert(insert, holding.get(), done);
+    } else {
       new Acquisition(insert.claimant(), insert.key(), true, done)
           .start(granted -> insert(insert, granted.holding, done));
-    } else if (request instanceof ClaimRequest.Write write) {
-      write(write, holding, done);
-    } else {
-      if (holding != null && request instanceof ClaimRequest.Release) {
-        holding.close();
-      }
-      done.success(reply(Status.DONE));
     }
   }
 

@@ -14,10 +14,11 @@ import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.CloneOffer;
+import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.RowWriter;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
@@ -189,7 +190,7 @@ public final class CloneDelivery {
         offer.fetch(local, key, copy, Completions.after(() -> unconfirmed.merged(key), fetched));
       } else {
         EncodedEntry row = new EncodedEntry(request.version(), offer.encode(), false);
-        client.write(node, key, row, null, request.deadlineNanos(), RowWriter.Outcome.of(fetched));
+        client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));
       }
     }
 

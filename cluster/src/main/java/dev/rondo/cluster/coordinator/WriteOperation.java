@@ -9,10 +9,12 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.Quorum;
 import dev.rondo.cluster.quorum.Requirement;
+import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.RowWriter;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -180,55 +182,38 @@ final class WriteOperation {
       asked.add(node);
       outstanding++;
     }
-    RowWriter.Outcome outcome = hintFor == null ? outcomeOf(node) : outcomeFor(hintFor);
-    Key key = request.key();
-    long deadlineNanos = request.deadlineNanos();
-    if (request.entry().isDelta() && hintFor != null) {
-      writer.writeOwn(node, key, hintFor, Message.Write.NO_CLIENT, deadlineNanos, outcome);
+    Destination to = new Destination(node, hintFor, request.leaseNumber(), request.deadlineNanos());
+    if (hintFor == null) {
+      writer.write(to, request.key(), request.entry(), result -> answered(node, result));
+    } else if (request.entry().isDelta()) {
+      writer.writeOwn(to, request.key(), result -> keptFor(hintFor, result));
     } else {
-      writer.write(
-          node, key, request.entry(), hintFor, request.leaseNumber(), deadlineNanos, outcome);
+      writer.write(to, request.key(), request.entry(), result -> keptFor(hintFor, result));
     }
   }
 
-  private RowWriter.Outcome outcomeOf(NodeId replica) {
-    return new RowWriter.Outcome() {
-      @Override
-      public void written() {
-        synchronized (WriteOperation.this) {
-          hasIt(replica);
-        }
-        ended();
-      }
-
-      @Override
-      public void writtenBesideLease(boolean byHolder) {
-        synchronized (WriteOperation.this) {
-          holderHasIt |= byHolder;
+  private void answered(NodeId replica, Written result) {
+    if (result.isDone()) {
+      synchronized (this) {
+        if (result != Written.YES) {
+          holderHasIt |= result == Written.BY_HOLDER;
           awaitsHolder = !holderHasIt;
         }
-        written();
+        hasIt(replica);
       }
-
-      @Override
-      public void failed() {
-        writeToFallback(replica);
-        if (state.isLive(replica)) {
-          ended();
-        } else {
-          awaitReturn(replica);
-        }
+      ended();
+    } else if (result == Written.SUPERSEDED) {
+      // Another node holds the lease, or the replica only voted for one that did not get it. In the
+      // first case the write ends without a hint: the new holder decides what becomes of it.
+      requests.later(REFUSED_MILLIS, () -> sendAgain(replica));
+    } else {
+      writeToFallback(replica);
+      if (state.isLive(replica)) {
+        ended();
+      } else {
+        awaitReturn(replica);
       }
-
-      /**
-       * Another node holds the lease, or the replica only voted for one that did not get it. In the
-       * first case the write ends without a hint: the new holder decides what becomes of it.
-       */
-      @Override
-      public void superseded() {
-        requests.later(REFUSED_MILLIS, () -> sendAgain(replica, this));
-      }
-    };
+    }
   }
 
   /**
@@ -255,43 +240,30 @@ final class WriteOperation {
   }
 
   /** Sends the write under the renewed lease, if this node held it all the time. */
-  private void sendAgain(NodeId replica, RowWriter.Outcome outcome) {
+  private void sendAgain(NodeId replica) {
     Lease made = request.lease();
     Lease held = leases.held(request.key().slot());
     if (made != null
         && held != null
         && held.term() == made.term()
         && requests.deadlineIn(0) - request.deadlineNanos() < 0) {
-      writer.write(
-          replica,
-          request.key(),
-          request.entry(),
-          null,
-          held.number(),
-          request.deadlineNanos(),
-          outcome);
+      Destination to = new Destination(replica, null, held.number(), request.deadlineNanos());
+      writer.write(to, request.key(), request.entry(), result -> answered(replica, result));
     } else {
       ended();
     }
   }
 
-  /** The outcome of a write that a fallback node keeps for a replica. */
-  private RowWriter.Outcome outcomeFor(NodeId replica) {
-    return new RowWriter.Outcome() {
-      @Override
-      public void written() {
-        synchronized (WriteOperation.this) {
-          kept.put(replica, state.dataCentreOf(replica));
-        }
-        ended();
+  /** A fallback node has answered for a replica. */
+  private void keptFor(NodeId replica, Written result) {
+    if (result.isDone()) {
+      synchronized (this) {
+        kept.put(replica, state.dataCentreOf(replica));
       }
-
-      @Override
-      public void failed() {
-        writeToFallback(replica);
-        ended();
-      }
-    };
+    } else {
+      writeToFallback(replica);
+    }
+    ended();
   }
 
   /**

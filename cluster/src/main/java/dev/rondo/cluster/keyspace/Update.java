@@ -89,17 +89,7 @@ public interface Update<T extends @Nullable Object> {
 
   /** An update that uses only existence, type, version and expiry of the entry. */
   static <T extends @Nullable Object> Update<T> ofVersion(Update<T> update) {
-    return new Update<>() {
-      @Override
-      public Change<T> apply(@Nullable Entry current, long nowMillis) {
-        return update.apply(current, nowMillis);
-      }
-
-      @Override
-      public boolean needsElements() {
-        return false;
-      }
-    };
+    return new Shallow<>(update, true);
   }
 
   /**
@@ -107,21 +97,20 @@ public interface Update<T extends @Nullable Object> {
    * unreadable row if no other replica has the key.
    */
   static <T extends @Nullable Object> Update<T> ofExistence(Update<T> update) {
-    return new Update<>() {
-      @Override
-      public Change<T> apply(@Nullable Entry current, long nowMillis) {
-        return update.apply(current, nowMillis);
-      }
+    return new Shallow<>(update, false);
+  }
 
-      @Override
-      public boolean needsElements() {
-        return false;
-      }
+  /** An update that does not use the contents. */
+  record Shallow<T extends @Nullable Object>(Update<T> update, boolean needsVersion)
+      implements Update<T> {
+    @Override
+    public Change<T> apply(@Nullable Entry current, long nowMillis) {
+      return update.apply(current, nowMillis);
+    }
 
-      @Override
-      public boolean needsVersion() {
-        return false;
-      }
-    };
+    @Override
+    public boolean needsElements() {
+      return false;
+    }
   }
 }

@@ -4,9 +4,9 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.RowWriter;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.replication.Written;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -77,13 +77,7 @@ final class LargeRead {
     AllOf.each(
         stale,
         (node, written) ->
-            client.writeOwn(
-                node,
-                key,
-                null,
-                Message.Write.NO_CLIENT,
-                deadlineNanos,
-                RowWriter.Outcome.of(written)),
+            client.writeOwn(new Destination(node, deadlineNanos), key, Written.to(written)),
         Completions.then(answer, repaired -> local.store().execute(() -> true, answer)));
   }
 

@@ -2,8 +2,8 @@ package dev.rondo.cluster.read;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.RowWriter;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -70,12 +70,6 @@ final class LateAnswers {
   }
 
   private void write(NodeId node, Entry entry) {
-    client.write(
-        node,
-        key,
-        client.encode(entry),
-        null,
-        deadlineNanos,
-        RowWriter.Outcome.of(Completions.always(() -> {})));
+    client.write(new Destination(node, deadlineNanos), key, client.encode(entry), result -> {});
   }
 }

@@ -8,9 +8,10 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.RetryBudget;
 import dev.rondo.cluster.quorum.Quorum;
 import dev.rondo.cluster.quorum.Requirement;
+import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.RowWriter;
+import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -403,7 +404,7 @@ final class ReadOperation {
     AllOf.each(
         stale,
         (node, written) ->
-            client.write(node, key, encoded, null, deadlineNanos, RowWriter.Outcome.of(written)),
+            client.write(new Destination(node, deadlineNanos), key, encoded, Written.to(written)),
         orUnavailable(() -> succeed(merged)));
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replication;
 
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.EntryDelta;
@@ -36,8 +37,17 @@ final class EarlyDeltas {
   private static final class Queue {
     final ConcurrentSkipListMap<Long, Arrival> deltas = new ConcurrentSkipListMap<>();
 
-    /** Above 0 while a thread tries the deltas again. */
-    final AtomicInteger attempts = new AtomicInteger();
+    /** Tries the deltas again; the later ones need the earlier ones. */
+    final Loop attempts =
+        new Loop(
+            loop -> {
+              for (Arrival next : deltas.values()) {
+                next.attempt();
+                if (!next.ended.get()) {
+                  break;
+                }
+              }
+            });
   }
 
   /**
@@ -52,19 +62,9 @@ final class EarlyDeltas {
   /** This node's entry has changed: the deltas that wait for that are merged. */
   void merged(Key key) {
     Queue queue = byKey.get(key);
-    if (queue == null || queue.attempts.getAndIncrement() > 0) {
-      return;
+    if (queue != null) {
+      queue.attempts.next();
     }
-    int seen;
-    do {
-      seen = queue.attempts.get();
-      for (Arrival next : queue.deltas.values()) {
-        next.attempt();
-        if (!next.ended.get()) {
-          break; // the later ones need this one
-        }
-      }
-    } while (!queue.attempts.compareAndSet(seen, 0));
   }
 
   /** Ends the waiting of deltas whose time is over; called every few milliseconds. */

@@ -22,6 +22,8 @@ import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes one replica's copy of a key, on this node or another. Thread-safe. */
@@ -121,40 +123,25 @@ public final class ReplicaClient implements RowWriter {
                     : EntryCodec.decodeRowOrOffer(row));
   }
 
-  /** Writes something that no client waits for. */
-  public void write(
-      NodeId node,
-      Key key,
-      EncodedEntry entry,
-      @Nullable NodeId hintFor,
-      long deadlineNanos,
-      Outcome outcome) {
-    write(node, key, entry, hintFor, Message.Write.NO_CLIENT, deadlineNanos, outcome);
-  }
-
   @Override
-  public void write(
-      NodeId node,
-      Key key,
-      EncodedEntry entry,
-      @Nullable NodeId hintFor,
-      long lease,
-      long deadlineNanos,
-      Outcome outcome) {
-    if (!node.equals(state.self())) {
-      send(node, key, entry.bytes(), hintFor, lease, deadlineNanos, true, outcome);
-    } else if (entry.isDelta()) {
-      local.merges().merge(key, EntryDeltaCodec.decode(entry.bytes()), writtenHere(outcome));
+  public void write(Destination to, Key key, EncodedEntry entry, Consumer<Written> result) {
+    if (!to.node().equals(state.self())) {
+      send(to, key, entry.bytes(), () -> writeOwn(to, key, result), result);
+      return;
+    }
+    Completion<Boolean> here =
+        Completions.of(
+            fits -> result.accept(fits ? Written.YES : Written.FAILED),
+            cause -> result.accept(Written.FAILED));
+    if (entry.isDelta()) {
+      local.merges().merge(key, EntryDeltaCodec.decode(entry.bytes()), here);
     } else {
       local.runBySize(
           entry.bytes().length,
           () ->
               mergeHere(
-                  key,
-                  entry.entry(),
-                  deadlineNanos,
-                  Completions.map(writtenHere(outcome), changed -> true)),
-          cause -> outcome.failed());
+                  key, entry.entry(), to.deadlineNanos(), Completions.map(here, changed -> true)),
+          here::failure);
     }
   }
 
@@ -163,34 +150,15 @@ public final class ReplicaClient implements RowWriter {
     local.merges().merge(key, entry, merged -> until(deadlineNanos, merged), done);
   }
 
-  /**
-   * Merges this node's present copy into that of another node. If only some recent changes are
-   * missing there, only these are sent.
-   */
+  /** If only some recent changes are missing on the other node, only these are sent. */
   @Override
-  public void writeOwn(
-      NodeId node,
-      Key key,
-      @Nullable NodeId hintFor,
-      long lease,
-      long deadlineNanos,
-      Outcome outcome) {
-    if (hintFor != null) {
-      writeWhole(node, key, hintFor, lease, deadlineNanos, outcome);
+  public void writeOwn(Destination to, Key key, Consumer<Written> result) {
+    if (to.hintFor() != null) {
+      writeWhole(to, key, result);
     } else if (local.recent().has(key)) {
-      shared.write(
-          node,
-          key,
-          deadlineNanos,
-          end -> writeMissed(node, key, lease, deadlineNanos, end),
-          outcome);
+      shared.write(to.node(), key, to.deadlineNanos(), end -> writeMissed(to, key, end), result);
     } else {
-      shared.write(
-          node,
-          key,
-          deadlineNanos,
-          end -> writeWhole(node, key, null, lease, deadlineNanos, end),
-          outcome);
+      shared.write(to.node(), key, to.deadlineNanos(), end -> writeWhole(to, key, end), result);
     }
   }
 
@@ -224,8 +192,9 @@ public final class ReplicaClient implements RowWriter {
                 node,
                 key,
                 deadlineNanos,
-                Completions.of(merged -> end.written(), cause -> end.failed())),
-        Outcome.of(done));
+                Completions.of(
+                    merged -> end.accept(Written.YES), cause -> end.accept(Written.FAILED))),
+        Written.to(done));
   }
 
   /** A completion that fails at a deadline, even if its work continues. */
@@ -312,143 +281,91 @@ public final class ReplicaClient implements RowWriter {
   }
 
   /** Compares versions, and sends the changes that are missing. */
-  private void writeMissed(NodeId node, Key key, long lease, long deadlineNanos, Outcome outcome) {
-    missing(
-        node,
-        key,
-        deadlineNanos,
-        Completions.of(
-            row ->
-                row.ifPresentOrElse(
-                    missed -> send(node, key, missed, null, lease, deadlineNanos, false, outcome),
-                    outcome::written),
-            cause -> outcome.failed()));
+  private void writeMissed(Destination to, Key key, Consumer<Written> result) {
+    missing(to.node(), key, to.deadlineNanos(), sending(to, key, Written.YES, result));
   }
 
-  private void writeWhole(
-      NodeId node,
-      Key key,
-      @Nullable NodeId hintFor,
-      long lease,
-      long deadlineNanos,
-      Outcome outcome) {
-    local
-        .encoding()
-        .encoded(
-            key,
-            hintFor == null,
-            Completions.of(
-                row ->
-                    row.ifPresentOrElse(
-                        found ->
-                            send(node, key, found, hintFor, lease, deadlineNanos, false, outcome),
-                        outcome::failed),
-                cause -> outcome.failed()));
+  private void writeWhole(Destination to, Key key, Consumer<Written> result) {
+    local.encoding().encoded(key, to.hintFor() == null, sending(to, key, Written.FAILED, result));
   }
 
   /**
-   * @param isWrite whether the row is a write, and not yet what a replica needs to use one
+   * @param withoutRow the result if there is nothing to send
    */
+  private Completion<Optional<byte[]>> sending(
+      Destination to, Key key, Written withoutRow, Consumer<Written> result) {
+    return Completions.of(
+        found ->
+            found.ifPresentOrElse(
+                row -> send(to, key, row, () -> writeWhole(to, key, result), result),
+                () -> result.accept(withoutRow)),
+        cause -> result.accept(Written.FAILED));
+  }
+
   private void send(
-      NodeId node,
-      Key key,
-      byte[] row,
-      @Nullable NodeId hintFor,
-      long lease,
-      long deadlineNanos,
-      boolean isWrite,
-      Outcome outcome) {
+      Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<Written> result) {
     // a fallback node is no replica, and grants no leases
-    long shown = hintFor == null ? lease : Message.Write.NO_CLIENT;
-    requests.send(
-        node,
-        state.addressOf(node),
-        ConnectionClass.DATA,
-        deadlineNanos,
-        id -> new Message.Write(id, state.epoch(), key, row, hintFor, shown),
-        answered(
-            node,
-            outcome,
-            () -> {
-              if (isWrite) {
-                writeOwn(node, key, hintFor, lease, deadlineNanos, outcome);
-              } else {
-                writeWhole(node, key, hintFor, lease, deadlineNanos, outcome);
-              }
-            }));
+    long lease = to.hintFor() == null ? to.lease() : Message.Write.NO_CLIENT;
+    send(
+        to,
+        id -> new Message.Write(id, state.epoch(), key, row, to.hintFor(), lease),
+        needsEntry,
+        result);
   }
 
   /**
    * Merges what a transaction has written into the copies of another replica, all of it or nothing.
+   *
+   * @param encoded the same changes; they are encoded once for all replicas
    */
-  void writeAll(
-      NodeId node, TransactionRows changes, long lease, long deadlineNanos, Outcome outcome) {
-    writeAll(node, changes, changes.encode(), lease, deadlineNanos, outcome);
-  }
-
-  /** As the other, with changes that were encoded once for all replicas. */
-  void writeAll(
-      NodeId node,
-      TransactionRows changes,
-      byte[] encoded,
-      long lease,
-      long deadlineNanos,
-      Outcome outcome) {
-    requests.send(
-        node,
-        state.addressOf(node),
-        ConnectionClass.DATA,
-        deadlineNanos,
-        id -> new Message.WriteAll(id, state.epoch(), lease, encoded),
-        answered(
-            node,
-            outcome,
-            () ->
-                new TransactionResend(this, node, changes, lease, deadlineNanos, outcome).start()));
+  void writeAll(Destination to, TransactionRows changes, byte[] encoded, Consumer<Written> result) {
+    send(
+        to,
+        id -> new Message.WriteAll(id, state.epoch(), to.lease(), encoded),
+        () -> new TransactionResend(this, to, changes, result).start(),
+        result);
   }
 
   /**
-   * Passes on how a node answered a write.
-   *
-   * @param needsEntry runs if the node cannot use a delta
+   * @param needsEntry runs instead of a result if the node cannot use a delta
    */
-  private Requests.Outcome answered(NodeId node, Outcome outcome, Runnable needsEntry) {
-    return new Requests.Outcome() {
-      @Override
-      public void replied(Message.Reply reply) {
-        Status status = reply instanceof Message.WriteReply write ? write.status() : Status.FAILED;
-        switch (status) {
-          case OK -> outcome.written();
-          case OK_HOLDER -> outcome.writtenBesideLease(true);
-          case OK_LEASED -> outcome.writtenBesideLease(false);
-          case SUPERSEDED -> outcome.superseded();
-          case NEEDS_ENTRY -> needsEntry.run();
-          case NOT_MINE, OVERLOADED, NOT_READY, FAILED, UNREADABLE, TOO_LONG -> outcome.failed();
-        }
-      }
-
-      @Override
-      public void failed(Requests.Failure failure) {
-        outcome.failed();
-      }
-
-      /** A slot has few replicas, so each is needed while it counts as live. */
-      @Override
-      public boolean retriesUntilDeadline() {
-        return state.isLive(node);
-      }
-    };
-  }
-
-  private static Completion<Boolean> writtenHere(Outcome outcome) {
-    return Completions.of(
-        isWritten -> {
-          if (isWritten) {
-            outcome.written();
-          } else {
-            outcome.failed();
+  private void send(
+      Destination to,
+      LongFunction<Message.Request> write,
+      Runnable needsEntry,
+      Consumer<Written> result) {
+    requests.send(
+        to.node(),
+        state.addressOf(to.node()),
+        ConnectionClass.DATA,
+        to.deadlineNanos(),
+        write,
+        new Requests.Outcome() {
+          @Override
+          public void replied(Message.Reply reply) {
+            switch (reply instanceof Message.WriteReply written
+                ? written.status()
+                : Status.FAILED) {
+              case OK -> result.accept(Written.YES);
+              case OK_HOLDER -> result.accept(Written.BY_HOLDER);
+              case OK_LEASED -> result.accept(Written.BESIDE_LEASE);
+              case SUPERSEDED -> result.accept(Written.SUPERSEDED);
+              case NEEDS_ENTRY -> needsEntry.run();
+              case NOT_MINE, OVERLOADED, NOT_READY, FAILED, UNREADABLE, TOO_LONG ->
+                  result.accept(Written.FAILED);
+            }
           }
-        },
-        cause -> outcome.failed());
+
+          @Override
+          public void failed(Requests.Failure failure) {
+            result.accept(Written.FAILED);
+          }
+
+          /** A slot has few replicas, so each is needed while it counts as live. */
+          @Override
+          public boolean retriesUntilDeadline() {
+            return state.isLive(to.node());
+          }
+        });
   }
 }

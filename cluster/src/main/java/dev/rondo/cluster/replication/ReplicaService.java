@@ -138,17 +138,9 @@ public final class ReplicaService {
       return;
     }
     Completion<Optional<byte[]>> done =
-        new Completion<>() {
-          @Override
-          public void success(Optional<byte[]> row) {
-            replyTo.send(new Message.ReadReply(read.id(), Status.OK, row.orElse(null)));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            replyTo.send(new Message.ReadReply(read.id(), statusOf(cause), null));
-          }
-        };
+        Completions.of(
+            row -> replyTo.send(new Message.ReadReply(read.id(), Status.OK, row.orElse(null))),
+            cause -> replyTo.send(new Message.ReadReply(read.id(), statusOf(cause), null)));
     VectorClock seen;
     try {
       seen =

@@ -2,7 +2,6 @@ package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.replication.RowWriter.Outcome;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +28,8 @@ final class SharedWrites {
 
   /** The writes that need a transfer which begins later than the present one. */
   private static final class Waiting {
-    List<Waiter<Outcome>> waiters = new ArrayList<>();
-    @Nullable Consumer<Outcome> transfer;
+    List<Waiter<Consumer<Written>>> waiters = new ArrayList<>();
+    @Nullable Consumer<Consumer<Written>> transfer;
   }
 
   /**
@@ -41,9 +40,13 @@ final class SharedWrites {
    * @param transfer sends the present entry
    */
   void write(
-      NodeId node, Key key, long deadlineNanos, Consumer<Outcome> transfer, Outcome outcome) {
-    Waiter<Outcome> waiter = new Waiter<>(outcome);
-    requests.at(deadlineNanos, () -> waiter.end(Outcome::failed));
+      NodeId node,
+      Key key,
+      long deadlineNanos,
+      Consumer<Consumer<Written>> transfer,
+      Consumer<Written> outcome) {
+    Waiter<Consumer<Written>> waiter = new Waiter<>(outcome);
+    requests.at(deadlineNanos, () -> waiter.end(open -> open.accept(Written.FAILED)));
     Target target = new Target(node, key);
     boolean[] isFirst = {false};
     underWay.compute(
@@ -58,7 +61,7 @@ final class SharedWrites {
           return waiting;
         });
     if (isFirst[0]) {
-      transfer.accept(new Shared(target, List.of(waiter)));
+      transfer.accept(shared(target, List.of(waiter)));
     }
   }
 
@@ -72,43 +75,15 @@ final class SharedWrites {
           return waiting.waiters.isEmpty() ? null : new Waiting();
         });
     if (next.transfer != null) {
-      next.transfer.accept(new Shared(target, next.waiters));
+      next.transfer.accept(shared(target, next.waiters));
     }
   }
 
-  /** The outcome of a transfer for all writes that need it. */
-  private final class Shared implements Outcome {
-    private final Target target;
-    private final List<Waiter<Outcome>> waiters;
-
-    Shared(Target target, List<Waiter<Outcome>> waiters) {
-      this.target = target;
-      this.waiters = waiters;
-    }
-
-    @Override
-    public void written() {
-      end(Outcome::written);
-    }
-
-    @Override
-    public void failed() {
-      end(Outcome::failed);
-    }
-
-    @Override
-    public void superseded() {
-      end(Outcome::superseded);
-    }
-
-    @Override
-    public void writtenBesideLease(boolean byHolder) {
-      end(outcome -> outcome.writtenBesideLease(byHolder));
-    }
-
-    private void end(Consumer<Outcome> result) {
+  /** Passes the result of a transfer to all writes that need it. */
+  private Consumer<Written> shared(Target target, List<Waiter<Consumer<Written>>> waiters) {
+    return result -> {
       ended(target);
-      waiters.forEach(waiter -> waiter.end(result));
-    }
+      waiters.forEach(waiter -> waiter.end(open -> open.accept(result)));
+    };
   }
 }

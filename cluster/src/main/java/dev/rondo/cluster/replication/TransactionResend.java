@@ -3,13 +3,13 @@ package dev.rondo.cluster.replication;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
-import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Sends a transaction again to a replica that could not use its deltas, with this node's present
@@ -19,26 +19,17 @@ import java.util.List;
  */
 final class TransactionResend {
   private final ReplicaClient client;
-  private final NodeId node;
+  private final Destination to;
   private final TransactionRows changes;
-  private final long lease;
-  private final long deadlineNanos;
-  private final RowWriter.Outcome outcome;
+  private final Consumer<Written> result;
   private final List<KeyedRow> rows = new ArrayList<>();
 
   TransactionResend(
-      ReplicaClient client,
-      NodeId node,
-      TransactionRows changes,
-      long lease,
-      long deadlineNanos,
-      RowWriter.Outcome outcome) {
+      ReplicaClient client, Destination to, TransactionRows changes, Consumer<Written> result) {
     this.client = client;
-    this.node = node;
+    this.to = to;
     this.changes = changes;
-    this.lease = lease;
-    this.deadlineNanos = deadlineNanos;
-    this.outcome = outcome;
+    this.result = result;
   }
 
   /** Prepares one row after the other, and sends all. */
@@ -47,12 +38,12 @@ final class TransactionResend {
         changes.rows(),
         1,
         (row, done) -> prepare(row, Completions.map(done, rows::add)),
-        Completions.of(all -> send(), cause -> outcome.failed()));
+        Completions.of(all -> send(), cause -> result.accept(Written.FAILED)));
   }
 
   private void send() {
-    client.writeAll(
-        node, new TransactionRows(changes.flushed(), rows), lease, deadlineNanos, outcome);
+    TransactionRows present = new TransactionRows(changes.flushed(), rows);
+    client.writeAll(to, present, present.encode(), result);
   }
 
   private void prepare(KeyedRow sent, Completion<KeyedRow> done) {
@@ -70,9 +61,9 @@ final class TransactionResend {
                     done.success(new KeyedRow(sent.key(), present.get()));
                   } else if (EntryDeltaCodec.isDelta(sent.bytes())) {
                     client.missing(
-                        node,
+                        to.node(),
                         sent.key(),
-                        deadlineNanos,
+                        to.deadlineNanos(),
                         Completions.then(
                             done, missed -> prepareLarge(sent, missed.orElse(sent.bytes()), done)));
                   } else {
@@ -83,13 +74,7 @@ final class TransactionResend {
 
   private void prepareLarge(KeyedRow sent, byte[] missed, Completion<KeyedRow> done) {
     if (EntryCodec.isOffer(missed)) {
-      client.writeOwn(
-          node,
-          sent.key(),
-          null,
-          lease,
-          deadlineNanos,
-          RowWriter.Outcome.of(Completions.map(done, fetched -> sent)));
+      client.writeOwn(to, sent.key(), Written.to(Completions.map(done, fetched -> sent)));
     } else {
       done.success(new KeyedRow(sent.key(), missed));
     }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
@@ -10,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public final class TransactionWriter implements RowWriter {
   private final byte @Nullable [] encoded;
 
   /** The operations that wait for each node's answer. Guarded by this. */
-  private final Map<NodeId, List<Outcome>> waiting = new LinkedHashMap<>();
+  private final Map<NodeId, List<Consumer<Written>>> waiting = new LinkedHashMap<>();
 
   private boolean isSent;
 
@@ -50,41 +51,28 @@ public final class TransactionWriter implements RowWriter {
   }
 
   @Override
-  public void write(
-      NodeId node,
-      Key key,
-      EncodedEntry entry,
-      @Nullable NodeId hintFor,
-      long lease,
-      long deadlineNanos,
-      Outcome outcome) {
-    if (encoded == null || hintFor != null) {
-      client.write(node, key, entry, hintFor, lease, deadlineNanos, outcome);
-    } else if (awaitAnswer(node, outcome)) {
-      sendTo(node, lease, deadlineNanos);
+  public void write(Destination to, Key key, EncodedEntry entry, Consumer<Written> result) {
+    if (encoded == null || to.hintFor() != null) {
+      client.write(to, key, entry, result);
+    } else if (awaitAnswer(to.node(), result)) {
+      sendTo(to);
     }
   }
 
   /** Returns whether the caller has to send the message, because none is planned or under way. */
-  private synchronized boolean awaitAnswer(NodeId node, Outcome outcome) {
-    List<Outcome> outcomes = waiting.computeIfAbsent(node, id -> new ArrayList<>());
+  private synchronized boolean awaitAnswer(NodeId node, Consumer<Written> outcome) {
+    List<Consumer<Written>> outcomes = waiting.computeIfAbsent(node, id -> new ArrayList<>());
     outcomes.add(outcome);
     return isSent && outcomes.size() == 1;
   }
 
-  private synchronized List<Outcome> takeWaiting(NodeId node) {
+  private synchronized List<Consumer<Written>> takeWaiting(NodeId node) {
     return Objects.requireNonNull(waiting.remove(node));
   }
 
   @Override
-  public void writeOwn(
-      NodeId node,
-      Key key,
-      @Nullable NodeId hintFor,
-      long lease,
-      long deadlineNanos,
-      Outcome outcome) {
-    client.writeOwn(node, key, hintFor, lease, deadlineNanos, outcome);
+  public void writeOwn(Destination to, Key key, Consumer<Written> result) {
+    client.writeOwn(to, key, result);
   }
 
   /**
@@ -95,59 +83,27 @@ public final class TransactionWriter implements RowWriter {
    */
   public void send(
       List<NodeId> flushing, long lease, long deadlineNanos, Completion<Boolean> flushedAt) {
+    Consumer<Written> flush =
+        Written.to(
+            Completions.of(
+                flushedAt::success,
+                cause ->
+                    flushedAt.failure(
+                        ClusterException.timeout("a node did not answer; it may not be empty"))));
     List<NodeId> nodes;
     synchronized (this) {
-      flushing.forEach(node -> awaitAnswer(node, outcomeOfFlush(flushedAt)));
+      flushing.forEach(node -> awaitAnswer(node, flush));
       nodes = new ArrayList<>(waiting.keySet());
       isSent = true;
     }
-    nodes.forEach(node -> sendTo(node, lease, deadlineNanos));
+    nodes.forEach(node -> sendTo(new Destination(node, null, lease, deadlineNanos)));
   }
 
-  private void sendTo(NodeId node, long lease, long deadlineNanos) {
+  private void sendTo(Destination to) {
     client.writeAll(
-        node,
+        to,
         changes,
         Objects.requireNonNull(encoded),
-        lease,
-        deadlineNanos,
-        new BatchOutcome(() -> takeWaiting(node)));
-  }
-
-  private static Outcome outcomeOfFlush(Completion<Boolean> flushedAt) {
-    return new Outcome() {
-      @Override
-      public void written() {
-        flushedAt.success(true);
-      }
-
-      @Override
-      public void failed() {
-        flushedAt.failure(ClusterException.timeout("a node did not answer; it may not be empty"));
-      }
-    };
-  }
-
-  /** Passes the outcome of the message to the operation of each row. */
-  private record BatchOutcome(Supplier<List<Outcome>> rows) implements Outcome {
-    @Override
-    public void written() {
-      rows.get().forEach(Outcome::written);
-    }
-
-    @Override
-    public void failed() {
-      rows.get().forEach(Outcome::failed);
-    }
-
-    @Override
-    public void superseded() {
-      rows.get().forEach(Outcome::superseded);
-    }
-
-    @Override
-    public void writtenBesideLease(boolean byHolder) {
-      rows.get().forEach(row -> row.writtenBesideLease(byHolder));
-    }
+        result -> takeWaiting(to.node()).forEach(row -> row.accept(result)));
   }
 }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.claim.ClaimRequest.Claimant;
 import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Insertion;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -27,8 +27,8 @@ class ClaimCodecTest {
       new Claimant(Claims.Kind.COMMAND, new Claims.Age(1, 2), 3, Level.Named.ALL);
   private static final Key KEY = new Key(5, new byte[] {'k'});
   private static final String HEAD =
-      "41 00 0000000000000001 0000000000000002 0000000000000003 00000003414c4c";
-  private static final String OF_KEY = "05 000000016b";
+      "41 00 0000000000000001 0000000000000002 0000000000000003 03414c4c";
+  private static final String OF_KEY = "05 016b";
 
   private static void assertBytes(ClaimRequest request, String body) {
     byte[] bytes = HexFormat.of().parseHex((HEAD + body).replace(" ", ""));
@@ -36,7 +36,8 @@ class ClaimCodecTest {
     assertThat(ClaimCodec.encode(ClaimCodec.decode(bytes))).isEqualTo(bytes);
     for (int length = 1; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
-      assertThatThrownBy(() -> ClaimCodec.decode(cut)).isInstanceOf(StoreException.class);
+      assertThatThrownBy(() -> ClaimCodec.decode(cut))
+          .isInstanceOf(MalformedForwardException.class);
     }
   }
 
@@ -47,8 +48,7 @@ class ClaimCodecTest {
         new Insertion(
             Insertion.Place.LIST_TAIL, new byte[] {'v'}, new KeyEvent(KeyEvent.Kind.LIST, "rpush"));
     assertBytes(
-        new ClaimRequest.Insert(CLAIMANT, KEY, push),
-        "03" + OF_KEY + "01 0000000176 000000057270757368");
+        new ClaimRequest.Insert(CLAIMANT, KEY, push), "03" + OF_KEY + "01 0176 057270757368");
     assertBytes(new ClaimRequest.Renew(CLAIMANT), "04");
     assertBytes(new ClaimRequest.Release(CLAIMANT), "05");
   }
@@ -57,8 +57,7 @@ class ClaimCodecTest {
   void writeWithEachEffect() {
     ElementEdits edits =
         new ElementEdits().remove(new byte[] {'a'}).put(new byte[] {'b'}, new byte[] {'v'});
-    String ofEdits =
-        "%02x 00000001 0000000161 00000001 0000000162 0000000176".formatted(DataType.HASH.code());
+    String ofEdits = "%02x 01 0161 01 0162 0176".formatted(DataType.HASH.code());
     List<Change.Effect> effects =
         List.of(
             new Change.Delete(),
@@ -70,17 +69,17 @@ class ClaimCodecTest {
         new ClaimRequest.Write(CLAIMANT, KEY, VectorClock.EMPTY.advance(7, 8), effects, true),
         "02"
             + OF_KEY
-            + "01 00000001 0000000000000007 0000000000000008 00000005"
-            + "01 02 0000000176 0000000000000009"
+            + "01 0000000000000007 08 05"
+            + "01 02 0176 0000000000000009"
             + ("03" + ofEdits)
             + ("04" + ofEdits + "0000000000000009")
-            + "05 0000000000000009");
+            + "05 0000000000000009 01");
   }
 
   @Test
   void replies() {
     ClaimReply refusal = new ClaimReply(ClaimReply.Status.GIVE_WAY, null);
-    assertThat(HexFormat.of().formatHex(ClaimCodec.encode(refusal))).isEqualTo("01");
+    assertThat(HexFormat.of().formatHex(ClaimCodec.encode(refusal))).isEqualTo("0100");
     assertThat(ClaimCodec.decodeReply(ClaimCodec.encode(refusal))).isEqualTo(refusal);
     Entry stored = TestPeers.written(1, 10, "value");
     byte[] granted = ClaimCodec.encode(new ClaimReply(ClaimReply.Status.DONE, stored));

@@ -8,11 +8,12 @@ import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.RowWriter;
 import dev.rondo.cluster.replication.TransactionRows;
 import dev.rondo.cluster.replication.TransactionWriter;
+import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
@@ -85,7 +86,8 @@ class ManyKeysTest {
     Completion<Boolean> noted = Completions.of(outcomes::add, cause -> outcomes.add(false));
     long deadline = peers.requests.deadlineIn(1_000);
     Consumer<Key> write =
-        key -> writer.write(OTHER, key, entry, null, 5, deadline, RowWriter.Outcome.of(noted));
+        key ->
+            writer.write(new Destination(OTHER, null, 5, deadline), key, entry, Written.to(noted));
 
     write.accept(KEYS.get(0)); // the replica is suspected before the other rows are written
     writer.send(List.of(), 5, deadline, noted);

@@ -9,6 +9,7 @@ import dev.rondo.cluster.peer.InFlightLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +19,7 @@ class SharedWritesTest {
     TestPeers peers = new TestPeers(directory, InFlightLimits.DEFAULT);
     try {
       SharedWrites shared = new SharedWrites(peers.requests);
-      List<RowWriter.Outcome> transfers = new ArrayList<>();
+      List<Consumer<Written>> transfers = new ArrayList<>();
       List<String> ended = new ArrayList<>();
       for (int millis : new int[] {100, 200, 300}) {
         shared.write(
@@ -26,14 +27,14 @@ class SharedWritesTest {
             TestPeers.key("k"),
             peers.requests.deadlineIn(millis),
             transfers::add,
-            RowWriter.Outcome.of(
+            Written.to(
                 Completions.of(
                     written -> ended.add(millis + " written"),
                     cause -> ended.add(millis + " failed"))));
       }
-      transfers.get(0).written();
+      transfers.get(0).accept(Written.YES);
       peers.pass(250);
-      transfers.get(1).written();
+      transfers.get(1).accept(Written.YES);
       peers.pass(250);
 
       assertThat(transfers).hasSize(2);

@@ -1,5 +1,6 @@
 package dev.rondo.server.eviction;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -213,18 +214,12 @@ final class Evictor {
   private void read(Search current) {
     int rows = current.isAtBeginning() ? CHOSEN_OF_PAGE * ranking.samples() : LONG_PAGE;
     Completion<ScanPage> done =
-        new Completion<>() {
-          @Override
-          public void success(ScanPage page) {
-            guarded(() -> passed(current, page));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.debug("no keys to evict could be read", cause);
-            end();
-          }
-        };
+        Completions.of(
+            page -> guarded(() -> passed(current, page)),
+            cause -> {
+              LOG.debug("no keys to evict could be read", cause);
+              end();
+            });
     if (current.scope == Limits.ALL_DATABASES) {
       store.scanSlots(0, Slots.COUNT - 1, current.cursor(), rows, done);
     } else {
@@ -297,22 +292,18 @@ final class Evictor {
           candidate.key(),
           Consistency.ONE,
           deletion(candidate),
-          new Completion<>() {
-            @Override
-            public void success(Boolean deleted) {
-              if (deleted) {
-                evicted.incrementAndGet();
-                effects.evicted();
-              }
-              oneDone.run();
-            }
-
-            @Override
-            public void failure(Throwable cause) {
-              LOG.debug("a key could not be evicted", cause);
-              oneDone.run();
-            }
-          });
+          Completions.of(
+              deleted -> {
+                if (deleted) {
+                  evicted.incrementAndGet();
+                  effects.evicted();
+                }
+                oneDone.run();
+              },
+              cause -> {
+                LOG.debug("a key could not be evicted", cause);
+                oneDone.run();
+              }));
     }
     oneDone.run();
   }

@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.server.metrics.KeySample;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.rocksdb.RocksStore;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -68,18 +68,14 @@ final class KeySampler {
             sample.add(entry);
           }
         },
-        new Completion<>() {
-          @Override
-          public void success(Boolean unused) {
-            samples.set(database, sample);
-            sampleFrom(database + 1, startedMillis);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.debug("database {} keeps its earlier sample", database, cause);
-            sampleFrom(database + 1, startedMillis);
-          }
-        });
+        Completions.of(
+            unused -> {
+              samples.set(database, sample);
+              sampleFrom(database + 1, startedMillis);
+            },
+            cause -> {
+              LOG.debug("database {} keeps its earlier sample", database, cause);
+              sampleFrom(database + 1, startedMillis);
+            }));
   }
 }

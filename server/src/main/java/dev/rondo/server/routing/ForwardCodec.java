@@ -1,5 +1,7 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.forward.FieldWriter;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.transport.Declarations;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
@@ -54,7 +56,7 @@ final class ForwardCodec {
    */
   static ForwardRequest decode(byte[] bytes, RequestLimits limits) {
     RequestReader in = new RequestReader(bytes, limits);
-    in.expectVersion();
+    in.expectVersion(VERSION);
     int kind = in.u8();
     boolean hasPrefix = kind == REPEATED || kind == FOR_USER;
     if (kind == REPEATED) {

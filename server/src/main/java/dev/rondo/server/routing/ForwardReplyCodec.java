@@ -1,5 +1,8 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.forward.FieldReader;
+import dev.rondo.cluster.forward.FieldWriter;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
@@ -148,7 +151,7 @@ final class ForwardReplyCodec {
 
   private static <T> T decode(byte[] bytes, Function<FieldReader, T> reader) {
     FieldReader in = new FieldReader(bytes);
-    in.expectVersion();
+    in.expectVersion(ForwardCodec.VERSION);
     T reply = reader.apply(in);
     in.end();
     return reply;

@@ -1,6 +1,8 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.FieldWriter;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.resp.RespVersion;
@@ -195,10 +197,21 @@ sealed interface ForwardRequest {
     static final RequestKind<Transaction> KIND =
         new RequestKind<>(
             2,
-            (m, out) -> m.caller.write(out).commands(m.queue).watched(m.watched),
+            (m, out) -> m.writeWatched(m.caller.write(out).commands(m.queue)),
             in ->
                 new Transaction(
                     Caller.read(in), in.list(2, Integer.MAX_VALUE, in::arguments), in.watched()));
+
+    private void writeWatched(FieldWriter out) {
+      out.varint(watched.size());
+      for (Key key : watched.keys()) {
+        WatchedKeys.Version version = watched.version(key);
+        out.key(key).u8(version == null ? 0 : 1);
+        if (version != null) {
+          out.clock(version.clock()).i64(version.elementsTime()).i64(version.expiryTime());
+        }
+      }
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.forward.ForwardHandler;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.replica.Replica;
@@ -54,7 +55,6 @@ import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -442,22 +442,17 @@ public final class ForwardService implements ForwardHandler {
         session,
         keyspace,
         caller.consistency(),
-        new Completion<>() {
-          @Override
-          public void success(Optional<Replies> replies) {
-            done.success(
-                replies.map(ForwardService.this::encode).orElseGet(ForwardReplyCodec::touched));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            if (isUnavailable(cause)) {
-              done.failure(cause);
-            } else {
-              done.success(ForwardReplyCodec.failed(ErrorReplies.textOf(cause)));
-            }
-          }
-        });
+        Completions.of(
+            replies ->
+                done.success(
+                    replies.map(ForwardService.this::encode).orElseGet(ForwardReplyCodec::touched)),
+            cause -> {
+              if (isUnavailable(cause)) {
+                done.failure(cause);
+              } else {
+                done.success(ForwardReplyCodec.failed(ErrorReplies.textOf(cause)));
+              }
+            }));
   }
 
   private byte[] encode(Replies replies) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.forward.FieldWriter;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 

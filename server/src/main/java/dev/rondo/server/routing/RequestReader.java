@@ -1,11 +1,12 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.forward.FieldReader;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,18 +71,8 @@ final class RequestReader extends FieldReader {
     Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
     for (int i = 0; i < size; i++) {
       Key key = new Key(u8(), bulk());
-      versions.put(key, varint(1) == 0 ? null : version());
+      versions.put(key, varint(1) == 0 ? null : new WatchedKeys.Version(clock(), i64(), i64()));
     }
     return WatchedKeys.of(versions);
-  }
-
-  private WatchedKeys.Version version() {
-    long[] actors = new long[count(9, Integer.MAX_VALUE)];
-    long[] counters = new long[actors.length];
-    for (int i = 0; i < actors.length; i++) {
-      actors[i] = i64();
-      counters[i] = varint();
-    }
-    return new WatchedKeys.Version(VectorClock.of(actors, counters), i64(), i64());
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.replies.Reply;

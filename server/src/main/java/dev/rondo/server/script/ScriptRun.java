@@ -164,23 +164,19 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
             .by(work.origin(), null, work.turn())
             .under(claim);
     Completion<Boolean> applied =
-        new Completion<>() {
-          @Override
-          public void success(Boolean isApplied) {
-            view.close();
-            if (isApplied) {
-              succeed(result);
-            } else {
-              repeat(view.keys());
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            view.close();
-            end(() -> done.failure(cause));
-          }
-        };
+        Completions.of(
+            isApplied -> {
+              view.close();
+              if (isApplied) {
+                succeed(result);
+              } else {
+                repeat(view.keys());
+              }
+            },
+            cause -> {
+              view.close();
+              end(() -> done.failure(cause));
+            });
     if (view.isExclusive()) {
       keyspace.transactExclusively(apply, applied);
     } else {
@@ -275,17 +271,8 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
   private static <A> A await(Consumer<Completion<A>> operation) {
     CompletableFuture<A> future = new CompletableFuture<>();
     operation.accept(
-        new Completion<>() {
-          @Override
-          public void success(A value) {
-            future.complete(value);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            future.completeExceptionally(cause);
-          }
-        });
+        Completions.of(
+            value -> future.complete(value), cause -> future.completeExceptionally(cause)));
     try {
       return future.get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {

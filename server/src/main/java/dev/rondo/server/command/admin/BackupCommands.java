@@ -9,6 +9,7 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Update;
@@ -126,17 +127,9 @@ public final class BackupCommands {
   }
 
   private static Completion<BackupWriter.Written> answering(Invocation call) {
-    return new Completion<>() {
-      @Override
-      public void success(BackupWriter.Written written) {
-        call.reply(out -> show(written, out));
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        call.fail(cause instanceof BackupException e ? refused(e) : cause);
-      }
-    };
+    return Completions.of(
+        written -> call.reply(out -> show(written, out)),
+        cause -> call.fail(cause instanceof BackupException e ? refused(e) : cause));
   }
 
   private static CommandException refused(BackupException e) {

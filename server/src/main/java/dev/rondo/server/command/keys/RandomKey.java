@@ -1,5 +1,6 @@
 package dev.rondo.server.command.keys;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -35,37 +36,19 @@ final class RandomKey {
   void start() {
     read(
         start,
-        new Completion<>() {
-          @Override
-          public void success(Long next) {
-            if (next == ScanPage.END) {
-              wrapAround();
-            } else {
-              answer();
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            call.fail(cause);
-          }
-        });
+        Completions.of(
+            next -> {
+              if (next == ScanPage.END) {
+                wrapAround();
+              } else {
+                answer();
+              }
+            },
+            cause -> call.fail(cause)));
   }
 
   private void wrapAround() {
-    read(
-        ScanPage.END,
-        new Completion<>() {
-          @Override
-          public void success(Long next) {
-            answer();
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            call.fail(cause);
-          }
-        });
+    read(ScanPage.END, Completions.of(next -> answer(), cause -> call.fail(cause)));
   }
 
   private void read(long cursor, Completion<Long> done) {

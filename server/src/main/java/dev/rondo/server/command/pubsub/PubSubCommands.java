@@ -8,6 +8,7 @@ import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.PUBSUB;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -24,7 +25,6 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.text.GlobPattern;
-import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -301,18 +301,12 @@ public final class PubSubCommands {
     broadcast.countSubscribers(
         kind,
         names,
-        new Completion<>() {
-          @Override
-          public void success(Map<String, Long> elsewhere) {
-            Map<String, Long> all = subscriptions.subscribers(kind, names);
-            elsewhere.forEach((name, count) -> all.merge(name, count, Long::sum));
-            call.reply(reply.apply(all));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            call.fail(cause);
-          }
-        });
+        Completions.of(
+            elsewhere -> {
+              Map<String, Long> all = subscriptions.subscribers(kind, names);
+              elsewhere.forEach((name, count) -> all.merge(name, count, Long::sum));
+              call.reply(reply.apply(all));
+            },
+            cause -> call.fail(cause)));
   }
 }

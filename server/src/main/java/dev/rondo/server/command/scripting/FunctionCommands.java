@@ -1,5 +1,6 @@
 package dev.rondo.server.command.scripting;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
@@ -19,7 +20,6 @@ import dev.rondo.server.script.ScriptTransactions;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.GlobPattern;
-import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.Optional;
 
@@ -152,21 +152,15 @@ final class FunctionCommands {
         List.of(),
         call.consistency(),
         work,
-        new Completion<>() {
-          @Override
-          public void success(Edit edit) {
-            try {
-              exchange.show(libraries.make(edit), () -> call.reply(reply));
-            } catch (RuntimeException e) {
-              call.fail(e);
-            }
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            call.fail(cause);
-          }
-        });
+        Completions.of(
+            edit -> {
+              try {
+                exchange.show(libraries.make(edit), () -> call.reply(reply));
+              } catch (RuntimeException e) {
+                call.fail(e);
+              }
+            },
+            cause -> call.fail(cause)));
   }
 
   // Subcommands that inspect libraries.

@@ -1,5 +1,6 @@
-package dev.rondo.server.routing;
+package dev.rondo.cluster.forward;
 
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,26 +10,26 @@ import java.util.function.Supplier;
  * Reads fields from untrusted bytes: returns a value or throws {@link MalformedForwardException},
  * and allocates no more memory than the bytes take.
  */
-sealed class FieldReader permits RequestReader {
+public class FieldReader {
   private static final int MAX_VARINT_BYTES = 10;
 
   private final byte[] bytes;
   private int at;
 
-  FieldReader(byte[] bytes) {
+  public FieldReader(byte[] bytes) {
     this.bytes = bytes;
   }
 
-  int u8() {
+  public int u8() {
     require(1);
     return bytes[at++] & 0xFF;
   }
 
-  int u16() {
+  public int u16() {
     return u8() << 8 | u8();
   }
 
-  long i64() {
+  public long i64() {
     require(8);
     long value = 0;
     for (int i = 0; i < 8; i++) {
@@ -37,7 +38,7 @@ sealed class FieldReader permits RequestReader {
     return value;
   }
 
-  long varint() {
+  public long varint() {
     long value = 0;
     for (int i = 0; i < MAX_VARINT_BYTES; i++) {
       int next = u8();
@@ -53,7 +54,7 @@ sealed class FieldReader permits RequestReader {
   }
 
   /** Reads a varint of at most {@code max}. */
-  int varint(long max) {
+  public int varint(long max) {
     long value = varint();
     if (value < 0 || value > Math.min(max, Integer.MAX_VALUE)) {
       throw new MalformedForwardException(
@@ -63,23 +64,23 @@ sealed class FieldReader permits RequestReader {
   }
 
   /** Reads an item count; rejects one above {@code max} or too large for the remaining bytes. */
-  int count(int minBytesEach, long max) {
+  public int count(int minBytesEach, long max) {
     return varint(Math.min(max, (bytes.length - at) / minBytesEach));
   }
 
-  byte[] bytes(long max) {
+  public byte[] bytes(long max) {
     return raw(varint(max));
   }
 
   /** Reads {@code length} bytes. */
-  byte[] raw(int length) {
+  public byte[] raw(int length) {
     require(length);
     at += length;
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
   /** Reads a count, as {@link #count} does, and so many items. */
-  <T> List<T> list(int minBytesEach, long max, Supplier<T> item) {
+  public <T> List<T> list(int minBytesEach, long max, Supplier<T> item) {
     int size = count(minBytesEach, max);
     List<T> items = new ArrayList<>(size);
     while (items.size() < size) {
@@ -89,18 +90,28 @@ sealed class FieldReader permits RequestReader {
   }
 
   /** Reads one byte, the index of a choice. */
-  <T> T oneOf(List<T> choices) {
+  public <T> T oneOf(List<T> choices) {
     return choices.get(varint(choices.size() - 1));
   }
 
-  void expectVersion() {
+  public VectorClock clock() {
+    long[] actors = new long[count(9, Integer.MAX_VALUE)];
+    long[] counters = new long[actors.length];
+    for (int i = 0; i < actors.length; i++) {
+      actors[i] = i64();
+      counters[i] = varint();
+    }
+    return VectorClock.of(actors, counters);
+  }
+
+  public void expectVersion(int expected) {
     int version = u8();
-    if (version != ForwardCodec.VERSION) {
+    if (version != expected) {
       throw new MalformedForwardException("unknown version " + version);
     }
   }
 
-  void end() {
+  public void end() {
     if (at != bytes.length) {
       throw new MalformedForwardException("%d bytes too many".formatted(bytes.length - at));
     }

@@ -1,6 +1,5 @@
-package dev.rondo.server.routing;
+package dev.rondo.cluster.forward;
 
-import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Writes the fields that {@link FieldReader} reads. */
-final class FieldWriter {
+public final class FieldWriter {
   /** For the short fields at the beginning, and for those that follow a long value. */
   private static final int ROOM_BYTES = 48;
 
@@ -22,24 +21,24 @@ final class FieldWriter {
     }
   }
 
-  FieldWriter u8(int value) {
+  public FieldWriter u8(int value) {
     ensure(1);
     out[size++] = (byte) value;
     return this;
   }
 
-  FieldWriter u16(int value) {
+  public FieldWriter u16(int value) {
     return u8(value >>> 8).u8(value);
   }
 
-  FieldWriter i64(long value) {
+  public FieldWriter i64(long value) {
     for (int shift = 56; shift >= 0; shift -= 8) {
       u8((int) (value >>> shift));
     }
     return this;
   }
 
-  FieldWriter varint(long value) {
+  public FieldWriter varint(long value) {
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       u8((int) (rest & 0x7F) | 0x80);
@@ -49,17 +48,17 @@ final class FieldWriter {
   }
 
   /** Writes bytes with a length prefix. */
-  FieldWriter bytes(byte[] value) {
+  public FieldWriter bytes(byte[] value) {
     return varint(value.length).raw(value);
   }
 
   /** Writes bytes without a length prefix. */
-  FieldWriter raw(byte[] value) {
+  public FieldWriter raw(byte[] value) {
     return raw(value, value.length);
   }
 
   /** The first {@code length} bytes. */
-  FieldWriter raw(byte[] value, int length) {
+  public FieldWriter raw(byte[] value, int length) {
     ensure(length);
     System.arraycopy(value, 0, out, size, length);
     size += length;
@@ -67,23 +66,23 @@ final class FieldWriter {
   }
 
   /** A length and a text in UTF-8. */
-  FieldWriter text(String value) {
+  public FieldWriter text(String value) {
     return bytes(value.getBytes(StandardCharsets.UTF_8));
   }
 
   /** A count, and each item. */
-  <T> FieldWriter list(List<T> items, Consumer<T> item) {
+  public <T> FieldWriter list(List<T> items, Consumer<T> item) {
     varint(items.size());
     items.forEach(item);
     return this;
   }
 
-  FieldWriter commands(List<byte[][]> commands) {
+  public FieldWriter commands(List<byte[][]> commands) {
     ensure(commands.stream().mapToInt(FieldWriter::lengthOf).sum());
     return list(commands, this::arguments);
   }
 
-  FieldWriter arguments(byte[][] arguments) {
+  public FieldWriter arguments(byte[][] arguments) {
     ensure(lengthOf(arguments));
     varint(arguments.length);
     for (byte[] argument : arguments) {
@@ -100,25 +99,21 @@ final class FieldWriter {
     return length;
   }
 
-  FieldWriter watched(WatchedKeys watched) {
-    varint(watched.size());
-    for (Key key : watched.keys()) {
-      u8(key.database()).bytes(key.bytes());
-      WatchedKeys.Version version = watched.version(key);
-      u8(version == null ? 0 : 1);
-      if (version != null) {
-        VectorClock clock = version.clock();
-        varint(clock.size());
-        for (int i = 0; i < clock.size(); i++) {
-          i64(clock.actor(i)).varint(clock.counter(i));
-        }
-        i64(version.elementsTime()).i64(version.expiryTime());
-      }
+  /** A count, and the actor and the counter of each. */
+  public FieldWriter clock(VectorClock clock) {
+    varint(clock.size());
+    for (int i = 0; i < clock.size(); i++) {
+      i64(clock.actor(i)).varint(clock.counter(i));
     }
     return this;
   }
 
-  byte[] done() {
+  /** A database, and bytes. */
+  public FieldWriter key(Key key) {
+    return u8(key.database()).bytes(key.bytes());
+  }
+
+  public byte[] done() {
     return Arrays.copyOf(out, size);
   }
 }

@@ -1,0 +1,20 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a write goes.
+ *
+ * @param hintFor the replica for which the node keeps the write as a hint; null when it is a
+ *     replica itself
+ * @param lease as in {@link dev.rondo.cluster.transport.Message.Write}
+ */
+public record Destination(NodeId node, @Nullable NodeId hintFor, long lease, long deadlineNanos) {
+
+  /** A replica that gets something which no client waits for. */
+  public Destination(NodeId node, long deadlineNanos) {
+    this(node, null, Message.Write.NO_CLIENT, deadlineNanos);
+  }
+}

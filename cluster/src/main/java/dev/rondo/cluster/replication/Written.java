@@ -1,0 +1,37 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.storage.Completion;
+import java.util.function.Consumer;
+
+/** What became of a write to one copy. */
+public enum Written {
+  YES,
+
+  /** It was made without a lease, and a third node holds the lease of the slot. */
+  BESIDE_LEASE,
+
+  /** It was made without a lease, and the node that wrote it holds that. */
+  BY_HOLDER,
+
+  /** The replica has granted the slot's lease to another node since: it did nothing. */
+  SUPERSEDED,
+
+  FAILED;
+
+  /** Whether the copy has it. */
+  public boolean isDone() {
+    return this != SUPERSEDED && this != FAILED;
+  }
+
+  /** Passes on whether the copy has it. */
+  public static Consumer<Written> to(Completion<Boolean> done) {
+    return result -> {
+      if (result.isDone()) {
+        done.success(true);
+      } else {
+        done.failure(ClusterException.unavailable("a replica could not be brought up to date"));
+      }
+    };
+  }
+}
