@@ -40,7 +40,7 @@ final class ClaimCodec {
   private static final int EXPIRE = 5;
 
   // An index is a wire code, so new values must be appended.
-  private static final List<Claims.Kind> KINDS = List.of(Claims.Kind.COMMAND, Claims.Kind.COPY);
+  private static final List<Claims.Kind> KINDS = List.of(Claims.Kind.COMMAND, Claims.Kind.CLONE);
   private static final List<Insertion.Place> PLACES =
       List.of(Insertion.Place.LIST_HEAD, Insertion.Place.LIST_TAIL, Insertion.Place.SET);
   private static final List<ClaimReply.Status> STATUSES =

@@ -227,7 +227,7 @@ public final class ClaimService {
           request,
           Completions.of(released -> {}, failed),
           (lease, ended) -> {
-            boolean isLong = holding.claimant.kind() == Claims.Kind.COPY;
+            boolean isLong = holding.claimant.kind() == Claims.Kind.CLONE;
             holding.grants.put(
                 key, new Grant(lease, isLong ? Completions.of(any -> {}, failed) : ended));
             if (isLong) {

@@ -184,10 +184,10 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
 
     private void run() {
       Replica local = node.local();
-      if (kind == Claims.Kind.COPY) {
+      if (kind == Claims.Kind.CLONE) {
         local.observe(local.nextHybridTime() + ClonedRanges.RESERVED_DOTS);
       }
-      DetachedView view = new DetachedView(local, local.writes().actors().copying(), inputs);
+      DetachedView view = new DetachedView(local, local.writes().actors().cloning(), inputs);
       T result;
       try {
         result = work.run(view);
@@ -253,7 +253,7 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
 
     private void writeAll(DetachedView view, Completion<Boolean> written) {
       List<Key> changed = List.copyOf(view.effects().keySet());
-      if (kind == Claims.Kind.COPY) {
+      if (kind == Claims.Kind.CLONE) {
         // the source of COPY is read from a snapshot, so its writers need not wait
         keys.stream().filter(key -> !changed.contains(key)).forEach(claim::redirect);
       }

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers the copy of a large collection to the live replicas of its key, until they have fetched
+ * Offers the clone of a large collection to the live replicas of its key, until they have fetched
  * it. Thread-safe.
  */
 public final class CloneDelivery {
@@ -48,7 +48,7 @@ public final class CloneDelivery {
   private static final int ATTEMPTS = 5;
 
   /**
-   * The pause before the next attempt. Copying makes nodes busy, so they may be suspected for a
+   * The pause before the next attempt. Cloning makes nodes busy, so they may be suspected for a
    * moment.
    */
   private static final long PAUSE_MILLIS = 1000;
@@ -87,7 +87,7 @@ public final class CloneDelivery {
   }
 
   /**
-   * One copy.
+   * One clone.
    *
    * @param version of the new entry
    * @param original is not read any more when the delivery has completed
@@ -100,7 +100,7 @@ public final class CloneDelivery {
       long deadlineNanos) {}
 
   /**
-   * Succeeds if all live replicas have the copy, and they meet a level.
+   * Succeeds if all live replicas have the clone, and they meet a level.
    *
    * @param version of the new entry
    * @param original a tree; is not read any more when the delivery has completed
@@ -119,10 +119,10 @@ public final class CloneDelivery {
     new Delivery(new Request(key, version, ranges, requirement, deadlineNanos), done).start();
   }
 
-  /** Answers a replica; false if the request is not for an offered copy. */
+  /** Answers a replica; false if the request is not for an offered clone. */
   public boolean answer(Message.ReadRanges request, ReplyTo replyTo) {
-    OfferedClone copy = offered.get(request.snapshot());
-    if (copy == null) {
+    OfferedClone clone = offered.get(request.snapshot());
+    if (clone == null) {
       return false;
     }
     BiConsumer<Message.Status, byte[]> reply =
@@ -133,14 +133,14 @@ public final class CloneDelivery {
         Completions.of(
             ranges -> reply.accept(Message.Status.OK, ElementRange.encode(ranges)),
             cause -> {
-              LOG.warn("a collection cannot be copied to {}", request.key(), cause);
+              LOG.warn("a collection cannot be cloned to {}", request.key(), cause);
               reply.accept(Message.Status.FAILED, new byte[0]);
             });
     local
         .keyspace()
         .execute(
             () -> ElementRange.decode(request.ranges()),
-            Completions.then(done, asked -> copy.read(asked, done)));
+            Completions.then(done, asked -> clone.read(asked, done)));
     return true;
   }
 
@@ -148,7 +148,7 @@ public final class CloneDelivery {
     private final Request request;
     private final Key key;
     private final CloneOffer offer;
-    private final OfferedClone copy;
+    private final OfferedClone clone;
     private final Quorum quorum;
     private final Completion<Boolean> done;
 
@@ -156,7 +156,7 @@ public final class CloneDelivery {
       this.request = request;
       this.key = request.key();
       this.offer = new CloneOffer(local.nextHybridTime(), request.version());
-      this.copy = new OfferedClone(local, request.original(), request.version());
+      this.clone = new OfferedClone(local, request.original(), request.version());
       this.quorum = new Quorum(request.requirement());
       this.done = done;
     }
@@ -165,14 +165,14 @@ public final class CloneDelivery {
       Placement placement = state.placement(key.slot());
       Set<NodeId> nodes = new LinkedHashSet<>(state.live(placement.replicas()));
       nodes.addAll(state.live(placement.others()));
-      offered.put(offer.number(), copy);
+      offered.put(offer.number(), clone);
       AllOf.each(
           nodes,
           (node, ended) -> offerTo(node, 1, ended),
           Completions.of(
               answered -> end(quorum.isReached()),
               cause -> {
-                LOG.warn("a replica could not fetch the copy for {}", key, cause);
+                LOG.warn("a replica could not fetch the clone for {}", key, cause);
                 end(false);
               }));
     }
@@ -187,7 +187,7 @@ public final class CloneDelivery {
               cause -> requests.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
       if (node.equals(state.self())) {
         unconfirmed.merged(key);
-        offer.fetch(local, key, copy, Completions.after(() -> unconfirmed.merged(key), fetched));
+        offer.fetch(local, key, clone, Completions.after(() -> unconfirmed.merged(key), fetched));
       } else {
         EncodedEntry row = new EncodedEntry(request.version(), offer.encode(), false);
         client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));
@@ -198,7 +198,7 @@ public final class CloneDelivery {
       if (!state.isLive(node)) {
         ended.success(false);
       } else if (attempt < ATTEMPTS) {
-        LOG.info("node {} is asked again to fetch a copy: {}", node, cause.toString());
+        LOG.info("node {} is asked again to fetch a clone: {}", node, cause.toString());
         offerTo(node, attempt + 1, ended);
       } else {
         ended.failure(cause);
@@ -211,7 +211,7 @@ public final class CloneDelivery {
 
     private void end(boolean isDelivered) {
       offered.remove(offer.number());
-      copy.close(
+      clone.close(
           isDelivered
               ? () -> done.success(true)
               : () ->

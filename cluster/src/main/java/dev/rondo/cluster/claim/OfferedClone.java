@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The copy of a large collection that no node stores yet. Each range is made from the original when
- * the first replica asks for it, and kept for a while, because the others ask for the same.
+ * The clone of a large collection that no node stores yet. Each range is made from the original
+ * when the first replica asks for it, and kept for a while, because the others ask for the same.
  * Thread-safe.
  */
 final class OfferedClone implements CloneOffer.RangeReading {
@@ -42,12 +42,12 @@ final class OfferedClone implements CloneOffer.RangeReading {
   private volatile Runnable afterLastRead = () -> {};
 
   /**
-   * @param version of the copy, which this node has made
+   * @param version of the clone, which this node has made
    */
   OfferedClone(Replica local, CloneOffer.RangeReading original, Entry version) {
     this.local = local;
     this.original = original;
-    long actor = local.writes().actors().copying();
+    long actor = local.writes().actors().cloning();
     this.ranges =
         new ClonedRanges(
             version.type(),
@@ -73,7 +73,7 @@ final class OfferedClone implements CloneOffer.RangeReading {
                 })
             .exceptionally(
                 bug -> {
-                  LOG.error("a range of a copy could not be delivered", bug);
+                  LOG.error("a range of a clone could not be delivered", bug);
                   return false;
                 });
     if (answer == own) {
@@ -113,7 +113,7 @@ final class OfferedClone implements CloneOffer.RangeReading {
 
   private void make(List<ElementRange> asked, Completion<List<ElementRange>> done) {
     if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
-      done.failure(ClusterException.unavailable("the copy is not offered any more"));
+      done.failure(ClusterException.unavailable("the clone is not offered any more"));
       return;
     }
     original.read(

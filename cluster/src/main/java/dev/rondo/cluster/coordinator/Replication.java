@@ -99,7 +99,7 @@ public final class Replication {
         .start();
   }
 
-  /** See {@link Coordinator#isDeliveredBefore}. */
+  /** Whether all writes that began before an epoch have arrived at every replica, or are hints. */
   public boolean isDeliveredBefore(long epoch) {
     return deliveries.isDoneBefore(epoch);
   }

@@ -44,8 +44,8 @@ public final class Claims {
     OPTIMISTIC,
     /** A command over several keys. All writes wait, until their deadline. */
     COMMAND,
-    /** A command that copies a large collection. All writes wait, for as long as it takes. */
-    COPY
+    /** A command that clones a large collection. All writes wait, for as long as it takes. */
+    CLONE
   }
 
   /**

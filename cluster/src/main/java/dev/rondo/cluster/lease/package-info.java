@@ -13,9 +13,8 @@
  * </pre>
  *
  * <p>A lease is a shortcut and no condition for service. Without one, a node serves as {@link
- * dev.rondo.cluster.coordinator} describes. The package uses the coordinator's requests and its
- * view of the cluster. {@link dev.rondo.cluster.peer.SlotLeases} is what the coordinator sees of
- * it.
+ * dev.rondo.cluster.coordinator} describes. {@link dev.rondo.cluster.peer.SlotLeases} is what the
+ * coordinator sees of it.
  *
  * <p>In this module it may use {@code clock}, {@code peer}, {@code replica} and {@code transport}.
  */

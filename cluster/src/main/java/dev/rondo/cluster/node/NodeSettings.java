@@ -38,4 +38,9 @@ public record NodeSettings(
   // The values in a data centre, for which there are no settings.
   public static final int FOUNDING_DELAY_MILLIS = 10_000;
   public static final int CATCH_UP_MILLIS = 1000;
+
+  /** After this time, eight rounds of gossip, all members know a change. */
+  int spreadMillis() {
+    return 8 * membership.intervalMillis();
+  }
 }

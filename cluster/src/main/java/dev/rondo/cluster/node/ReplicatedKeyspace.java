@@ -86,27 +86,6 @@ public final class ReplicatedKeyspace implements Keyspace {
   private final Admission admission = new Admission(MAX_CLAIMED_KEYS);
   private final ClaimedTransaction.Dependencies forClaims;
 
-  /** One that works without leases; see the other constructor. */
-  public ReplicatedKeyspace(
-      ClusterState state,
-      Replica local,
-      Requests requests,
-      Forwarder forwarder,
-      Hints hints,
-      RequestSettings settings,
-      int replicas) {
-    this(
-        state,
-        local,
-        requests,
-        forwarder,
-        hints,
-        settings,
-        replicas,
-        SlotLeases.NONE,
-        new UnconfirmedKeys(local, SlotLeases.NONE));
-  }
-
   /**
    * @param replicas N
    * @param unconfirmed shared with {@link ReplicaService}
@@ -344,7 +323,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   @Override
   public <T extends @Nullable Object> void transactInSteps(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    transactClaimed(distinct(keys), consistency, Claims.Kind.COPY, work, done);
+    transactClaimed(distinct(keys), consistency, Claims.Kind.CLONE, work, done);
   }
 
   /** Answers the claims of other nodes. */
@@ -358,7 +337,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     claimService.tick(nowNanos);
   }
 
-  /** Answers the replicas that fetch the copy of a large collection. */
+  /** Answers the replicas that fetch the clone of a large collection. */
   public CloneDelivery cloneDelivery() {
     return cloneDelivery;
   }

@@ -1,15 +1,12 @@
 /**
- * One member of a cluster: membership, ring, coordinator, hints and repair together.
+ * One member of a cluster: all other packages together.
  *
  * <pre>
- *   transport -> Node -> Membership (gossip)      -> MembershipView --+
- *                     -> ReplicaService (reads, writes)               +--> NodeState, which the
- *                     -> ForwardHandler (clients' commands)           |    Coordinator uses
- *                     -> MemberLifecycle (its state)   RingHolder ----+
- *
- *   regularly: RingKeeper founds the ring and adds waiting nodes, PlanDriver leads the plan that
- *              changes it, HintDelivery delivers hints, AntiEntropy compares replicas,
- *              Detours finds dead links and lets a third node relay the messages
+ *   transport -> Node -> Membership  gossip; with the ring it makes the NodeState that all parts read
+ *                     -> DataPath    forwarded commands, leases, reads and writes, hints
+ *                     -> RingPart    the node's own state; founds and changes the ring
+ *                     -> AntiEntropy, ClockComparison, Detours around dead links
+ *   handlers -> ReplicatedKeyspace -> Reads, CoordinatedWrites or a ClaimedTransaction
  * </pre>
  *
  * <p>{@link dev.rondo.cluster.node.MemberLifecycle} lists the states of a node, and what changes

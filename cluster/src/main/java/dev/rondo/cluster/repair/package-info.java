@@ -17,8 +17,7 @@
  * purges} the tombstones that have seen nothing later. It also refuses entries that have seen
  * nothing later and of which it has no row: they were deleted.
  *
- * <p>The package uses the coordinator's {@code Requests} and {@code ClusterState}, the transport's
- * messages and the store. It has no thread, clock or randomness of its own.
+ * <p>The package has no thread, clock or randomness of its own.
  *
  * <p>In this module it may use {@code peer}, {@code replica}, {@code replication} and {@code
  * transport}.

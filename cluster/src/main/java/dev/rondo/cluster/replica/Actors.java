@@ -9,8 +9,8 @@ import dev.rondo.storage.bytes.SplitMix;
  * @param own for writes to the node's own copy, under the lock of the row
  */
 public record Actors(long own) {
-  /** For copies of large collections, which are stored long after they got their version. */
-  public long copying() {
+  /** For clones of large collections, which are stored long after they got their version. */
+  public long cloning() {
     return after(own);
   }
 
@@ -20,7 +20,7 @@ public record Actors(long own) {
    * remove them from one key and not from another. The two names before it are in stored rows.
    */
   long transacting() {
-    return after(after(after(copying())));
+    return after(after(after(cloning())));
   }
 
   /** Never 0, which names the floor of a clock. */

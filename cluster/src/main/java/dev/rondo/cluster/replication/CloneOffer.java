@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The row of a write that asks a replica to fetch an {@link OfferedClone} from the sender; see
- * {@code cluster/PROTOCOL.md}, "Copies".
+ * {@code cluster/PROTOCOL.md}, "Clones".
  *
- * @param number names the copy as a number names a snapshot
+ * @param number names the clone as a number names a snapshot
  * @param version of the new entry
  */
 public record CloneOffer(long number, Entry version) {
@@ -48,9 +48,9 @@ public record CloneOffer(long number, Entry version) {
         EntryCodec.decodeRowOrOffer(Arrays.copyOfRange(row, HEADER_BYTES, row.length)));
   }
 
-  /** Merges the copy into this node's row. */
+  /** Merges the clone into this node's row. */
   public void fetch(Replica local, Key key, RangeReading ranges, Completion<Boolean> done) {
-    RangeSource copy =
+    RangeSource clone =
         new RangeSource() {
           @Override
           public void open(Completion<Entry> opened) {
@@ -67,7 +67,7 @@ public record CloneOffer(long number, Entry version) {
             return true;
           }
         };
-    local.merges().mergeRanges(key, copy, version.clock(), Merges.NOT_COMPARED, done);
+    local.merges().mergeRanges(key, clone, version.clock(), Merges.NOT_COMPARED, done);
   }
 
   /** As {@link RangeSource#read}, of a snapshot that its owner keeps open. */

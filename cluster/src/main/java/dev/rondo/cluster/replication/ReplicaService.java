@@ -59,21 +59,8 @@ public final class ReplicaService {
   private final EarlyTransactions earlyTransactions = new EarlyTransactions();
   private final MissedChanges missed;
 
-  /** One of a node that grants no leases. */
-  public ReplicaService(
-      ClusterState state, Replica local, Requests requests, Hints hints, EarlyWrites earlyWrites) {
-    this(
-        state,
-        local,
-        requests,
-        hints,
-        earlyWrites,
-        SlotLeases.NONE,
-        new UnconfirmedKeys(local, SlotLeases.NONE));
-  }
-
   /**
-   * @param unconfirmed shared with the node's {@link Coordinator}
+   * @param unconfirmed shared with the node's keyspace
    */
   public ReplicaService(
       ClusterState state,
@@ -182,14 +169,14 @@ public final class ReplicaService {
 
   private void write(Sender sender, Message.Write write, ReplyTo replyTo) {
     NodeId from = sender.node();
-    CloneOffer copy;
+    CloneOffer clone;
     IncomingRow row;
     try {
-      copy = CloneOffer.decode(write.row());
+      clone = CloneOffer.decode(write.row());
       row =
-          copy == null
+          clone == null
               ? IncomingRow.decode(write.key(), write.row())
-              : new IncomingRow(write.key(), copy.version(), null);
+              : new IncomingRow(write.key(), clone.version(), null);
     } catch (StoreException corrupt) {
       LOG.warn("node {} sent an entry that cannot be decoded", from, corrupt);
       sender.reply(Status.FAILED, replyTo);
@@ -210,7 +197,7 @@ public final class ReplicaService {
     }
     List<Key> keys = List.of(write.key());
     if (begin(sender, keys, replyTo)) {
-      merge(from, row, copy, ended(sender, keys, throttled(write.key(), replyTo)));
+      merge(from, row, clone, ended(sender, keys, throttled(write.key(), replyTo)));
     }
   }
 
@@ -267,7 +254,7 @@ public final class ReplicaService {
   }
 
   private void merge(
-      NodeId from, IncomingRow row, @Nullable CloneOffer copy, Completion<Boolean> done) {
+      NodeId from, IncomingRow row, @Nullable CloneOffer clone, Completion<Boolean> done) {
     EntryDelta delta = row.delta();
     Entry entry = row.entry();
     if (entry != null) {
@@ -275,10 +262,10 @@ public final class ReplicaService {
           new RemoteCopy(state, requests, from, row.key(), RemoteCopy.Pace.UNLIMITED);
       Completion<Boolean> merged =
           Completions.map(done, changed -> noted(List.of(row.key()), true));
-      if (copy == null) {
+      if (clone == null) {
         sender.mergeInto(local, entry, Merges.NOT_COMPARED, merged);
       } else {
-        copy.fetch(local, row.key(), sender.offered(copy.number()), merged);
+        clone.fetch(local, row.key(), sender.offered(clone.number()), merged);
       }
     } else if (delta != null) {
       early.merge(row.key(), delta, done);

@@ -5,9 +5,11 @@ import dev.rondo.cluster.node.ReplicatedKeyspace;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -190,6 +192,8 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
         },
         (target, key, row) -> true,
         new RequestSettings(2000, false, hedgePercent, 0, limits),
-        replicaCount);
+        replicaCount,
+        SlotLeases.NONE,
+        new UnconfirmedKeys(replica, SlotLeases.NONE));
   }
 }

@@ -6,7 +6,9 @@ import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replication.ReplicaService;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
@@ -69,7 +71,9 @@ class SlotReceiverTest {
             peers.replica,
             peers.requests,
             (target, key, row) -> false,
-            receiver::writtenEarly);
+            receiver::writtenEarly,
+            SlotLeases.NONE,
+            new UnconfirmedKeys(peers.replica, SlotLeases.NONE));
     receiver.follow(null, WITHOUT);
   }
 

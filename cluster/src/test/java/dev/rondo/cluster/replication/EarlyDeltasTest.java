@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -71,7 +72,9 @@ class EarlyDeltasTest {
               peers.replica,
               peers.requests,
               (target, key, row) -> true,
-              (slot, epoch) -> {});
+              (slot, epoch) -> {},
+              SlotLeases.NONE,
+              new UnconfirmedKeys(peers.replica, SlotLeases.NONE));
       List<Entry> versions = versions(5);
       write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
       write(service, 5, delta(versions, 3));
@@ -95,7 +98,9 @@ class EarlyDeltasTest {
               peers.replica,
               peers.requests,
               (target, key, row) -> true,
-              (slot, epoch) -> {});
+              (slot, epoch) -> {},
+              SlotLeases.NONE,
+              new UnconfirmedKeys(peers.replica, SlotLeases.NONE));
       List<Entry> versions = versions(5);
       write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
       write(service, 3, delta(versions, 1));

@@ -3,9 +3,8 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.cluster.forward.MalformedForwardException;
-import dev.rondo.server.command.StreamTarget;
+import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.storage.Completion;
 
 /** Fetches a long reply from another node part by part, as fast as the client reads it. */

@@ -1,15 +1,13 @@
 /**
  * Runs commands on the right node of a cluster, and combines the keys of all nodes.
  *
- * <p>{@link dev.rondo.server.routing.Router} decides where a command runs, {@link
- * dev.rondo.server.routing.ClusterRouting} forwards it, and {@link
- * dev.rondo.server.routing.ForwardService} runs what other nodes forward to this one. {@link
- * dev.rondo.server.routing.ClusterKeyspace} scans, counts and deletes the keys of all nodes. {@code
- * server/FORWARD.md} specifies the requests.
+ * <p>{@code Attempts} is the life of a command, as {@code docs/REQUESTS.md} shows it: {@code
+ * Router} says where it runs, and {@code Repetition} whether it is repeated. {@link
+ * dev.rondo.server.routing.ForwardService} runs what other nodes forward to this one, and routes
+ * nothing. {@link dev.rondo.server.routing.Peers} sends all other requests: for scans, counts,
+ * flushes, published messages and catalogs. {@code server/FORWARD.md} specifies them.
  *
- * <p>A node that receives a command does not route it. If another node coordinates its keys, {@link
- * dev.rondo.cluster.forward.PeerForwarder} passes it on. The package uses commands, sessions and
- * the coordinator; it has no sockets, threads or clocks of its own.
+ * <p>The package has no sockets, threads or clocks of its own.
  *
  * <p>In this module it may use {@code acl}, {@code blocking}, {@code command}, {@code consistency},
  * {@code events}, {@code session}, {@code shared} and {@code text}.

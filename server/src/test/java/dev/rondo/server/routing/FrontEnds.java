@@ -10,11 +10,13 @@ import dev.rondo.cluster.node.ReplicatedKeyspace;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaService;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -218,14 +220,22 @@ final class FrontEnds implements AutoCloseable {
               this,
               (target, key, row) -> true,
               RequestSettings.DEFAULT,
-              replicas);
+              replicas,
+              SlotLeases.NONE,
+              new UnconfirmedKeys(replica, SlotLeases.NONE));
       ClusterKeyspace keyspace = new ClusterKeyspace(peers, coordinator, replica);
       CommandTable table = new CommandTable(rows());
       ClusterRouting routing = new ClusterRouting(peers, replica);
       CommandObserver observer = observer();
       replicaService =
           new ReplicaService(
-              this, replica, requests, (target, key, row) -> true, (slot, epoch) -> {});
+              this,
+              replica,
+              requests,
+              (target, key, row) -> true,
+              (slot, epoch) -> {},
+              SlotLeases.NONE,
+              new UnconfirmedKeys(replica, SlotLeases.NONE));
       dispatcher =
           new Dispatcher(
               table,

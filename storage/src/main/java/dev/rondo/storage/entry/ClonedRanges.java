@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the ranges of a collection into those of its copy under another key, in which one write has
- * made all elements. The digests of the copy are not known, so its ranges are always listed.
+ * made all elements. The digests of the clone are not known, so its ranges are always listed.
  * Thread-safe.
  */
 public final class ClonedRanges {
@@ -32,14 +32,14 @@ public final class ClonedRanges {
     this.dot = dot;
   }
 
-  /** What the original is asked for, if the copy is asked for these ranges. */
+  /** What the original is asked for, if the clone is asked for these ranges. */
   public static List<ElementRange> ofOriginal(List<ElementRange> asked) {
     return asked.stream()
         .map(range -> new ElementRange(range.from(), range.to(), 0, null))
         .toList();
   }
 
-  /** The answer of the copy, if this is the answer of the original. */
+  /** The answer of the clone, if this is the answer of the original. */
   public List<ElementRange> ofCopy(List<ElementRange> answer) {
     return answer.stream().map(this::copy).toList();
   }

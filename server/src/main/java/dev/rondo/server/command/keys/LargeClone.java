@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a large collection in steps, without a lock. Writes to both keys wait until the copy is
+ * Clones a large collection in steps, without a lock. Writes to both keys wait until the clone is
  * complete; reads do not. So the command is as atomic as in Redis.
  */
 final class LargeClone {
@@ -61,21 +61,21 @@ final class LargeClone {
         for (int i = 0; i < elements.size(); i++) {
           adding.accept(elements.key(i), elements.value(i));
         }
-        Entry copy = collection.finish().orElseThrow();
+        Entry clone = collection.finish().orElseThrow();
         return finish(
             claim,
             view ->
                 isSame(source, view.read(transfer.source()))
-                    ? Optional.of(transfer.run(view, copy))
+                    ? Optional.of(transfer.run(view, clone))
                     : transfer.runIfQuick(view, call.largeValues()));
       }
     }
   }
 
-  private static boolean isSame(Entry copied, @Nullable Entry now) {
+  private static boolean isSame(Entry cloned, @Nullable Entry now) {
     return now != null
-        && now.elements().collection() == copied.elements().collection()
-        && now.clock().equals(copied.clock());
+        && now.elements().collection() == cloned.elements().collection()
+        && now.clock().equals(cloned.clock());
   }
 
   private Optional<Boolean> finish(Claims.Claim claim, Transaction<Optional<Boolean>> work) {
