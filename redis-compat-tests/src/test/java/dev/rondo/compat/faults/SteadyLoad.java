@@ -166,7 +166,7 @@ final class SteadyLoad {
 
   /** Adds a client whose commands have keys of several slots. */
   void addMover(InetSocketAddress node) {
-    String prefix = "move:" + threads.size() + ":";
+    String prefix = "move:" + beganNanos + ":" + threads.size() + ":"; // no other load has them
     Thread thread = new Thread(() -> move(node, prefix), "mover " + node);
     threads.add(thread);
     thread.start();
