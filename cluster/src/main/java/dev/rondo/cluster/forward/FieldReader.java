@@ -1,6 +1,7 @@
 package dev.rondo.cluster.forward;
 
 import dev.rondo.storage.version.VectorClock;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -77,6 +78,14 @@ public class FieldReader {
     require(length);
     at += length;
     return Arrays.copyOfRange(bytes, at - length, at);
+  }
+
+  /** Reads a UTF-8 string of at most {@code maxBytes} bytes. */
+  public String text(int maxBytes) {
+    int length = varint(maxBytes);
+    require(length);
+    at += length;
+    return new String(bytes, at - length, length, StandardCharsets.UTF_8);
   }
 
   /** Reads a count, as {@link #count} does, and so many items. */

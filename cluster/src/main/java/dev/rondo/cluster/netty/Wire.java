@@ -14,7 +14,6 @@ import io.netty.channel.SingleThreadEventLoop;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.TooLongFrameException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,7 +126,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
     }
     Message message;
     try {
-      message = MessageCodec.read(ByteBuffer.wrap(head), tail);
+      message = MessageCodec.read(head, tail);
     } catch (IllegalArgumentException e) {
       throw new CorruptedFrameException(e.getMessage(), e);
     }

@@ -2,6 +2,7 @@ package dev.rondo.cluster.transport;
 
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -78,8 +79,12 @@ public final class Declarations<D> {
     return (D) byNumber[number];
   }
 
-  /** Whether the message with a known number implements an interface. */
-  boolean isOf(int number, Class<?> type) {
-    return type.isAssignableFrom(records[number]);
+  /** The numbers of the messages that implement an interface. */
+  BitSet numbersOf(Class<?> type) {
+    BitSet numbers = new BitSet();
+    for (int number = 0; number < records.length; number++) {
+      numbers.set(number, records[number] != null && type.isAssignableFrom(records[number]));
+    }
+    return numbers;
   }
 }

@@ -8,7 +8,7 @@ import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.HybridClock;
-import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Reads the fields of one message. Each but the key and the tail is a varint. A value that is out
@@ -19,16 +19,34 @@ final class Fields {
   private static final ReadKind[] READ_KINDS = ReadKind.values();
   private static final ConnectionClass[] CONNECTION_CLASSES = ConnectionClass.values();
 
-  private final ByteBuffer head;
+  private final byte[] head;
+  private int at;
   private byte[] tail;
 
-  Fields(ByteBuffer head, byte[] tail) {
+  Fields(byte[] head, byte[] tail) {
     this.head = head;
     this.tail = tail;
   }
 
+  private byte next() {
+    if (at == head.length) {
+      throw new IllegalArgumentException("a message's head is cut short");
+    }
+    return head[at++];
+  }
+
   long number() {
-    return Varint.read(head);
+    int first = at;
+    long value = 0;
+    byte last;
+    do {
+      last = next();
+      value |= (last & 0x7FL) << (7 * (at - 1 - first));
+    } while (last < 0);
+    if (at - first != Varint.sizeOf(value) || (value < 0 && last != 1)) {
+      throw new IllegalArgumentException("a malformed number");
+    }
+    return value;
   }
 
   int below(long bound) {
@@ -82,9 +100,9 @@ final class Fields {
 
   /** A key is the rest of the head. */
   Key key() {
-    int database = head.get() & 0xFF;
-    byte[] bytes = new byte[head.remaining()];
-    head.get(bytes);
+    int database = next() & 0xFF;
+    byte[] bytes = Arrays.copyOfRange(head, at, head.length);
+    at = head.length;
     return new Key(database, bytes);
   }
 
@@ -97,6 +115,6 @@ final class Fields {
 
   /** Whether a part of the head or the tail has not been read. */
   boolean hasMore() {
-    return head.hasRemaining() || tail.length > 0;
+    return at < head.length || tail.length > 0;
   }
 }

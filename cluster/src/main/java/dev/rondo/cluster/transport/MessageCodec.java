@@ -1,8 +1,6 @@
 package dev.rondo.cluster.transport;
 
-import dev.rondo.storage.StoreException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /**
  * Converts messages to bytes and back, each with its {@link MessageType}. A message is sent as a
@@ -15,6 +13,8 @@ public final class MessageCodec {
   private static final Declarations<MessageType<Message>> TYPES =
       new Declarations<>(Message.class, MessageType.class, MessageType::number);
 
+  private static final BitSet REQUESTS = TYPES.numbersOf(Message.Request.class);
+
   private MessageCodec() {}
 
   /** Encodes a message without copying arrays. */
@@ -25,31 +25,26 @@ public final class MessageCodec {
 
   /** Whether messages of a type need a reply; their first number is their id. */
   static boolean isRequest(int type) {
-    return TYPES.isOf(type, Message.Request.class);
+    return REQUESTS.get(type);
   }
 
   /**
    * Decodes a message.
    *
-   * @param head the complete head; read to its end
    * @param tail becomes part of the message
    * @throws IllegalArgumentException if the bytes cannot be decoded
    */
-  public static Message read(ByteBuffer head, byte[] tail) {
+  public static Message read(byte[] head, byte[] tail) {
     Fields in = new Fields(head, tail);
-    try {
-      long version = in.number();
-      if (version != VERSION) {
-        throw new IllegalArgumentException("a message of unknown version " + version);
-      }
-      Message message = TYPES.get(in.integer()).reader().apply(in);
-      if (in.hasMore()) {
-        throw new IllegalArgumentException("a message is too long");
-      }
-      return message;
-    } catch (BufferUnderflowException | StoreException e) {
-      throw new IllegalArgumentException("a message's head is malformed", e);
+    long version = in.number();
+    if (version != VERSION) {
+      throw new IllegalArgumentException("a message of unknown version " + version);
     }
+    Message message = TYPES.get(in.integer()).reader().apply(in);
+    if (in.hasMore()) {
+      throw new IllegalArgumentException("a message is too long");
+    }
+    return message;
   }
 
   /** Decodes the message inside a relay, or inside the reply to one. */

@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.TestNode.Received;
 import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Forward;
 import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Gossip;
@@ -444,13 +443,10 @@ final class BusTest {
   void requestOnConnectionThatIsResetIsReported() {
     TestNode one = start(node(1));
     TestNode two = start(node(2));
-    converse(one, two.address, ConnectionClass.DATA);
+    connect(one, two, ConnectionClass.DATA);
     AtomicBoolean arrived = new AtomicBoolean();
     two.handler = (self, from, message, replyTo) -> arrived.set(true);
-    one.transport.send(
-        two.address,
-        ConnectionClass.DATA,
-        new Message.Forward(Long.MAX_VALUE, 0, 0, 3_600_000, new byte[1]));
+    one.transport.send(two.address, ConnectionClass.DATA, forward(Long.MAX_VALUE, NOTHING));
     await().untilTrue(arrived);
     one.transport.reset(two.address);
     await().until(() -> one.abandoned.contains(Long.MAX_VALUE));

@@ -10,7 +10,6 @@ import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,8 +37,7 @@ final class FrameWriterTest {
   void framesOfAnySizeAreReadBack() {
     List<Message> read = new ArrayList<>();
     FrameReader reader =
-        new FrameReader(
-            3_000_000, (head, tail) -> read.add(MessageCodec.read(ByteBuffer.wrap(head), tail)));
+        new FrameReader(3_000_000, (head, tail) -> read.add(MessageCodec.read(head, tail)));
     EmbeddedChannel channel = new EmbeddedChannel();
     List<Write> written = new ArrayList<>();
     long bytes = 0;

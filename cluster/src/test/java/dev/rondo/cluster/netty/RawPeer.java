@@ -122,7 +122,7 @@ final class RawPeer implements AutoCloseable {
     int headLength = in.readInt();
     int tailLength = in.readInt();
     byte[] head = in.readNBytes(headLength);
-    return MessageCodec.read(ByteBuffer.wrap(head), in.readNBytes(tailLength));
+    return MessageCodec.read(head, in.readNBytes(tailLength));
   }
 
   /** Waits until the other side closes; answers what it sent before, null when it reset. */

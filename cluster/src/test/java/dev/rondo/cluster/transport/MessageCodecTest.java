@@ -160,12 +160,26 @@ final class MessageCodecTest {
   }
 
   @Test
+  void numbersHaveOneEncoding() {
+    String clock = "0109";
+    String nine = "ff".repeat(9);
+    assertThat(MessageCodec.read(HexFormat.of().parseHex(clock + nine + "01"), new byte[0]))
+        .isEqualTo(new Message.Clock(-1));
+    for (String id : List.of("8000", nine + "00", nine + "02", nine + "03", nine + "8101", "80")) {
+      byte[] head = HexFormat.of().parseHex(clock + id);
+      assertThatThrownBy(() -> MessageCodec.read(head, new byte[0]))
+          .as(id)
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  @Test
   void messagesAreReadBack() {
     Random random = new Random(20240607);
     for (int i = 0; i < 20_000; i++) {
       Message message = randomMessage(random);
       Frame frame = MessageCodec.frame(message);
-      assertSame(MessageCodec.read(ByteBuffer.wrap(head(frame)), frame.tail()), message);
+      assertSame(MessageCodec.read(head(frame), frame.tail()), message);
     }
   }
 
@@ -174,7 +188,7 @@ final class MessageCodecTest {
     byte[] row = ascii("row");
     Frame frame = MessageCodec.frame(new ReadReply(1, Status.OK, row));
     assertThat(frame.tail()).isSameAs(row);
-    ReadReply read = (ReadReply) MessageCodec.read(ByteBuffer.wrap(head(frame)), row);
+    ReadReply read = (ReadReply) MessageCodec.read(head(frame), row);
     assertThat(read.row()).isSameAs(row);
   }
 
@@ -188,7 +202,7 @@ final class MessageCodecTest {
       byte[] head = spoil(head(frame), random);
       byte[] tail = random.nextBoolean() ? frame.tail() : bytes(random, 4);
       try {
-        MessageCodec.read(ByteBuffer.wrap(head), tail);
+        MessageCodec.read(head, tail);
       } catch (IllegalArgumentException e) {
         refused++;
       }
@@ -315,7 +329,7 @@ final class MessageCodecTest {
   private static Message read(String bytes) {
     String[] parts = bytes.split("/", -1);
     HexFormat hex = HexFormat.of();
-    return MessageCodec.read(ByteBuffer.wrap(hex.parseHex(parts[0])), hex.parseHex(parts[1]));
+    return MessageCodec.read(hex.parseHex(parts[0]), hex.parseHex(parts[1]));
   }
 
   private static byte[] head(Frame frame) {

@@ -7,7 +7,6 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +32,8 @@ final class RequestReader extends FieldReader {
     return bytes(limits.maxBulkBytes());
   }
 
-  /** A short text in UTF-8. */
   String text() {
-    return new String(bytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8);
+    return text(MAX_TEXT_BYTES);
   }
 
   List<String> names() {

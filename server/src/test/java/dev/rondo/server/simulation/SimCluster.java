@@ -117,7 +117,7 @@ final class SimCluster {
     Frame frame = MessageCodec.frame(message);
     ByteBuffer head = ByteBuffer.allocate(frame.headBytes());
     frame.writeHead(head);
-    return MessageCodec.read(head.flip(), frame.tail().clone());
+    return MessageCodec.read(head.array(), frame.tail().clone());
   }
 
   /** Adds a node that is yet to be started. */
