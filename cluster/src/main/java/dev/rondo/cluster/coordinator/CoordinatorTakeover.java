@@ -1,6 +1,5 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
@@ -117,8 +116,9 @@ public final class CoordinatorTakeover {
                 merge(request, key, level, done);
               } else {
                 // fetching the missed changes costs less than the whole entries
-                AllOf.each(
+                Loop.forEach(
                     others,
+                    others.size(),
                     (node, one) -> client.fetchMissed(node, key, request.deadlineNanos(), one),
                     Completions.orElse(done, () -> mergeOnce(request, key, level, done)));
               }

@@ -84,8 +84,9 @@ public final class PeerForwarder implements Forwarder {
 
     @Override
     public void failure(Throwable cause) {
+      // a member that is not known yet may be sending a claim, which must not be passed on
       int left =
-          state.isUpgraded(to)
+          state.isUpgraded(to) || state.addressOf(to) == null
               ? 0
               : PreviousRelease.millisToPassOn(request, lateMillis(request), timeoutMillis);
       if (left > 0 && cause instanceof MovedException moved && state.isLive(moved.coordinator())) {

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.read;
 
-import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.RetryBudget;
@@ -265,7 +265,7 @@ final class ReadOperation {
     } else if (unread.isEmpty() && merged != null) {
       repair(merged);
     } else {
-      AllOf.each(unread, this::fetch, orUnavailable(this::resolve));
+      Loop.forEach(unread, unread.size(), this::fetch, orUnavailable(this::resolve));
     }
   }
 
@@ -401,8 +401,9 @@ final class ReadOperation {
       return;
     }
     EncodedEntry encoded = client.encode(merged);
-    AllOf.each(
+    Loop.forEach(
         stale,
+        stale.size(),
         (node, written) ->
             client.write(new Destination(node, deadlineNanos), key, encoded, Written.to(written)),
         orUnavailable(() -> succeed(merged)));

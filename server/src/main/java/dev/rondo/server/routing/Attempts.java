@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
@@ -13,7 +14,6 @@ import dev.rondo.server.command.replies.FailureKind;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
-import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.storage.Completion;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The life of a client's command in a cluster: each attempt asks the {@link Router} where the
  * command runs, and each failure asks the {@link Repetition} whether there is another attempt. No
- * other class runs a command again. docs/REQUESTS.md shows the whole way.
+ * other class sends a write again. docs/REQUESTS.md shows the whole way.
  *
  * <p>One attempt is open at a time. Each begins on the client's event loop, and ends on any thread.
  */
-final class Attempts implements Completion<byte[]>, ReplyTarget {
+final class Attempts implements ReplyTarget {
 
   private final Peers peers;
   private final Router router;
@@ -76,22 +76,16 @@ final class Attempts implements Completion<byte[]>, ReplyTarget {
             ? call.request()
             : ForwardCodec.repeated(call.request(), mayHaveRunSince);
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();
+    Completion<byte[]> done = Completions.of(reply -> call.answer(reply, this), this::failed);
     if (call.isLong()) {
-      forwarder.forwardLong(to, request, this);
+      forwarder.forwardLong(to, request, done);
     } else {
-      forwarder.forward(to, request, this);
+      forwarder.forward(to, request, done);
     }
   }
 
-  /** The other node has run it. */
-  @Override
-  public void success(byte[] reply) {
-    call.answer(reply, this);
-  }
-
-  /** The other node has refused it, or has not answered. */
-  @Override
-  public void failure(Throwable cause) {
+  /** An attempt has ended without a reply. */
+  private void failed(Throwable cause) {
     Repetition rule = repetition();
     boolean isUncertain = call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
     if (isUncertain && mayHaveRunSince == 0) {
@@ -126,10 +120,10 @@ final class Attempts implements Completion<byte[]>, ReplyTarget {
 
   @Override
   public void deliverFailure(Throwable cause, Reply reply) {
-    if (cause instanceof MovedException && !call.command.is(CommandFlag.NEVER_FORWARDED)) {
-      failure(cause);
-    } else if (mayHaveRunSince != 0 && FailureKind.of(cause) == FailureKind.NOT_RUN) {
-      // true of this attempt only: the client must not believe that it can repeat the command
+    if (cause instanceof MovedException && call.mayMove()) {
+      failed(cause);
+    } else if (mayHaveRunSince != 0 && FailureKind.of(cause) != FailureKind.MAY_HAVE_RUN) {
+      // the error is that of one attempt: the client must not believe that nothing was done
       CommandException uncertain =
           new CommandException("TIMEOUT the command may have run, and could not be repeated");
       client.deliverFailure(uncertain, out -> out.error(Bytes.of(uncertain.reply())));

@@ -65,9 +65,9 @@ import org.slf4j.LoggerFactory;
  * Runs the requests that other nodes forward to this one. Thread-safe. The transport commits before
  * it sends the reply.
  *
- * <p>Neither dispatcher has a routing: a request for another coordinator fails, and the forwarder
- * passes it on. Only commands that a router would forward are accepted, so one node cannot
- * reconfigure or stop another.
+ * <p>Neither dispatcher has a routing: a request for another coordinator fails, and names that
+ * node. Only commands that a router would forward are accepted, so one node cannot reconfigure or
+ * stop another.
  */
 public final class ForwardService implements ForwardHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardService.class);

@@ -50,6 +50,17 @@ sealed class RoutedCall permits RoutedTransaction {
     return command.spec().changesData();
   }
 
+  /**
+   * Whether it may start again on another node. MIGRATE may have sent its keys, and AT has attempts
+   * of its own.
+   */
+  boolean mayMove() {
+    return command.is(CommandFlag.ENDS_TRANSACTION)
+        || (command.spec().hasKeys()
+            && (writes() || command.is(CommandFlag.READONLY))
+            && !command.is(CommandFlag.NEVER_FORWARDED));
+  }
+
   boolean isRepeatable() {
     return command.isRepeatable();
   }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
@@ -136,7 +137,7 @@ final class RoutedTransaction extends RoutedCall {
     Completion<Optional<Replies>> done =
         Completions.of(
             local -> deliver(local.orElseThrow().split(), replies, target),
-            cause -> refuse(cause, target));
+            cause -> refuse(new CommandException(ErrorReplies.textOf(cause)), target));
     session
         .connection()
         .execute(

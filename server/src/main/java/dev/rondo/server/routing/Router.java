@@ -64,11 +64,9 @@ final class Router {
     }
     Consistency consistency = call.consistency;
     List<Key> keys = call.keys();
-    int slot = slotOf(keys);
-    if (call.runsScripts() && state.keepsTogether()) {
-      // a script may use other keys than it names
-      return toCoordinator(Math.max(slot, 0), consistency.write());
-    }
+    // a script may use other keys than it names
+    int slot =
+        call.runsScripts() && state.keepsTogether() ? Math.max(slotOf(keys), 0) : slotOf(keys);
     if (call.writes() && !call.runsScripts() && (slot == SEVERAL_SLOTS || staysHere(call))) {
       return toClaimant(spec, keys, consistency.write());
     }
@@ -122,7 +120,7 @@ final class Router {
 
   /** Where a read runs instead of on a node that is slow; null if no other replica is live. */
   @Nullable Route insteadOf(NodeId slow, RoutedCall read) {
-    int slot = slotOf(read.keys());
+    int slot = Math.max(slotOf(read.keys()), 0); // a script may name none
     List<NodeId> others =
         state.readers(state.replicasOfLevel(read.consistency.read(), state.replicas(slot)));
     others.remove(slow);

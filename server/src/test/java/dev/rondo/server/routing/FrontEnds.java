@@ -359,6 +359,30 @@ final class FrontEnds implements AutoCloseable {
       return runAs(session, line);
     }
 
+    /** Runs a line on a dispatcher that knows only one command, and AT. */
+    String runWith(CommandSpec spec, String line) {
+      List<CommandSpec> rows = new ArrayList<>(new ConsistencyCommands().rows());
+      rows.add(spec);
+      Dispatcher own =
+          new Dispatcher(
+              new CommandTable(rows),
+              dispatcher.keyspace(),
+              observer(),
+              monitors,
+              pause,
+              clock,
+              nanos::get,
+              () -> policy,
+              new ClusterRouting(peers, replica),
+              null,
+              DataLimit.NONE,
+              dispatcher.access());
+      CompletableFuture<Reply> answer = new CompletableFuture<>();
+      own.dispatch(
+          session, own.table().command(InlineArguments.split(Bytes.of(line))), answer::complete);
+      return encode(answer.orTimeout(30, TimeUnit.SECONDS).join(), session);
+    }
+
     String runAs(Session client, String line) {
       CompletableFuture<Reply> answer = start(client, line);
       return encode(answer.orTimeout(30, TimeUnit.SECONDS).join(), client);

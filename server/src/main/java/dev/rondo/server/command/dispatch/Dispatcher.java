@@ -503,7 +503,7 @@ public final class Dispatcher {
     }
     byte[] reply = Bytes.of(replyText);
     observer.rejected(spec, replyText);
-    target.deliver(out -> out.error(reply));
+    target.deliverFailure(new CommandException(replyText), out -> out.error(reply));
     return Verdict.ACCEPTED;
   }
 }

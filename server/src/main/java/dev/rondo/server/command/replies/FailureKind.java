@@ -9,6 +9,9 @@ public enum FailureKind {
   /** The cluster refused the command, which has changed nothing. */
   NOT_RUN,
 
+  /** The command may have run. */
+  MAY_HAVE_RUN,
+
   /** A key holds another type. */
   WRONG_TYPE,
 
@@ -19,12 +22,14 @@ public enum FailureKind {
     if (failure instanceof ClusterException e) {
       return switch (e.kind()) {
         case UNAVAILABLE, OVERLOADED -> NOT_RUN;
-        case TIMEOUT, TOO_FEW_REPLICAS -> OTHER;
+        case TIMEOUT -> MAY_HAVE_RUN;
+        case TOO_FEW_REPLICAS -> OTHER;
       };
     }
     if (failure instanceof CommandException e) {
       return switch (e.code()) {
         case "CLUSTERDOWN", "BUSY", "CROSSSLOT" -> NOT_RUN;
+        case "TIMEOUT" -> MAY_HAVE_RUN;
         case "WRONGTYPE" -> WRONG_TYPE;
         default -> OTHER;
       };

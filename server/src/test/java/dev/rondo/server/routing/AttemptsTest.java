@@ -1,0 +1,58 @@
+package dev.rondo.server.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.forward.MovedException;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Handler;
+import dev.rondo.server.command.dispatch.DataLimit;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AttemptsTest {
+
+  private final AtomicInteger runs = new AtomicInteger();
+
+  @Test
+  void commandThatIsNeverForwardedRunsOnceUnderAt(@TempDir Path directory) {
+    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
+      FrontEnds.Node node = cluster.node(0);
+      CommandSpec moving =
+          write(
+                  "moving",
+                  call -> {
+                    runs.incrementAndGet();
+                    call.fail(new MovedException(cluster.node(1).id));
+                  })
+              .flags(CommandFlag.NEVER_FORWARDED);
+      assertThat(node.runWith(moving, "AT QUORUM moving k")).startsWith("-CLUSTERDOWN ");
+      assertThat(runs).hasValue(1);
+      assertThat(cluster.forwarded).isEmpty();
+    }
+  }
+
+  @Test
+  void refusedRepetitionDoesNotSayThatNothingWasDone(@TempDir Path directory) {
+    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
+      FrontEnds.Node other = cluster.node(2);
+      cluster.mishaps.add(FrontEnds.Fault.LOST);
+      cluster.whileWaiting = () -> cluster.dead.add(other.id); // so the repetition runs here
+      CommandSpec failing =
+          write("failing", call -> call.fail(new CommandException(DataLimit.REFUSAL))).repeatable();
+      assertThat(cluster.node(0).runWith(failing, "failing " + cluster.keyOf(other, "k")))
+          .startsWith("-TIMEOUT ");
+    }
+  }
+
+  private static CommandSpec write(String name, Handler handler) {
+    return CommandSpec.named(name, 2, CommandGroup.GENERIC, handler)
+        .flags(CommandFlag.WRITE)
+        .keys(KeySpec.one("RW"));
+  }
+}
