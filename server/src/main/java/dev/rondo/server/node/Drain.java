@@ -20,6 +20,9 @@ record Drain(
   /** A client that could not move, for example inside MULTI, is tried again after this time. */
   private static final int ROUND_MILLIS = 100;
 
+  /** The longest time that a load balancer gets to notice the stop. */
+  private static final int MAX_NOTICE_MILLIS = 1000;
+
   /** Returns when all clients have left, or after {@code shutdown-drain-time}. */
   void run() {
     boolean clientsCanLearn =
@@ -29,12 +32,23 @@ record Drain(
     if (!clientsCanLearn || !others.announceStop()) {
       return;
     }
-    int rounds = config.get(FailoverSettings.SHUTDOWN_DRAIN_TIME) / ROUND_MILLIS;
-    for (int round = 0; round < rounds && !ports.awaitNoClients(ROUND_MILLIS); round++) {
-      // before that, a load balancer could bring a client back to this node
-      if (round >= rounds / 3) {
-        sendClientsAway();
+    int limitMillis = config.get(FailoverSettings.SHUTDOWN_DRAIN_TIME);
+    int noticeMillis = Math.min(limitMillis / 3, MAX_NOTICE_MILLIS);
+    // Until then a load balancer brings new clients, and brings back those that are sent away.
+    pause(noticeMillis);
+    for (int left = limitMillis - noticeMillis; left > 0; left -= ROUND_MILLIS) {
+      sendClientsAway();
+      if (ports.awaitNoClients(ROUND_MILLIS)) {
+        return;
       }
+    }
+  }
+
+  private static void pause(int millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -1,0 +1,45 @@
+package dev.rondo.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DrainTest {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+
+  /** A load balancer brings further clients until it has noticed the stop. */
+  @Test
+  void aNodeWithoutClientsAcceptsNewOnesForAMoment(@TempDir Path directory) throws IOException {
+    try (LocalNode stopping = new LocalNode(directory);
+        LocalNode other = new LocalNode(directory)) {
+      other.start("--seeds", other.address());
+      stopping.start("--seeds", other.address(), "--shutdown-drain-time", "3000");
+      await().atMost(LIMIT).until(() -> stopping.send("SET k v").startsWith("+OK"));
+
+      long begunNanos = System.nanoTime();
+      CompletableFuture<Void> stop =
+          CompletableFuture.runAsync(stopping::stop, task -> new Thread(task).start());
+      await().atMost(LIMIT).until(() -> !accepts(stopping));
+      Duration accepting = Duration.ofNanos(System.nanoTime() - begunNanos);
+      stop.join();
+
+      assertThat(accepting).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+    }
+  }
+
+  private static boolean accepts(LocalNode node) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port)) {
+      return socket.isConnected();
+    } catch (IOException refused) {
+      return false;
+    }
+  }
+}
