@@ -3,7 +3,6 @@ package dev.rondo.server.load;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -21,11 +20,19 @@ final class SpaceSaving<T> {
   private static final double NEGLIGIBLE = 0.01;
 
   private final int capacity;
-  private final Map<T, Counter> counters;
+  private final Map<T, Counter<T>> counters;
 
-  private static final class Counter {
+  /** The same counters. With many items most additions search them, and a list is faster. */
+  private final List<Counter<T>> all = new ArrayList<>();
+
+  private static final class Counter<T> {
+    private T item;
     private double weight;
     private double error;
+
+    Counter(T item) {
+      this.item = item;
+    }
   }
 
   /**
@@ -46,49 +53,47 @@ final class SpaceSaving<T> {
 
   /** Adds to the weight of an item. */
   void add(T item, double weight) {
-    Counter counter = counters.get(item);
+    Counter<T> counter = counters.get(item);
     if (counter == null) {
-      counter = counters.size() < capacity ? new Counter() : takeLightest();
+      counter = counters.size() < capacity ? newCounter(item) : replaceLightest(item);
       counters.put(item, counter);
     }
     counter.weight += weight;
   }
 
-  private Counter takeLightest() {
-    T lightest = null;
-    double least = Double.POSITIVE_INFINITY;
-    for (Map.Entry<T, Counter> each : counters.entrySet()) {
-      if (each.getValue().weight < least) {
-        least = each.getValue().weight;
-        lightest = each.getKey();
-      }
-    }
-    Counter counter = counters.remove(lightest);
-    if (counter == null) {
-      throw new IllegalStateException("a full sketch has a lightest item");
-    }
-    counter.error = counter.weight;
+  private Counter<T> newCounter(T item) {
+    Counter<T> counter = new Counter<>(item);
+    all.add(counter);
     return counter;
+  }
+
+  private Counter<T> replaceLightest(T item) {
+    Counter<T> lightest = all.get(0);
+    for (Counter<T> counter : all) {
+      lightest = counter.weight < lightest.weight ? counter : lightest;
+    }
+    counters.remove(lightest.item);
+    lightest.item = item;
+    lightest.error = lightest.weight;
+    return lightest;
   }
 
   /** Multiplies all weights. */
   void fade(double factor) {
-    for (Iterator<Counter> each = counters.values().iterator(); each.hasNext(); ) {
-      Counter counter = each.next();
+    for (Counter<T> counter : all) {
       counter.weight *= factor;
       counter.error *= factor;
-      if (counter.weight < NEGLIGIBLE) {
-        each.remove();
-      }
     }
+    all.removeIf(counter -> counter.weight < NEGLIGIBLE);
+    counters.values().removeIf(counter -> counter.weight < NEGLIGIBLE);
   }
 
   /** The heaviest items, the heaviest first. */
   List<Estimate<T>> heaviest(int count) {
-    List<Estimate<T>> all = new ArrayList<>(counters.size());
-    counters.forEach(
-        (item, counter) -> all.add(new Estimate<>(item, counter.weight, counter.error)));
-    all.sort(Comparator.comparingDouble((Estimate<T> each) -> each.weight()).reversed());
-    return List.copyOf(all.subList(0, Math.min(count, all.size())));
+    return all.stream()
+        .map(counter -> new Estimate<>(counter.item, counter.weight, counter.error))
+        .sorted(Comparator.comparingDouble((Estimate<T> each) -> each.weight()).reversed())
+        .limit(count)
+        .toList();
   }
 }

@@ -56,6 +56,10 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final Channel channel;
   private final int eventLoop;
   private final CommitGate gate;
+
+  /** Each forwarded command carries it. */
+  private final String remoteAddress;
+
   private final Answers answers = new Answers();
   private final RequestDecoder decoder;
   private final Session session;
@@ -96,6 +100,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.channel = channel;
     this.eventLoop = eventLoop;
     this.gate = gate;
+    this.remoteAddress = Addresses.remote(channel);
     this.session = context.newSession(this);
     this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
     this.received = new ReceivedBytes(channel.alloc(), context.waitingMemory());
@@ -556,7 +561,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public String remoteAddress() {
-    return Addresses.remote(channel);
+    return remoteAddress;
   }
 
   @Override

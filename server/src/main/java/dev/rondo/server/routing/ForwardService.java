@@ -88,6 +88,7 @@ public final class ForwardService implements ForwardHandler {
   private final CatalogExchange libraries;
   private final CatalogExchange users;
   private final ForeignAccounts accounts = new ForeignAccounts();
+  private final Account unrestricted = Account.unrestricted();
   private final ForwardedOrders orders = new ForwardedOrders();
   private final LongReplies longReplies;
   private final InstantSource clock;
@@ -484,7 +485,7 @@ public final class ForwardService implements ForwardHandler {
             NO_CLIENT_ID,
             new ForwardedConnection(caller.clientAddress()),
             clock.millis(),
-            Account.unrestricted());
+            unrestricted);
     session.access().checkedElsewhere();
     session.turns(() -> orders.next(caller.clientAddress()));
     if (!caller.user().isEmpty()) {
