@@ -12,7 +12,7 @@ import dev.rondo.cluster.ring.Topology;
 
 /**
  * Whether this node has done what a plan's phase demands, so that the next phase can begin; see
- * {@code docs/MOVEMENT.md}. Thread-safe.
+ * {@code docs/INTERNALS.md}. Thread-safe.
  */
 final class Readiness {
   private final Membership membership;

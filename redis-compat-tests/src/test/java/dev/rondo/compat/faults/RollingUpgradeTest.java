@@ -44,6 +44,7 @@ class RollingUpgradeTest {
       for (RondoProcess node : cluster.nodes()) {
         cluster.nodes().forEach(RollingUpgradeTest::offersNothingNew);
         upgradeUnderLoad(cluster, node);
+        awaitVerdict(node, !node.equals(cluster.node(NODES - 1)));
         cluster.nodes().forEach(this::useValues);
         cluster.nodes().forEach(RollingUpgradeTest::moveLargeValues);
         cluster.nodes().forEach(each -> reachAllNodes(cluster, each));
@@ -101,6 +102,18 @@ class RollingUpgradeTest {
       cluster.awaitAllUp();
       useValues(old);
       cluster.nodes().forEach(this::awaitOwnCopies);
+    }
+  }
+
+  private static void awaitVerdict(RondoProcess node, boolean hasOlderNodes) {
+    try (RawClient client = node.connect()) {
+      await()
+          .atMost(LIMIT)
+          .until(
+              () -> client.call("DOCTOR", "VERDICT").text(),
+              verdict ->
+                  verdict.contains("\"safe\":true")
+                      && verdict.contains("older-version") == hasOlderNodes);
     }
   }
 

@@ -24,8 +24,8 @@ public final class ProcessSettings {
           "daemonize",
           yesNo(),
           false,
-          "Whether scripts/rondo and scripts/start return when the node serves clients, and"
-              + " leave it in the background.");
+          "Whether rondo server returns when the node serves clients, and leaves it in the"
+              + " background.");
 
   public static final Setting<Supervisor> SUPERVISED =
       fixed(

@@ -80,7 +80,12 @@ final class NodeChecks {
       return;
     }
     Optional<Node> waiting =
-        layout.nodes().stream().filter(other -> other.state() == Layout.State.JOINING).findFirst();
+        layout.nodes().stream()
+            .filter(
+                other ->
+                    other.state() == Layout.State.JOINING
+                        && other.dataCentre().equals(node.dataCentre()))
+            .findFirst();
     found(
         Check.NODE_DOWN,
         text,

@@ -10,7 +10,7 @@ import {overviewPage, titleOf} from './overview.js';
 import {empty, heading, icon, notice} from './parts.js';
 import {ringPage} from './ring.js';
 
-const VERDICT_MILLIS = 1000;
+const VERDICT_MILLIS = 1500;
 const HIDDEN_MILLIS = 10_000;
 const UNAUTHORIZED = 401;
 
@@ -46,7 +46,7 @@ function draw() {
   render(main, h('div.notices', silence && notice('critical', silence.message, ' ',
     overview && `This is the state at ${time(answeredAt)}. `, 'Every other node has a console, too.')),
   h('div.contents', {id: needsLogin() ? 'login' : `page-${route.name}`}, contents()));
-  if (!needsLogin()) route.page.drawn?.(overview, route.data);
+  if (overview && !needsLogin()) route.page.drawn?.(overview, route.data);
 }
 
 function header(status, verdict) {
@@ -95,7 +95,10 @@ async function repeat(millis, step) {
   }
 }
 
+/** Draws only if the verdict has changed: the figures of the nodes wait for the page's own period. */
 async function askVerdict() {
+  const shown = () => JSON.stringify([session, overview?.verdict, silence?.message]);
+  const before = shown();
   try {
     const isFirst = !session;
     session ??= await get('session');
@@ -110,7 +113,7 @@ async function askVerdict() {
     if (failure.status === UNAUTHORIZED) restart(location.hash);
     silence = failure;
   }
-  draw();
+  if (shown() !== before) draw();
   return !session || session.user;
 }
 
@@ -138,6 +141,9 @@ addEventListener('hashchange', () => {
   scrollTo(0, 0);
   main.focus({preventScroll: true});
 });
+
+addEventListener('resize', draw);
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
 
 route = routeOf(location.hash);
 repeat(VERDICT_MILLIS, askVerdict);

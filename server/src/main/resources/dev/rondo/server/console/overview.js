@@ -67,7 +67,7 @@ function nodes(overview) {
     h('div.centre',
       centre && h('h3', `Data centre ${centre}`),
       h('ul.nodes', groups(members, (node) => node.rack).map(([rack, inRack]) => inRack.map((node, i) =>
-        h(i ? 'li.same-rack' : 'li', members.some((each) => each.rack) && h('p.rack', i ? '' : rack ? `Rack ${rack}` : 'No rack'), card(overview, node)))))));
+        h(i ? 'li.same-rack' : 'li', members.some((each) => each.rack) && h('p.rack', rack ? `Rack ${rack}` : 'No rack'), card(overview, node)))))));
 }
 
 function card({verdict, figures}, node) {

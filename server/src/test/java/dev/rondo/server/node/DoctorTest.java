@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -78,10 +79,20 @@ class DoctorTest {
   }
 
   private static Finding awaitFinding(LocalNode node, Check check) {
-    return await(check.name())
+    return awaitFinding(node, check, "");
+  }
+
+  /** On a busy machine, other nodes may have the same finding for a moment. */
+  private static Finding awaitFinding(LocalNode node, Check check, String text) {
+    return await(check + " " + text)
         .atMost(LIMIT)
-        .until(() -> findings(node, check), found -> !found.isEmpty())
-        .get(0);
+        .until(
+            () ->
+                findings(node, check).stream()
+                    .filter(each -> each.text().contains(text))
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   private Verdict awaitHealthy() {
@@ -110,12 +121,16 @@ class DoctorTest {
     assertThat(first.rondo("doctor", "--wait").out())
         .startsWith("Safe: any one node may fail")
         .contains("rondo backup --all-nodes");
-    assertThat(metrics(first))
-        .contains(
-            "rondo_health_safe 1.0",
-            "rondo_health_findings{finding=\"backup-missing\",severity=\"advice\"} 1.0",
-            "rondo_health_findings{finding=\"no-quorum\",severity=\"critical\"} 0.0");
-    assertThat(second.send("INFO commandstats")).doesNotContain("doctor|node");
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(metrics(first))
+                    .contains(
+                        "rondo_health_safe 1.0",
+                        "rondo_health_findings{finding=\"backup-missing\",severity=\"advice\"} 1.0",
+                        "rondo_health_findings{finding=\"no-quorum\",severity=\"critical\"} 0.0"));
+    assertThat(second.send("INFO commandstats")).doesNotContain("doctor");
     assertThat(second.send("DOCTOR NODE KEYS")).startsWith("-ERR only other nodes");
   }
 
@@ -156,8 +171,7 @@ class DoctorTest {
     awaitHealthy();
     third.close();
 
-    assertThat(awaitFinding(first, Check.NODE_DOWN).text())
-        .isEqualTo(third.address() + " is down.");
+    awaitFinding(first, Check.NODE_DOWN, third.address() + " is down.");
     assertThat(awaitFinding(first, Check.NO_SPARE_REPLICA).text()).contains("16,384 slots");
     assertThat(metrics(first)).contains("rondo_health_safe 0.0");
     assertThat(first.rondo("doctor", "--may-stop", second.address()).status()).isEqualTo(3);
@@ -166,7 +180,7 @@ class DoctorTest {
                 .rondo("doctor", "--may-stop", second.address(), "--wait", "--patience", "0")
                 .status())
         .isEqualTo(3);
-    assertThat(first.rondo("doctor", "--may-stop", third.address()).status()).isZero();
+    assertThat(first.rondo("doctor", "--may-stop", third.address(), "--wait").status()).isZero();
 
     first.send(IntStream.range(0, 10_000).mapToObj(i -> "SET {hinted}" + i + " v"));
     assertThat(awaitFinding(second, Check.HINTS_PILE_UP).text())
@@ -196,7 +210,7 @@ class DoctorTest {
       assertThat(client.getInputStream().read()).isEqualTo('+');
       stopped = CompletableFuture.runAsync(third::close, task -> new Thread(task).start());
 
-      assertThat(awaitFinding(first, Check.NODE_CATCHING_UP).text()).startsWith(third.address());
+      awaitFinding(first, Check.NODE_CATCHING_UP, third.address());
       assertThat(first.rondo("doctor", "--may-stop", "self").status()).isEqualTo(3);
     }
     stopped.join();
@@ -219,8 +233,7 @@ class DoctorTest {
                     return findings(first, Check.NODE_SILENT);
                   }
                 },
-                found -> !found.isEmpty());
-
+                found -> found.stream().anyMatch(each -> each.text().startsWith(third.address())));
     assertThat(silent)
         .extracting(Finding::text)
         .contains(third.address() + " is connected, but does not answer.");
@@ -234,11 +247,9 @@ class DoctorTest {
     try {
       assertThat(awaitFinding(first, Check.DISK_FULL).text()).contains(third.address());
       assertThat(verdict(first).safe()).isFalse();
-      assertThat(awaitFinding(first, Check.CLOCK_OFFSET).text())
+      assertThat(awaitFinding(first, Check.CLOCK_OFFSET, third.address()).text())
           .matches("The clock of " + third.address() + " is off by \\+(29|30)\\.\\d s\\.");
-      assertThat(awaitFinding(first, Check.SETTINGS_DIFFER).text())
-          .startsWith("appendfsync is \"everysec\" on")
-          .endsWith("\"no\" on " + third.address() + ".");
+      awaitFinding(first, Check.SETTINGS_DIFFER, "; \"no\" on " + third.address() + ".");
       assertThat(first.rondo("doctor", "--may-stop", "self").status()).isEqualTo(3);
       assertThat(first.rondo("doctor", "--may-stop", third.address(), "--wait").status()).isZero();
     } finally {

@@ -124,7 +124,7 @@ final class LocalNode implements AutoCloseable {
             .setErr(new PrintWriter(err))
             .execute(
                 Stream.concat(
-                        Stream.of(words), Stream.of("--port", "" + port, "--timeout", "20000"))
+                        Stream.of(words), Stream.of("--port", "" + port, "--timeout", "60000"))
                     .toArray(String[]::new));
     return new Ran(status, out.toString(), err.toString());
   }

@@ -63,7 +63,7 @@ public final class DoctorCommands {
                     .flags(ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, FOR_DOCTOR)
                     .summary("Answers a question of another node's doctor."),
                 CommandSpec.named("doctor|verdict", 2, RONDO, call -> answer(call, verdicts.get()))
-                    .flags(NOSCRIPT, NO_MULTI, LOADING, STALE)
+                    .flags(NOSCRIPT, NO_MULTI, LOADING, STALE, FOR_DOCTOR)
                     .categories("dangerous")
                     .complexity("O(N) with N nodes")
                     .tips("nondeterministic_output")

@@ -61,7 +61,7 @@ public enum CommandFlag {
   KEEPS_CACHING_FLAG(false),
   /** In a cluster it is refused, as Redis Cluster refuses it: SWAPDB. */
   ONE_NODE_ONLY(false),
-  /** Other nodes send it for their doctor. It is no load, so the statistics omit it. */
+  /** A question of the doctor. Other nodes may send it, and the statistics omit it. */
   FOR_DOCTOR(false),
   /**
    * Takes something from its first key to another: in a cluster it runs on that key's coordinator.
