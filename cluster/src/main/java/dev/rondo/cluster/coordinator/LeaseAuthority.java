@@ -43,6 +43,13 @@ record LeaseAuthority(
     return seen.equals(version) || maySupersede(since, replicas) ? seen : version;
   }
 
+  @Override
+  public boolean mayMissFailedWrites(VectorClock version) {
+    return supersedesUpTo() != 0
+        && version.latest() < since()
+        && state.missesReplica(request.slot());
+  }
+
   private boolean maySupersede(long since, List<NodeId> replicas) {
     for (NodeId node : replicas) {
       if (!state.isUpgraded(node)) {

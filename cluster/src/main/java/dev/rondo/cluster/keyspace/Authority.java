@@ -36,6 +36,11 @@ public interface Authority {
   /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */
   long since();
 
+  /** Whether an unreachable node may have a failed write that was made from a version. */
+  default boolean mayMissFailedWrites(VectorClock version) {
+    return false;
+  }
+
   /**
    * What a write has seen if it is made from a version: that, and the failed writes of the nodes
    * that coordinated the key before. So these do not take effect after it.

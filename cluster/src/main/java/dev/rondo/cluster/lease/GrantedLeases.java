@@ -3,8 +3,9 @@ package dev.rondo.cluster.lease;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,9 @@ final class GrantedLeases {
   private static final class Requester {
     final long incarnation;
 
+    /** Of the first request that this run has received from it. */
+    final long firstNumber;
+
     /** Renewed for all slots at once. */
     final Grant grant;
 
@@ -99,6 +103,7 @@ final class GrantedLeases {
 
     Requester(NodeId node, long incarnation, long firstNumber, long nowNanos) {
       this.incarnation = incarnation;
+      this.firstNumber = firstNumber;
       this.changed = firstNumber;
       this.grant = new Grant(node, 0, 0, nowNanos);
       this.heardNanos = nowNanos;
@@ -106,11 +111,14 @@ final class GrantedLeases {
   }
 
   private final long silentUntilNanos;
-  private final Map<NodeId, Requester> requesters = new HashMap<>();
+  private final Map<NodeId, Requester> requesters = new ConcurrentHashMap<>();
 
   /** The present or last holder of each slot. */
   private final AtomicReferenceArray<@Nullable Grant> bySlot =
       new AtomicReferenceArray<>(Slots.COUNT);
+
+  /** For each slot, the number of the request with which its holder took it from another node. */
+  private final AtomicLongArray takenAt = new AtomicLongArray(Slots.COUNT);
 
   GrantedLeases(long startedNanos) {
     this.silentUntilNanos = startedNanos + Terms.GRANTED_NANOS;
@@ -161,6 +169,7 @@ final class GrantedLeases {
         granted.set(slot);
         if (isOther) {
           forget(last.node, slot);
+          takenAt.set(slot, request.number());
         }
       }
     }
@@ -252,9 +261,17 @@ final class GrantedLeases {
     return grant != null && grant.isActive(nowNanos) ? grant.node : null;
   }
 
-  /** Whether another node got the lease of a slot after the writer had it. */
-  boolean isSuperseded(int slot, NodeId writer, long number) {
+  /**
+   * Whether another node may have got the lease of a slot after the writer had it. That includes
+   * what this node's former run granted. A writer that held the lease all the time sends its write
+   * again, with a later number.
+   */
+  boolean isSuperseded(int slot, NodeId writer, long number, long nowNanos) {
     Grant grant = bySlot.get(slot);
-    return grant != null && grant.number > number && !grant.node.equals(writer);
+    if (grant != null && (grant.node.equals(writer) ? takenAt.get(slot) : grant.number) > number) {
+      return true;
+    }
+    Requester requester = requesters.get(writer);
+    return requester == null ? silentUntilNanos - nowNanos > 0 : requester.firstNumber > number;
   }
 }

@@ -198,7 +198,7 @@ public final class Leases implements SlotLeases {
 
   @Override
   public boolean isSuperseded(int slot, NodeId writer, long number) {
-    return granted.isSuperseded(slot, writer, number);
+    return granted.isSuperseded(slot, writer, number, nanoClock.getAsLong());
   }
 
   /** Requests and renews leases when it is time; called every few milliseconds. */

@@ -16,6 +16,7 @@ import dev.rondo.cluster.coordinator.Writes;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.keyspace.Authority;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Copies;
@@ -83,6 +84,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   private final CoordinatedWrites coordinated;
   private final ClaimService claimService;
   private final ClaimClient claimClient;
+  private final Reads.FinalExpiry finalExpiry = this::makeExpiryFinal;
   private final Admission admission = new Admission(MAX_CLAIMED_KEYS);
   private final ClaimedTransaction.Dependencies forClaims;
 
@@ -155,7 +157,8 @@ public final class ReplicatedKeyspace implements Keyspace {
     long deadline = waitPolicy.deadline();
     RuntimeException claimed = local.claims().obstacleToRead(key);
     if (claimed == null) {
-      reads.readLive(new Reads.Request(key, needsElements, consistency.read(), deadline), done);
+      reads.readLive(
+          new Reads.Request(key, needsElements, consistency.read(), deadline), finalExpiry, done);
     } else {
       local
           .claims()
@@ -163,6 +166,27 @@ public final class ReplicatedKeyspace implements Keyspace {
               done, deadline, then -> read(key, needsElements, consistency, then))
           .failure(claimed);
     }
+  }
+
+  /** A write that changes nothing lets the coordinator store a tombstone, if that is needed. */
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private void makeExpiryFinal(Reads.Request read, Completion<@Nullable Entry> done) {
+    coordinated.<Boolean>update(
+        Writes.Request.of(List.of(read.key()), Level.Named.QUORUM, read.deadlineNanos()),
+        Update.ofVersion((current, nowMillis) -> Change.keep(current == null)),
+        Completions.of(
+            isGone -> {
+              if (isGone) {
+                done.success(null);
+              } else {
+                requests.later(1, () -> reads.readLive(read, finalExpiry, done));
+              }
+            },
+            cause ->
+                done.failure(
+                    cause instanceof ClusterException e && e.kind() == ClusterException.Kind.TIMEOUT
+                        ? ClusterException.unavailable("too few replicas answered")
+                        : cause)));
   }
 
   // Writes.

@@ -119,6 +119,11 @@ public interface ClusterState {
   /** The data centre of a node; empty when none is set. */
   String dataCentreOf(NodeId node);
 
+  /** Whether a replica of a slot is unreachable, or has not caught up. */
+  default boolean missesReplica(int slot) {
+    return replicas(slot).stream().anyMatch(node -> !isLive(node) || !isCaughtUp(node));
+  }
+
   /**
    * Whether the sender of a request was unreachable during a SWITCH and still uses the old ring:
    * its reads are refused until it has the new one.

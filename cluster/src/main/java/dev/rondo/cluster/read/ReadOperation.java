@@ -12,6 +12,7 @@ import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.Written;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -60,8 +61,8 @@ final class ReadOperation {
     /** Whether it may be repeated with {@link #again}. */
     boolean mayRepeat();
 
-    /** Repeats the operation soon. */
-    void again();
+    /** Repeats the operation soon, possibly with more replicas than its level needs. */
+    void again(boolean withAllLive);
   }
 
   /** The last answer of each replica. */
@@ -70,11 +71,17 @@ final class ReadOperation {
   private final boolean wantsElements;
   private final ReadKind contents;
 
+  /** As in {@link Message.Write}: other leases concern neither the holder nor a LOCAL level. */
+  private final long repairLease;
+
   /** Whether the result for a large collection is its version, because this node has no copy. */
   private final boolean takesOffer;
 
   /** Whether a copy is exchanged in ranges. */
   private volatile boolean isLarge;
+
+  /** Whether a repair has spread a write that the holder of the slot's lease may not have seen. */
+  private volatile boolean mayMissHolder;
 
   private ReadKind firstKind;
   private int nextSpare;
@@ -117,12 +124,17 @@ final class ReadOperation {
       Reads.Request request,
       Requirement requirement,
       List<NodeId> candidates,
+      boolean holdsLease,
       ExtraReads extraReads,
       Ended done) {
     this.client = client;
     this.state = state;
     this.deadlineNanos = request.deadlineNanos();
     this.key = request.key();
+    this.repairLease =
+        holdsLease || request.level().isLocal()
+            ? Message.Write.NO_CLIENT
+            : Message.Write.WITHOUT_LEASE;
     this.wantsElements = request.needsElements();
     boolean isReplica = state.replicas(key.slot()).contains(state.self());
     // only a replica of the key can fetch what an offer leaves out
@@ -325,7 +337,7 @@ final class ReadOperation {
     if (!done.mayRepeat()) {
       fail(unavailable(1));
     } else if (finishes()) {
-      done.again();
+      done.again(mayMissHolder);
     }
   }
 
@@ -405,8 +417,37 @@ final class ReadOperation {
         stale,
         stale.size(),
         (node, written) ->
-            client.write(new Destination(node, deadlineNanos), key, encoded, Written.to(written)),
-        orUnavailable(() -> succeed(merged)));
+            client.write(
+                new Destination(node, null, repairLease, deadlineNanos),
+                key,
+                encoded,
+                result -> {
+                  noteLease(result, merged);
+                  Written.to(written).accept(result);
+                }),
+        orUnavailable(
+            () -> {
+              if (mayMissHolder) {
+                repeat();
+              } else {
+                succeed(merged);
+              }
+            }));
+  }
+
+  /**
+   * A write of an earlier holder may have failed, and the present one may have written without it.
+   * Such a write is no result until that holder's copy was read, too.
+   */
+  private void noteLease(Written result, Entry merged) {
+    NodeId coordinator = state.writeCoordinator(key.slot());
+    boolean isOfHolder =
+        coordinator != null
+            && !coordinator.equals(state.self())
+            && merged.clock().counterOf(coordinator.actor()) == merged.clock().latest();
+    if (result == Written.BY_HOLDER || (result == Written.BESIDE_LEASE && !isOfHolder)) {
+      mayMissHolder = true;
+    }
   }
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments

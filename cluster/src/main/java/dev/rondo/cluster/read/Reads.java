@@ -88,6 +88,11 @@ public final class Reads {
     }
   }
 
+  /** Answers the read of an expired key while a replica, which may have renewed it, is missing. */
+  public interface FinalExpiry {
+    void make(Request request, Completion<@Nullable Entry> done);
+  }
+
   public void read(Request request, Completion<@Nullable Entry> done) {
     extraReads.earn();
     new Read(request, true, done).attempt();
@@ -98,7 +103,7 @@ public final class Reads {
    * later time would not do, because the key may have been renewed since it was read.
    */
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
-  public void readLive(Request request, Completion<@Nullable Entry> done) {
+  public void readLive(Request request, FinalExpiry finalExpiry, Completion<@Nullable Entry> done) {
     long startMillis = requests.monotonicMillis();
     read(
         request,
@@ -110,8 +115,13 @@ public final class Reads {
               if (stored == null || stored.isLive(beganMillis)) {
                 done.success(stored);
               } else if (stored.isExpired(beganMillis)
+                  && state.missesReplica(request.slot())
+                  && state.isAnsweredByHolder(request.level(), state.replicas(request.slot()))) {
+                finalExpiry.make(request, done);
+              } else if (stored.isExpired(beganMillis)
                   && !stored.isExpired(beganMillis - SlotLeases.LONGEST_MILLIS)) {
-                confirmExpiry(request, stored.clock(), done);
+                confirmExpiry(
+                    request, stored.clock(), () -> readLive(request, finalExpiry, done), done);
               } else {
                 done.success(null);
               }
@@ -124,7 +134,7 @@ public final class Reads {
    */
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   private void confirmExpiry(
-      Request request, VectorClock expired, Completion<@Nullable Entry> done) {
+      Request request, VectorClock expired, Runnable again, Completion<@Nullable Entry> done) {
     NodeId coordinator = state.readCoordinator(request.slot(), request.level());
     if (coordinator == null) {
       done.success(null);
@@ -139,7 +149,7 @@ public final class Reads {
             latest -> {
               boolean hasTime = requests.deadlineIn(0) - request.deadlineNanos() < 0;
               if (latest.isPresent() && !expired.covers(latest.get().clock()) && hasTime) {
-                requests.later(1, () -> readLive(request, done));
+                requests.later(1, again);
               } else {
                 done.success(null);
               }
@@ -156,6 +166,8 @@ public final class Reads {
 
     /** How often it was repeated because a large collection was being written. */
     private int repetitions;
+
+    private boolean asksAllLive;
 
     /**
      * @param mayAnswerAlone whether this node's own entry is enough if it holds the lease
@@ -277,8 +289,12 @@ public final class Reads {
     }
 
     private void askReplicas(List<NodeId> replicas) {
-      Requirement requirement = availability.requirement(request.level(), replicas);
       List<NodeId> candidates = state.readers(replicas);
+      boolean areMore =
+          asksAllLive && candidates.size() > request.level().required(replicas.size());
+      Requirement requirement =
+          availability.requirement(
+              areMore ? new Level.Count(candidates.size()) : request.level(), replicas);
       ClusterException refusal =
           availability.readers(request.level(), requirement, replicas, candidates);
       if (refusal != null) {
@@ -294,7 +310,15 @@ public final class Reads {
         candidates.sort(Comparator.comparing(requests::isOverdue));
       }
       ReadOperation operation =
-          new ReadOperation(client, state, request, requirement, candidates, extraReads, this);
+          new ReadOperation(
+              client,
+              state,
+              request,
+              requirement,
+              candidates,
+              leases.held(request.slot()) != null,
+              extraReads,
+              this);
       if (requirement.total() == 1 && candidates.get(0).equals(state.self())) {
         // another node may be able to read what this one cannot
         local.stored(
@@ -330,7 +354,8 @@ public final class Reads {
     }
 
     @Override
-    public void again() {
+    public void again(boolean withAllLive) {
+      asksAllLive |= withAllLive;
       requests.later(1L << repetitions++, this::attempt);
     }
   }

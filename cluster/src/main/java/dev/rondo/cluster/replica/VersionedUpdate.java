@@ -93,7 +93,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     effective = !(effect instanceof Change.Keep);
     if (!effective) {
       checkOtherAttempt(stored, current, current);
-      return Outcome.keep(change.result());
+      return keep(stored, change.result());
     }
     Entry written = written(stored, current, effect);
     checkOtherAttempt(stored, current, written);
@@ -168,6 +168,18 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return null;
   }
 
+  /**
+   * A client is about to learn that the key has expired. An earlier coordinator may have renewed it
+   * in a write that failed, so a tombstone makes the expiry final.
+   */
+  private Outcome<T> keep(@Nullable Entry stored, T result) {
+    return stored != null
+            && stored.isExpired(nowMillis)
+            && authority.mayMissFailedWrites(stored.clock())
+        ? Outcome.put(result, tombstone(stored))
+        : Outcome.keep(result);
+  }
+
   private Outcome<T> delete(@Nullable Entry stored, T result) {
     if (stored == null) {
       return Outcome.keep(result);
@@ -175,7 +187,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (versioning.deletions() == Deletions.PURGE) {
       return Outcome.purge(result);
     }
-    return stored.isTombstone() ? Outcome.keep(result) : Outcome.put(result, tombstone(stored));
+    return stored.isTombstone() ? keep(stored, result) : Outcome.put(result, tombstone(stored));
   }
 
   private Entry tombstone(Entry stored) {

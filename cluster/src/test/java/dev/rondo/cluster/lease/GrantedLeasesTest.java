@@ -118,11 +118,30 @@ final class GrantedLeasesTest {
 
   @Test
   void lateWriteOfFormerHolderIsRecognized() {
+    long later = START + 5 * Terms.GRANTED_MILLIS;
+    ask(A, 1, START, 1);
+    ask(B, 1, later, 1);
+    assertThat(leases.isSuperseded(1, A, number(START), nanos(later))).isTrue();
+    assertThat(leases.isSuperseded(1, B, number(later), nanos(later))).isFalse();
+    assertThat(leases.isSuperseded(2, A, number(START), nanos(later))).isFalse();
+  }
+
+  @Test
+  void lateWriteIsRecognizedAfterItsWriterGotTheLeaseBack() {
+    long last = START + 10 * Terms.GRANTED_MILLIS;
     ask(A, 1, START, 1);
     ask(B, 1, START + 5 * Terms.GRANTED_MILLIS, 1);
-    assertThat(leases.isSuperseded(1, A, number(START))).isTrue();
-    assertThat(leases.isSuperseded(1, B, number(START))).isFalse();
-    assertThat(leases.isSuperseded(2, A, number(START))).isFalse();
+    ask(A, 1, last, 1);
+    assertThat(leases.isSuperseded(1, A, number(START), nanos(last))).isTrue();
+    assertThat(leases.isSuperseded(1, A, number(last), nanos(last))).isFalse();
+  }
+
+  @Test
+  void leaseFromBeforeTheStartIsNotTrusted() {
+    assertThat(leases.isSuperseded(1, A, number(START), nanos(1))).isTrue();
+    ask(A, 1, START, 1);
+    assertThat(leases.isSuperseded(1, A, number(START - 1), nanos(START))).isTrue();
+    assertThat(leases.isSuperseded(1, A, number(START), nanos(START))).isFalse();
   }
 
   /** A holder whose requests arrive, but which receives no answer, must not block the others. */

@@ -396,6 +396,25 @@ final class LeaseSimulationTest {
         });
   }
 
+  @Test
+  void failedWriteDoesNotUndoAnExpiryThatAClientHasSeen() {
+    for (Kind look : List.of(Kind.GET, Kind.PEXPIRE)) {
+      play(
+          3,
+          s -> {
+            s.done(s.a, Kind.SET_PX, "2");
+            s.pass(100);
+            s.isolate(s.a);
+            s.begin(s.a, Kind.SET, "3");
+            s.pass(2500);
+            assertThat(s.done(s.c, look, "")).isIn(Answer.NIL, "0");
+            s.cluster.network.heal();
+            s.simulation.runFor(LONG_ENOUGH);
+            assertThat(s.get(s.a)).isEqualTo(Answer.NIL);
+          });
+    }
+  }
+
   /** The client's node may have repeated the command meanwhile. */
   @Test
   void commandThatWaitedInAPauseIsNotPassedOn() {
