@@ -2,6 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
@@ -65,6 +66,7 @@ import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** This node as a member of a cluster: its bus, its timers, and the {@link Node} on them. */
@@ -382,16 +384,27 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
-  public boolean announceStop() {
+  public boolean announceStop(long noticeMillis) {
     var unused = scheduler.schedule(0, node::announceStop);
-    return node.members().live().stream()
-        .anyMatch(each -> each.state() == MemberState.UP && !each.id().equals(node.state().self()));
+    boolean hasSuccessor =
+        node.members().live().stream()
+            .anyMatch(
+                each -> each.state() == MemberState.UP && !each.id().equals(node.state().self()));
+    if (hasSuccessor) {
+      awaitTimers(done -> scheduler.schedule(noticeMillis, done));
+    }
+    return hasSuccessor;
   }
 
   @Override
   public void handOver() {
+    awaitTimers(done -> scheduler.schedule(0, () -> node.handOver(done)));
+  }
+
+  /** Blocks the stopping thread until a timer has run the task that it is given. */
+  private static void awaitTimers(Function<Runnable, Scheduler.Timer> start) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    var unused = scheduler.schedule(0, () -> node.handOver(() -> done.complete(true)));
+    var unused = start.apply(() -> done.complete(true));
     done.completeOnTimeout(false, MAX_HANDOVER_SECONDS, TimeUnit.SECONDS).join();
   }
 

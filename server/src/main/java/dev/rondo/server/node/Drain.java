@@ -9,8 +9,6 @@ import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import java.time.InstantSource;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,26 +29,17 @@ record Drain(
         config.get(FailoverSettings.SENTINEL_PORT) != 0
             || config.get(MonitoringSettings.ADMIN_PORT) != 0
             || !config.get(FailoverSettings.HANDOFF_ADDRESS).isEmpty();
-    if (!clientsCanLearn || !others.announceStop()) {
+    int limitMillis = config.get(FailoverSettings.SHUTDOWN_DRAIN_TIME);
+    // Until then a load balancer brings new clients, and brings back those that are sent away.
+    int noticeMillis = Math.min(limitMillis / 3, MAX_NOTICE_MILLIS);
+    if (!clientsCanLearn || !others.announceStop(noticeMillis)) {
       return;
     }
-    int limitMillis = config.get(FailoverSettings.SHUTDOWN_DRAIN_TIME);
-    int noticeMillis = Math.min(limitMillis / 3, MAX_NOTICE_MILLIS);
-    // Until then a load balancer brings new clients, and brings back those that are sent away.
-    pause(noticeMillis);
     for (int left = limitMillis - noticeMillis; left > 0; left -= ROUND_MILLIS) {
       sendClientsAway();
       if (ports.awaitNoClients(ROUND_MILLIS)) {
         return;
       }
-    }
-  }
-
-  private static void pause(int millis) {
-    try {
-      boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

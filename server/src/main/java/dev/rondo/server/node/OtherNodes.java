@@ -120,9 +120,10 @@ interface OtherNodes {
   /**
    * Notifies the other nodes of a planned stop; this node serves on.
    *
+   * @param noticeMillis how long the call waits if there is such a node, so that others notice
    * @return whether another node can take its clients
    */
-  boolean announceStop();
+  boolean announceStop(long noticeMillis);
 
   /** The node that takes a client when this one stops; null if there is none. */
   @Nullable NodeAddress successorFor(String clientHost, boolean isEncrypted);

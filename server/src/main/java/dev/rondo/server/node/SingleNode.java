@@ -152,7 +152,7 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
-  public boolean announceStop() {
+  public boolean announceStop(long noticeMillis) {
     return false;
   }
 
