@@ -133,6 +133,10 @@ final class Normalization {
               names("SSCAN", "HSCAN"),
               (a, b) -> isScanPage(a) && isScanPage(b) && !isWholeScan(a)),
           rule(
+              "If an element is long, Redis returns only a part for a cursor other than 0.",
+              names("SSCAN", "HSCAN", "ZSCAN").and(command -> command.word(2).matches("[1-9]\\d*")),
+              (a, b) -> isScanPage(a) && isScanPage(b)),
+          rule(
               "Members and fields come in the server's own order.",
               names("SMEMBERS", "SINTER", "SUNION", "SDIFF", "SPOP", "HKEYS", "HVALS"),
               same(Normalization::sortedIfAggregate)),

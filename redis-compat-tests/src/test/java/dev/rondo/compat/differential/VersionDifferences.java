@@ -75,6 +75,7 @@ record VersionDifferences(double redisVersion) {
               same(
                   reply ->
                       Streams.withoutLag(Streams.withoutTimes(Streams.withoutProducers(reply))))),
+          reworded(names("HELLO"), "NOAUTH HELLO must be called "),
           reworded(names("XREAD", "XREADGROUP"), "ERR Unbalanced "),
           reworded(
               words("CONFIG", "SET"),
@@ -102,7 +103,9 @@ record VersionDifferences(double redisVersion) {
     return isNew()
         && switch (command.name()) {
           case "RESTORE" -> command.word(3).endsWith(ZERO_CHECKSUM);
-          case "LREM", "LSET", "LINDEX" -> command.word(2).equals(LOWEST_INTEGER);
+          case "LREM", "LINDEX" -> command.word(2).equals(LOWEST_INTEGER);
+          case "LSET" ->
+              Set.of(LOWEST_INTEGER, Long.toString(Long.MAX_VALUE)).contains(command.word(2));
           case "CLIENT", "HELLO" -> command.words().stream().anyMatch(word -> word.contains("\0"));
           case "XGROUP" -> command.words().stream().anyMatch("ENTRIESREAD"::equalsIgnoreCase);
           case "FUNCTION" -> command.words().stream().anyMatch(word -> word.contains("\r\n"));
