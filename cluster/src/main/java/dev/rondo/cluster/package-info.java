@@ -1,10 +1,11 @@
 /**
  * Reads and writes keys, on one node or in a cluster. This package has only what all others of the
- * module share: node ids, failures, timers and state files.
+ * module share: node ids, failures, timers, state files, and the ways to wait for several results.
  *
  * <p>Command handlers use {@code keyspace}. On a single node {@code replica} implements it. In a
- * cluster {@code coordinator} does, with the same replica and those of other nodes; {@code node}
- * connects all parts of a member.
+ * cluster {@code node} does, which connects all parts of a member: {@code read}, {@code
+ * coordinator} and {@code claim} use the same replica, and those of other nodes through {@code
+ * replication}.
  *
  * <p>This module, except its package {@code netty}, has no thread, clock, socket, file or
  * randomness of its own: all are passed in, so that the same code runs in service and in the

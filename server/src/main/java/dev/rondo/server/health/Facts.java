@@ -35,7 +35,7 @@ public record Facts(
    * The data directory and its disk.
    *
    * @param reservedBytes the setting {@code min-free-disk}
-   * @param isFull whether commands that add data are refused for lack of space
+   * @param isFull whether commands that add data are refused because the disk is full
    * @param isWritable false when it is full or has failed
    */
   public record Disk(

@@ -493,7 +493,7 @@ public final class RocksStore implements Store {
     return parts.lookup().diskReads();
   }
 
-  /** Whether changes that add data are refused for lack of space. */
+  /** Whether changes that add data are refused because the disk is full. */
   public boolean isDiskFull() {
     return parts.guard().lacksSpace();
   }
