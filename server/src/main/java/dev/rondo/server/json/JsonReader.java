@@ -61,8 +61,10 @@ public final class JsonReader {
       return string();
     } else if (skips("true")) {
       return true;
+    } else if (skips("false")) {
+      return false;
     }
-    return skips("false") ? Boolean.FALSE : number();
+    return number();
   }
 
   private Object number() {
