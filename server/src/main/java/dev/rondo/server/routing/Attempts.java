@@ -36,6 +36,12 @@ final class Attempts implements ReplyTarget {
   /** Null until the command is forwarded, which most commands on their coordinator never are. */
   private @Nullable Repetition repetition;
 
+  /**
+   * The hybrid time at which a write was first forwarded. It is not counted back later, because the
+   * monotonic clock stops while a machine is suspended.
+   */
+  private long forwardedAt;
+
   /** A hybrid time before the first attempt of a write that may have run; 0 for none. */
   private long mayHaveRunSince;
 
@@ -71,6 +77,9 @@ final class Attempts implements ReplyTarget {
 
   private void forward(NodeId to) {
     repetition();
+    if (forwardedAt == 0 && call.writes()) {
+      forwardedAt = local.nextHybridTime();
+    }
     byte[] request =
         mayHaveRunSince == 0
             ? call.request()
@@ -89,7 +98,7 @@ final class Attempts implements ReplyTarget {
     Repetition rule = repetition();
     boolean isUncertain = call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
     if (isUncertain && mayHaveRunSince == 0) {
-      mayHaveRunSince = OtherAttempt.timeBefore(local.nextHybridTime(), rule.elapsedMillis());
+      mayHaveRunSince = OtherAttempt.timeBefore(forwardedAt, 0);
     }
     ClientConnection loop = call.session.connection();
     if (cause instanceof MovedException moved && mayFollow(moved)) {

@@ -50,6 +50,24 @@ class AttemptsTest {
     }
   }
 
+  @Test
+  void repetitionAfterASuspensionUndoesNoLaterWrite(@TempDir Path directory) {
+    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
+      FrontEnds.Node other = cluster.node(2);
+      String key = cluster.keyOf(other, "k");
+      cluster.mishaps.add(FrontEnds.Fault.ANSWER_LOST);
+      // only the time of day goes on
+      cluster.whileAnswerIsLost =
+          () -> {
+            cluster.clock.advanceMillis(1000);
+            other.start(other.newSession(), "SET " + key + " later");
+            cluster.clock.advanceMillis(1000);
+          };
+      assertThat(cluster.node(0).run("SET " + key + " first")).startsWith("-TIMEOUT ");
+      assertThat(other.run("GET " + key)).contains("later");
+    }
+  }
+
   private static CommandSpec write(String name, Handler handler) {
     return CommandSpec.named(name, 2, CommandGroup.GENERIC, handler)
         .flags(CommandFlag.WRITE)

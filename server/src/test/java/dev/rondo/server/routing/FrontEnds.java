@@ -130,6 +130,9 @@ final class FrontEnds implements AutoCloseable {
   /** Runs when a request waits before another attempt. */
   Runnable whileWaiting = () -> {};
 
+  /** Runs before the sender learns of {@link Fault#ANSWER_LOST}. */
+  Runnable whileAnswerIsLost = () -> {};
+
   /** Runs the command of {@link Fault#DELAYED}. */
   Runnable delayed = () -> {};
 
@@ -516,10 +519,11 @@ final class FrontEnds implements AutoCloseable {
       };
     }
 
-    private static Completion<byte[]> losing(Completion<byte[]> done) {
+    private Completion<byte[]> losing(Completion<byte[]> done) {
       return new Completion<>() {
         @Override
         public void success(byte[] reply) {
+          whileAnswerIsLost.run();
           done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
         }
 
