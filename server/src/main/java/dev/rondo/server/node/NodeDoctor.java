@@ -87,8 +87,8 @@ final class NodeDoctor implements Inquiry {
       case SLOW -> later(activity::slowCommands);
       case CLIENTS -> later(activity::clients);
       case KEY ->
-          later(() -> activity.copy(Integer.parseInt(arguments.get(0)), arguments.get(1)))
-              .thenCompose(copy -> copy);
+          later(() -> Integer.parseInt(arguments.get(0)))
+              .thenComposeAsync(database -> activity.copy(database, arguments.get(1)), thread);
     };
   }
 

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** A node's place among the others, for the doctor. Thread-safe. */
 interface Standing {
   /**
+   * Where a node stands, by its own view.
+   *
    * @param address where this node accepts clients, if it is alone
    */
   Layout layout(Supplier<String> address);

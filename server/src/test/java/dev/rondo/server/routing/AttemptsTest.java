@@ -60,7 +60,7 @@ class AttemptsTest {
       cluster.whileAnswerIsLost =
           () -> {
             cluster.clock.advanceMillis(1000);
-            other.start(other.newSession(), "SET " + key + " later");
+            var unused = other.start(other.newSession(), "SET " + key + " later");
             cluster.clock.advanceMillis(1000);
           };
       assertThat(cluster.node(0).run("SET " + key + " first")).startsWith("-TIMEOUT ");
