@@ -1,6 +1,5 @@
 package dev.rondo.server.session;
 
-
 /**
  * When a client was active, and how much it sent and received. Any thread may read it: these are
  * statistics, so a stale value is harmless.
