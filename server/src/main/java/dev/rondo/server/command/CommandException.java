@@ -27,10 +27,6 @@ public final class CommandException extends RuntimeException {
     return new CommandException("ERR syntax error");
   }
 
-  public static CommandException notAnInteger() {
-    return new CommandException("ERR value is not an integer or out of range");
-  }
-
   public static CommandException wrongType() {
     return new CommandException(
         "WRONGTYPE Operation against a key holding the wrong kind of value");
