@@ -126,6 +126,19 @@ class NormalizationTest {
     assertThat(ONE_NODE.equivalentExec(queued, OK, OK)).isTrue();
   }
 
+  @Test
+  void redis8MayHaveMoreDigitsOfACoordinateAlsoInAScript() {
+    Normalization of8 = ONE_NODE.against(8.8);
+    Reply exact = array(Reply.bulk("2.682209014892578e-6"));
+    Reply rounded = array(Reply.bulk("2.68220901489e-6"));
+    Command position = command("EVAL script 1 k GEOPOS a");
+    assertThat(of8.equivalent(command("GEOPOS k a"), exact, rounded)).isTrue();
+    assertThat(of8.equivalent(position, exact, rounded)).isTrue();
+    assertThat(of8.equivalent(position, exact, array(Reply.bulk("2.682209014e-6")))).isFalse();
+    assertThat(of8.equivalent(command("EVAL script 1 k GET"), exact, rounded)).isFalse();
+    assertThat(ONE_NODE.against(7.0).equivalent(position, exact, rounded)).isFalse();
+  }
+
   private static void assertSame(String command, Reply a, Reply b) {
     assertThat(ONE_NODE.equivalent(command(command), a, b)).isTrue();
     assertThat(ONE_NODE.equivalent(command(command), b, a)).isTrue();

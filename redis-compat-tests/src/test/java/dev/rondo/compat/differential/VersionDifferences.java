@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 record VersionDifferences(double redisVersion) {
   private static final String ZERO_CHECKSUM = "\0".repeat(8);
-  private static final String FRACTION = "-?\\d+\\.\\d+(e-\\d+)?";
+  private static final String FRACTION = "-?\\d+\\.\\d+([eE]-\\d)?";
   private static final String LOWEST_INTEGER = Long.toString(Long.MIN_VALUE);
 
   private static final List<Rule> BEFORE_7_4 =
@@ -51,7 +51,7 @@ record VersionDifferences(double redisVersion) {
               same(reply -> reply.mapChildren(VersionDifferences::nameArityAndKeys))),
           rule(
               "Redis 8 writes a coordinate with as few digits as it needs.",
-              command -> command.name().startsWith("GEO"),
+              VersionDifferences::returnsCoordinates,
               VersionDifferences::haveSameNumbers),
           rule(
               "A distance that STOREDIST made a score may differ in its last digits.",
@@ -138,6 +138,13 @@ record VersionDifferences(double redisVersion) {
   boolean hasDiverged(Reply reference) {
     return says(reference, "XSETID is smaller than current max_deleted_entry_id")
         || reference.children().stream().anyMatch(this::hasDiverged);
+  }
+
+  /** The grammar's scripts take the command that they call as an argument. */
+  private static boolean returnsCoordinates(Command command) {
+    return command.name().startsWith("GEO")
+        || (command.name().equals("EVAL")
+            && command.words().stream().anyMatch("GEOPOS"::equalsIgnoreCase));
   }
 
   private static boolean haveSameNumbers(Reply a, Reply b) {
