@@ -1,0 +1,351 @@
+package dev.rondo.server.net;
+
+import dev.rondo.resp.ProtocolException;
+import dev.rondo.resp.RequestDecoder;
+import dev.rondo.resp.RequestSink;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.replies.StreamTarget;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Session.ReplyMode;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The requests of one client: decodes and dispatches them, and puts each reply into the {@link
+ * ReplyQueue}. A request waits while {@link FlowControl} or {@link PipelineOrder} demands it, or
+ * clients are paused.
+ *
+ * <p>Used only on the connection's event loop, except {@link #hasEnded}.
+ */
+final class ConnectionInput implements RequestSink {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionInput.class);
+
+  private final Connection connection;
+  private final NetworkContext context;
+  private final Channel channel;
+  private final Session session;
+  private final ReceivedBytes received;
+  private final ReplyQueue replies;
+  private final FlowControl flow;
+  private final ConnectionOutput output;
+  private final RequestDecoder decoder;
+  private final PipelineOrder order;
+
+  /** A decoded request that must wait before it runs. */
+  private @Nullable Command waiting;
+
+  /** Whether decoding stopped before the end of the received bytes. */
+  private boolean stopped;
+
+  private boolean decoding;
+
+  /** Whether {@link #waiting} waits for the end of CLIENT PAUSE. */
+  private boolean heldBack;
+
+  /** Whether the client has closed its sending side. */
+  private volatile boolean ended;
+
+  ConnectionInput(
+      Connection connection,
+      NetworkContext context,
+      Channel channel,
+      ReceivedBytes received,
+      ReplyQueue replies,
+      FlowControl flow,
+      ConnectionOutput output) {
+    this.connection = connection;
+    this.context = context;
+    this.channel = channel;
+    this.session = connection.session();
+    this.received = received;
+    this.replies = replies;
+    this.flow = flow;
+    this.output = output;
+    this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
+    this.order = new PipelineOrder(session, context.dispatcher().routes());
+  }
+
+  /** Takes bytes from the socket, and runs the requests that they complete. */
+  void receive(ByteBuf bytes) {
+    if (session.closing()) {
+      bytes.release();
+    } else if (decoding || stopped || !flow.mayRunMore()) {
+      stopped = true;
+      session.activity().active(context.clock().millis());
+      received.addLater(bytes);
+      resume();
+      readOn();
+    } else {
+      received.add(bytes);
+      decode();
+    }
+  }
+
+  /** Decodes and runs received requests, until none is left or one must wait. */
+  private void decode() {
+    decoding = true;
+    stopped = false;
+    decoder.authenticated(!session.access().mustAuthenticate());
+    try {
+      for (ByteBuf next = received.next();
+          next != null && !stopped;
+          next = stopped ? null : received.more()) {
+        decoder.decode(next, this);
+      }
+    } catch (ProtocolException e) {
+      refuse(e);
+    } finally {
+      decoding = false;
+    }
+    if (session.closing()) {
+      received.release();
+    } else {
+      received.releaseDecoded();
+    }
+    if (!received.isEmpty()) {
+      session.activity().active(context.clock().millis());
+      flow.partReceived();
+    }
+    readOn();
+    if (waiting != null && !heldBack && replies.pending() == 0) {
+      channel.eventLoop().execute(this::resume);
+    }
+    closeIfEnded();
+  }
+
+  /** Continues or stops reading from the socket. */
+  void readOn() {
+    if (!ended) {
+      flow.readOn(stopped);
+    }
+  }
+
+  /** Takes one decoded request. */
+  @Override
+  public boolean onRequest(byte[][] arguments) {
+    if (session.closing()) {
+      return false;
+    }
+    Command command = context.dispatcher().table().command(arguments);
+    if (mayStart(command)) {
+      start(command);
+    } else {
+      waiting = command;
+    }
+    stopped = waiting != null || !flow.mayRunMore();
+    return !stopped;
+  }
+
+  /** Continues if requests wait, or the socket is not read. */
+  void resumeIfStopped() {
+    if (stopped || !channel.config().isAutoRead()) {
+      resume();
+    }
+  }
+
+  /** Continues after a wait. */
+  private void resume() {
+    if (decoding || heldBack) {
+      return;
+    }
+    if (!flow.mayRunMore()) {
+      readOn(); // the requests may wait for the client by now, and the client for this node to read
+      return;
+    }
+    Command request = waiting;
+    if (request != null) {
+      if (!mayStart(request)) {
+        return;
+      }
+      waiting = null;
+      start(request);
+    }
+    if (waiting == null && flow.mayRunMore()) {
+      decode();
+    } else {
+      readOn();
+    }
+  }
+
+  /** Whether a request may run although earlier ones of this client are still open. */
+  private boolean mayStart(Command command) {
+    return replies.pending() == 0 || (flow.mayOverlap(command.spec()) && order.mayOverlap(command));
+  }
+
+  private void start(Command command) {
+    ReplyMode replyMode = session.replyMode();
+    session.nextReply();
+    PendingReply reply = new PendingReply();
+    if (context.dispatcher().dispatch(session, command, reply) == Dispatcher.Verdict.HELD_BACK) {
+      session.replyMode(replyMode);
+      waiting = command;
+      heldBack = true;
+      context.pause().whenOver(() -> connection.execute(this::resumeAfterPause));
+    } else if (!reply.delivered) {
+      reserve(reply, command);
+    }
+    decoder.authenticated(!session.access().mustAuthenticate());
+  }
+
+  private void resumeAfterPause() {
+    heldBack = false;
+    resume();
+  }
+
+  private void reserve(PendingReply reply, Command command) {
+    ReplyQueue.Place place = new ReplyQueue.Place();
+    reply.open = order.begin(command);
+    reply.place = place;
+    output.awaitExec(command.is(CommandFlag.ENDS_TRANSACTION));
+    replies.reserve(place, session.replyMode() != ReplyMode.ON);
+  }
+
+  private void refuse(ProtocolException e) {
+    session.closing(true);
+    switch (e.kind()) {
+      case MALFORMED ->
+          LOG.debug(
+              "client {} violated the protocol: {}", connection.remoteAddress(), e.getMessage());
+      case OUT_OF_MEMORY ->
+          LOG.warn(
+              "client {} is disconnected: node-memory has no room for its request",
+              connection.remoteAddress());
+      case REQUEST_TOO_LARGE -> {
+        context.traffic().queryLimitExceeded();
+        LOG.warn(
+            "client {} is disconnected: its request exceeds client-query-buffer-limit",
+            connection.remoteAddress());
+      }
+    }
+    replies.give(out -> out.error(e), session.replyMode() != ReplyMode.ON);
+    connection.closeAfterReplies();
+  }
+
+  /** Whether no request is open or paused. */
+  boolean isIdle() {
+    return replies.pending() == 0 && !heldBack;
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  /**
+   * A client that closes its sending side still gets its replies, except that of a blocking
+   * command, because it has most likely gone.
+   */
+  void end() {
+    ended = true;
+    if (session.blocked()) {
+      connection.closeUnanswered();
+    } else {
+      closeIfEnded();
+    }
+  }
+
+  private void closeIfEnded() {
+    if (ended && !decoding && !stopped && !session.closing()) {
+      connection.closeAfterReplies();
+    }
+  }
+
+  long waitingBytes() {
+    return received.readableBytes();
+  }
+
+  void release() {
+    decoder.close();
+    received.release();
+  }
+
+  /** The reply of one request, given now or later, on any thread. */
+  private final class PendingReply implements StreamTarget {
+    private boolean delivered;
+    private boolean always;
+    private ReplyQueue.@Nullable Place place;
+    private PipelineOrder.@Nullable Open open;
+
+    @Override
+    public void deliver(Reply reply) {
+      if (!channel.eventLoop().inEventLoop()) {
+        channel.eventLoop().execute(() -> deliverLate(reply));
+        return;
+      }
+      if (delivered) {
+        throw new IllegalStateException(
+            "a request is answered twice: " + session.activity().lastCommand());
+      }
+      delivered = true;
+      if (channel.isActive()) {
+        write(reply);
+      }
+    }
+
+    @Override
+    public void deliverAlways(Reply reply) {
+      always = true;
+      deliver(reply);
+    }
+
+    @Override
+    public void deliverPart(Reply part, Consumer<Boolean> next) {
+      // never at once: the request gets its place when its handler has returned
+      connection.executeLater(
+          () -> {
+            if (!channel.isActive()) {
+              next.accept(false);
+              return;
+            }
+            try {
+              replies.givePart(Objects.requireNonNull(place), part, next);
+              output.enterGate();
+            } catch (RuntimeException | Error e) {
+              connection.fail(e);
+            }
+          });
+    }
+
+    @Override
+    public void abort(Throwable cause) {
+      LOG.warn("client {} is disconnected: its reply failed", connection.remoteAddress(), cause);
+      connection.closeNow();
+    }
+
+    private void deliverLate(Reply reply) {
+      try {
+        deliver(reply);
+      } catch (RuntimeException | Error e) {
+        connection.fail(e);
+      }
+    }
+
+    private void write(Reply reply) {
+      try {
+        if (place == null) {
+          replies.give(reply, !always && session.replyMode() != ReplyMode.ON);
+        } else {
+          session.activity().active(context.clock().millis());
+          output.awaitExec(false);
+          order.end(Objects.requireNonNull(open));
+          replies.give(place, reply);
+        }
+      } catch (RuntimeException e) {
+        LOG.error("a reply could not be written, closing {}", connection.remoteAddress(), e);
+        connection.closeNow();
+        return;
+      }
+      output.enterGate();
+      if (place != null) {
+        resume();
+      }
+    }
+  }
+}

@@ -1,0 +1,251 @@
+package dev.rondo.server.net;
+
+import dev.rondo.cluster.netty.CommitGate;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.session.Session;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the replies and pushed messages of one client leave: it takes them from the {@link
+ * ReplyQueue}, through the {@link CommitGate}, to the {@link ReplySender}.
+ *
+ * <p>Used only on the connection's event loop, except for pushes and {@link #unsentBytes}.
+ */
+final class ConnectionOutput {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionOutput.class);
+
+  /** Replies of up to this length wait for that of an EXEC, and for how long. */
+  private static final long FEW_BYTES = 1 << 10;
+
+  private static final long MAX_EXEC_WAIT_MILLIS = 2;
+
+  private final Connection connection;
+  private final NetworkContext context;
+  private final Channel channel;
+  private final Session session;
+  private final CommitGate gate;
+  private final ReplyQueue replies;
+  private final ReplySender sender;
+  private final FlowControl flow;
+  private final Answers answers = new Answers();
+
+  /** Messages that other threads have pushed; each has a task on the event loop. */
+  private final Queue<Runnable> pushes = new ConcurrentLinkedQueue<>();
+
+  private boolean atGate;
+
+  /** Whether earlier replies wait for that of an EXEC under way. */
+  private boolean awaitsExec;
+
+  /** Whether the end of that wait is scheduled. */
+  private boolean isWaitBounded;
+
+  private boolean closeWhenSent;
+
+  /** Whether closing does not wait for open requests. */
+  private boolean unanswered;
+
+  ConnectionOutput(
+      Connection connection,
+      NetworkContext context,
+      Channel channel,
+      CommitGate gate,
+      ReplyQueue replies,
+      ReplySender sender,
+      FlowControl flow) {
+    this.connection = connection;
+    this.context = context;
+    this.channel = channel;
+    this.session = connection.session();
+    this.gate = gate;
+    this.replies = replies;
+    this.sender = sender;
+    this.flow = flow;
+  }
+
+  /** Sends the replies written so far when their changes are committed. */
+  void enterGate() {
+    if (!atGate) {
+      atGate = true;
+      gate.enter(answers);
+    }
+  }
+
+  /** The replies written since the last flush, while they wait for the commit gate. */
+  private final class Answers implements CommitGate.Sender {
+    @Override
+    public void leave() {
+      atGate = false;
+      if (awaitsExec && !closeWhenSent && replies.readableBytes() <= FEW_BYTES) {
+        waitForExec();
+      } else if (channel.isActive()) {
+        sender.take(replies.buffer());
+        send();
+      }
+    }
+
+    @Override
+    public CommitGate.Held hold() {
+      atGate = false;
+      ReplyQueue.Chunk chunk = sender.waitAtGate(replies.take());
+      return new CommitGate.Held() {
+        @Override
+        public void leave() {
+          sender.passGate(chunk);
+          if (channel.isActive()) {
+            send();
+          }
+        }
+
+        @Override
+        public void drop() {
+          chunk.release();
+          connection.closeNow();
+        }
+      };
+    }
+  }
+
+  /** Notes whether the reply that comes next is that of an EXEC under way. */
+  void awaitExec(boolean awaits) {
+    awaitsExec = awaits;
+  }
+
+  /**
+   * Lets the replies to the commands of a transaction leave with that of EXEC, if it comes soon:
+   * sending twice costs as much as a SET.
+   */
+  private void waitForExec() {
+    if (!isWaitBounded) {
+      isWaitBounded = true;
+      ScheduledFuture<?> unused =
+          channel
+              .eventLoop()
+              .schedule(this::endWaitForExec, MAX_EXEC_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void endWaitForExec() {
+    isWaitBounded = false;
+    if (awaitsExec) {
+      awaitsExec = false;
+      enterGate();
+    }
+  }
+
+  private void send() {
+    try {
+      flush();
+    } catch (RuntimeException | Error e) {
+      connection.fail(e); // and not the other connections of this iteration
+    }
+  }
+
+  private void flush() {
+    sender.flush();
+    flow.account();
+    if (sender.bytesInChannel() > 0) {
+      flow.repliesWait();
+      sender.awaitSocket();
+    }
+    if (replies.isStreaming()) {
+      connection.executeLater(flow::continueStream);
+      connection.input().readOn();
+    }
+    if (closeWhenSent) {
+      closeIfSent();
+    } else {
+      connection.input().resumeIfStopped();
+    }
+  }
+
+  /** A slow client has read more: continue if possible. */
+  void socketIsFree() {
+    if (channel.isActive()) {
+      session.activity().active(context.clock().millis());
+      send();
+    }
+  }
+
+  void writabilityChanged() {
+    if (channel.isWritable() && sender.hasUnsent()) {
+      send();
+    }
+  }
+
+  private void closeIfSent() {
+    if ((unanswered || replies.pending() == 0)
+        && replies.readableBytes() == 0
+        && sender.isEmpty()) {
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  /** Closes the connection when the replies to all open requests are sent. */
+  void closeAfterReplies() {
+    session.closing(true);
+    closeWhenSent = true;
+    enterGate();
+  }
+
+  /** Closes the connection when the replies written so far are sent. */
+  void closeUnanswered() {
+    unanswered = true;
+    closeAfterReplies();
+  }
+
+  void push(Consumer<ReplyWriter> message) {
+    enqueue(() -> replies.push(message::accept));
+  }
+
+  void pushBehindReplies(Consumer<ReplyWriter> message) {
+    enqueue(() -> replies.pushBehindReplies(message::accept));
+  }
+
+  private void enqueue(Runnable push) {
+    pushes.add(push);
+    connection.executeLater(this::writeOldestPush);
+  }
+
+  /** Writes the messages that were pushed until now, ahead of their tasks. */
+  void writePushes() {
+    for (int i = pushes.size(); i > 0; i--) {
+      writeOldestPush();
+    }
+  }
+
+  private void writeOldestPush() {
+    Runnable push = pushes.poll();
+    if (push == null || !channel.isActive()) {
+      return;
+    }
+    push.run();
+    enterGate();
+    if (context.pushLimit(session).isExceededBy(unsentBytes())) {
+      context.traffic().outputLimitExceeded();
+      LOG.warn(
+          "client {} reads too slowly for client-output-buffer-limit and is disconnected",
+          connection.remoteAddress());
+      connection.closeNow();
+    }
+  }
+
+  /** The bytes of replies that the socket has not taken. */
+  long unsentBytes() {
+    return flow.unsentBytes() + sender.bytesInChannel();
+  }
+
+  void release() {
+    replies.release();
+    sender.release();
+  }
+}
