@@ -16,6 +16,7 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.storage.Completion;
@@ -213,7 +214,7 @@ public final class ClaimService {
         writes.<Boolean>run(
             request,
             Completions.then(done, ready -> start(granted)),
-            (lease, ended) -> ended.success(true));
+            (lease, guard, ended) -> ended.success(true));
       }
     }
 
@@ -226,7 +227,7 @@ public final class ClaimService {
       writes.<Boolean>run(
           request,
           Completions.of(released -> {}, failed),
-          (lease, ended) -> {
+          (lease, guard, ended) -> {
             boolean isLong = holding.claimant.kind() == Claims.Kind.CLONE;
             holding.grants.put(
                 key, new Grant(lease, isLong ? Completions.of(any -> {}, failed) : ended));
@@ -339,6 +340,7 @@ public final class ClaimService {
     coordinated.transactAllowed(
         request,
         grant.lease(),
+        ChangeGuard.NONE,
         work.under(holding.claim),
         release,
         Completions.after(release, ordinary));

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.claim;
 
 import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -11,6 +12,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +47,27 @@ public final class MajorityRead<T extends @Nullable Object> {
     this.done = Completions.after(inputs::close, done);
   }
 
-  public void start(List<Key> keys) {
+  /**
+   * Reads the keys, and runs the work.
+   *
+   * @param obstacle asked when they are read: why the work must not use them; null if it may
+   */
+  public void start(List<Key> keys, Supplier<@Nullable ClusterException> obstacle) {
     long deadline = waitPolicy.deadline();
-    AllOf<Boolean> all = new AllOf<>(keys.size(), true, Completions.then(done, read -> runSoon()));
+    AllOf<Boolean> all =
+        new AllOf<>(
+            keys.size(),
+            true,
+            Completions.then(
+                done,
+                read -> {
+                  ClusterException failure = obstacle.get();
+                  if (failure == null) {
+                    runSoon();
+                  } else {
+                    done.failure(failure);
+                  }
+                }));
     for (Key key : keys) {
       Completion<@Nullable Entry> keep =
           Completions.<@Nullable Entry>then(

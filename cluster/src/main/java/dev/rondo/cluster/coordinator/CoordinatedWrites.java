@@ -95,7 +95,7 @@ public final class CoordinatedWrites {
         update.turn(),
         update.needsElements(),
         done,
-        (present, lease, ended) -> apply(present, lease, update, ended));
+        (present, lease, guard, ended) -> apply(present, lease, update, ended));
   }
 
   /** Runs a transaction on the keys of a request. */
@@ -107,8 +107,8 @@ public final class CoordinatedWrites {
         work.turn(),
         true,
         done,
-        (present, lease, ended) ->
-            transactAllowed(present, lease, work, () -> end(work.turn()), ended));
+        (present, lease, guard, ended) ->
+            transactAllowed(present, lease, guard, work, () -> end(work.turn()), ended));
   }
 
   /** Runs a transaction on all keys. */
@@ -120,7 +120,7 @@ public final class CoordinatedWrites {
         work.turn(),
         true,
         done,
-        (present, lease, ended) -> {
+        (present, lease, guard, ended) -> {
           Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
           local
               .writes()
@@ -133,7 +133,7 @@ public final class CoordinatedWrites {
   }
 
   private interface Allowed<T extends @Nullable Object> {
-    void run(Writes.Request request, @Nullable Lease lease, Completion<T> done);
+    void run(Writes.Request request, @Nullable Lease lease, ChangeGuard guard, Completion<T> done);
   }
 
   /**
@@ -157,7 +157,8 @@ public final class CoordinatedWrites {
                 write);
     Completion<T> repeating = local.claims().repeating(done, waitUntilNanos, again);
     if (turn == null || turn.isDue()) {
-      writes.run(request, repeating, (lease, ended) -> write.run(request, lease, ended));
+      writes.run(
+          request, repeating, (lease, guard, ended) -> write.run(request, lease, guard, ended));
       return;
     }
     request.keys().forEach(key -> local.prefetch(key, needsElements));
@@ -165,7 +166,8 @@ public final class CoordinatedWrites {
         request,
         Completions.orElseOn(
             EarlyException.class, repeating, early -> turn.whenDue(() -> again.accept(done))),
-        (lease, ended) -> inTurn(turn, () -> write.run(request, lease, ended), ended));
+        (lease, guard, ended) ->
+            inTurn(turn, () -> write.run(request, lease, guard, ended), ended));
   }
 
   private void inTurn(WriteOrder.Turn turn, Runnable write, Completion<?> ended) {
@@ -201,6 +203,7 @@ public final class CoordinatedWrites {
   public <T extends @Nullable Object> void transactAllowed(
       Writes.Request request,
       @Nullable Lease lease,
+      ChangeGuard guard,
       Transaction<T> work,
       Runnable sent,
       Completion<T> done) {
@@ -212,6 +215,7 @@ public final class CoordinatedWrites {
             request.keys(),
             work,
             authority(request, lease),
+            guard,
             replicating(request, lease, open, sent, done));
   }
 

@@ -8,8 +8,10 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,7 @@ public final class CoordinatorTakeover {
   private final ClusterState state;
   private final Replica local;
   private final SlotLeases leases;
+  private final UnconfirmedKeys unconfirmed;
   private final ReplicaClient client;
   private final Reader reader;
 
@@ -47,11 +51,17 @@ public final class CoordinatorTakeover {
   private final Map<Key, List<Runnable>> merging = new ConcurrentHashMap<>();
 
   public CoordinatorTakeover(
-      ClusterState state, Replica local, SlotLeases leases, ReplicaClient client, Reader reader) {
+      ClusterState state,
+      Replica local,
+      SlotLeases leases,
+      UnconfirmedKeys unconfirmed,
+      ReplicaClient client,
+      Reader reader) {
     this.client = client;
     this.state = state;
     this.local = local;
     this.leases = leases;
+    this.unconfirmed = unconfirmed;
     this.reader = reader;
   }
 
@@ -59,20 +69,32 @@ public final class CoordinatorTakeover {
    * Runs a write once this node may coordinate it, usually at once.
    *
    * @param lease of the slot; null without one
+   * @param write receives the guard that a transaction has to use
    * @param done receives the failure if the copies cannot be read; the write does not run then
    */
-  void run(Writes.Request request, @Nullable Lease lease, Runnable write, Completion<?> done) {
+  void run(
+      Writes.Request request,
+      @Nullable Lease lease,
+      Consumer<ChangeGuard> write,
+      Completion<?> done) {
     List<NodeId> replicas = state.replicasOfLevel(request.level(), state.replicas(request.slot()));
-    if (!request.keys().isEmpty()
-        && request.isForAny(slot -> mayMissWrites(slot, lease, replicas))) {
+    InheritedKeys inherited =
+        lease == null || request.keys().size() < 2
+            ? null
+            : new InheritedKeys(request.keys(), leases, key -> unconfirmed.doubtfulUpTo(key) != 0);
+    ChangeGuard guard = inherited == null ? ChangeGuard.NONE : inherited;
+    // a write that may use all keys has waited until this node has everything
+    boolean mayMiss =
+        !request.keys().isEmpty() && request.isForAny(slot -> mayMissWrites(slot, lease, replicas));
+    if (mayMiss || (inherited != null && inherited.areDoubtful())) {
       Level level = levelFor(request, replicas);
       Loop.forEach(
           request.keys(),
           KEYS_AT_ONCE,
-          (key, merged) -> bringUpToDate(request, key, level, merged),
-          Completions.then(done, all -> write.run()));
+          (key, merged) -> bringUpToDate(request, key, level, inherited, merged),
+          Completions.then(done, all -> write.accept(guard)));
     } else {
-      write.run(); // a write that may use all keys has waited until this node has everything
+      write.accept(guard);
     }
   }
 
@@ -103,7 +125,11 @@ public final class CoordinatorTakeover {
   }
 
   private void bringUpToDate(
-      Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+      Writes.Request request,
+      Key key,
+      Level level,
+      @Nullable InheritedKeys inherited,
+      Completion<Boolean> done) {
 
     local.stored(
         key,
@@ -111,6 +137,9 @@ public final class CoordinatorTakeover {
         Completions.<@Nullable Entry>then(
             done,
             mine -> {
+              if (inherited != null) {
+                inherited.comparing(key, Entry.clockOf(mine));
+              }
               List<NodeId> others = others(request, level);
               if (mine == null || mine.elements().weightBytes() < LARGE_BYTES || others.isEmpty()) {
                 merge(request, key, level, done);
@@ -150,7 +179,7 @@ public final class CoordinatorTakeover {
             isFirst[0] = true;
             return new ArrayList<>();
           }
-          waiting.add(() -> bringUpToDate(request, key, level, done));
+          waiting.add(() -> bringUpToDate(request, key, level, null, done));
           return waiting;
         });
     if (isFirst[0]) {

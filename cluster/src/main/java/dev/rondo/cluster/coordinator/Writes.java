@@ -11,6 +11,7 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
 import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -109,8 +110,9 @@ public final class Writes {
      * Carries it out.
      *
      * @param lease of the slot; null without one
+     * @param guard for a transaction over several keys
      */
-    void run(@Nullable Lease lease, Completion<T> done);
+    void run(@Nullable Lease lease, ChangeGuard guard, Completion<T> done);
   }
 
   /** Whether a write may run now. */
@@ -131,7 +133,10 @@ public final class Writes {
     if (decision instanceof Decision.Run run) {
       Completion<T> ended = open.endedBy(repeatingWithoutLease(request, done, write));
       takeover.run(
-          request, run.lease(), () -> runLeased(request, run.lease(), write, ended), ended);
+          request,
+          run.lease(),
+          guard -> runLeased(request, run.lease(), guard, write, ended),
+          ended);
       return;
     }
     open.end();
@@ -151,13 +156,17 @@ public final class Writes {
    * shows whether the lease has ended meanwhile, but a transaction also reads.
    */
   private <T extends @Nullable Object> void runLeased(
-      Request request, @Nullable Lease lease, Coordinated<T> write, Completion<T> done) {
+      Request request,
+      @Nullable Lease lease,
+      ChangeGuard guard,
+      Coordinated<T> write,
+      Completion<T> done) {
     boolean hasEnded =
         lease != null && request.keys().size() > 1 && !isRenewed(request, lease, lease.lastTime());
     if (hasEnded) {
       done.failure(new LeaseEndedException());
     } else {
-      write.run(lease, done);
+      write.run(lease, guard, done);
     }
   }
 

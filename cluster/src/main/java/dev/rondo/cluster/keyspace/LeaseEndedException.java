@@ -2,11 +2,18 @@ package dev.rondo.cluster.keyspace;
 
 import dev.rondo.cluster.ClusterException;
 
-/** The lease of a slot ended before a write was applied: nothing was done. */
+/**
+ * The lease of a slot ended before a write was applied, or a former holder's write arrived: nothing
+ * was done, and the write may start again.
+ */
 public final class LeaseEndedException extends ClusterException {
   private static final long serialVersionUID = 1L;
 
   public LeaseEndedException() {
-    super(Kind.UNAVAILABLE, "the slot's lease ended before the write");
+    this("the slot's lease ended before the write");
+  }
+
+  public LeaseEndedException(String reason) {
+    super(Kind.UNAVAILABLE, reason);
   }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -252,6 +253,14 @@ final class GrantedLeases {
     Requester former = last == null || last.isActive(nowNanos) ? null : requesters.get(last.node);
     if (former != null) {
       former.changed++; // if it gets the lease again, its copy may be old
+    }
+  }
+
+  /** A reader has got a version of a key, which the last holder may not have unless it made it. */
+  void shown(int slot, Predicate<NodeId> isAuthor, long nowNanos) {
+    Grant last = bySlot.get(slot);
+    if (last != null && !last.isReturned() && !isAuthor.test(last.node)) {
+      writtenWithoutLease(slot, nowNanos);
     }
   }
 

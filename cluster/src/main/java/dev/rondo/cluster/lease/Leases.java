@@ -7,6 +7,7 @@ import dev.rondo.cluster.peer.Expected;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.replica.Actors;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -14,6 +15,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -194,6 +196,18 @@ public final class Leases implements SlotLeases {
   @Override
   public @Nullable NodeId holder(int slot) {
     return granted.holder(slot, nanoClock.getAsLong());
+  }
+
+  @Override
+  public @Nullable NodeId holderForReader(int slot, VectorClock shown) {
+    NodeId holder = holder(slot);
+    if (holder != null || shown.latest() == 0) {
+      return holder;
+    }
+    synchronized (this) {
+      granted.shown(slot, node -> Actors.of(node).madeLatest(shown), nanoClock.getAsLong());
+      return holder(slot);
+    }
   }
 
   @Override

@@ -97,7 +97,7 @@ final class DataPath {
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(Message.Read.class, (from, read, replyTo) -> service.read(read, replyTo))
+        .on(Message.Read.class, service::read)
         .on(Message.ReadChanges.class, (from, read, replyTo) -> service.readChanges(read, replyTo))
         .on(Message.ReadRanges.class, this::readRanges)
         .on(Message.Write.class, service::write)

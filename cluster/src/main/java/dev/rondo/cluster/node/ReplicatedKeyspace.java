@@ -128,7 +128,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             requests,
             availability,
             leases,
-            new CoordinatorTakeover(state, local, leases, client, reads::read),
+            new CoordinatorTakeover(state, local, leases, unconfirmed, client, reads::read),
             waitPolicy);
     this.replication =
         new Replication(state, requests, local, hints, settings.sloppy(), availability, leases);
@@ -223,12 +223,10 @@ public final class ReplicatedKeyspace implements Keyspace {
         () ->
             new MajorityRead<>(
                     local, reads, waitPolicy, consistency.read().orMajority(replicas), work, done)
-                .start(keys);
+                .start(keys, () -> obstacleToEachAlone(keys, consistency, work));
     if (!haveOneCoordinator(keys)) {
       eachAlone.run();
-    } else if (work.kind() == Transaction.Kind.SNAPSHOT
-        && keys.size() > 1
-        && state.readsSnapshots(keys.get(0).slot(), consistency)) {
+    } else if (needsSnapshot(keys, consistency, work)) {
       transactAsCoordinator(keys, consistency, work, done);
     } else {
       transactAsCoordinator(
@@ -237,6 +235,25 @@ public final class ReplicatedKeyspace implements Keyspace {
           work,
           Completions.orElseOn(MovedException.class, done, moved -> eachAlone.run()));
     }
+  }
+
+  private boolean needsSnapshot(List<Key> keys, Consistency consistency, Transaction<?> work) {
+    return work.kind() == Transaction.Kind.SNAPSHOT
+        && keys.size() > 1
+        && haveOneCoordinator(keys)
+        && state.readsSnapshots(keys.get(0).slot(), consistency);
+  }
+
+  /** While keys were read one by one, a ring may have arrived that keeps them together. */
+  private @Nullable ClusterException obstacleToEachAlone(
+      List<Key> keys, Consistency consistency, Transaction<?> work) {
+    if (!needsSnapshot(keys, consistency, work)) {
+      return null;
+    }
+    NodeId coordinator = state.writeCoordinator(keys.get(0).slot(), consistency.write());
+    return coordinator == null
+        ? ClusterException.unavailable("no replica of the keys can be reached")
+        : new MovedException(coordinator);
   }
 
   private <T extends @Nullable Object> void transactAsCoordinator(

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.peer;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.version.VectorClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,11 @@ public interface SlotLeases {
 
         @Override
         public @Nullable NodeId holder(int slot) {
+          return null;
+        }
+
+        @Override
+        public @Nullable NodeId holderForReader(int slot, VectorClock shown) {
           return null;
         }
 
@@ -108,6 +114,13 @@ public interface SlotLeases {
 
   /** The node that holds the lease of a slot, as far as this node knows as one of its replicas. */
   @Nullable NodeId holder(int slot);
+
+  /**
+   * As {@link #holder}, after a copy of this node was read for a reader. If a lease has run out,
+   * its holder does not rely on its own copy when it gets the lease again, unless it made the
+   * version that was shown.
+   */
+  @Nullable NodeId holderForReader(int slot, VectorClock shown);
 
   /**
    * Whether this node has granted the lease of a slot to another node since the writer had it.

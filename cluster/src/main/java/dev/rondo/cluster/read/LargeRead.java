@@ -27,6 +27,7 @@ final class LargeRead {
   private final Replica local;
   private final Key key;
   private final Map<NodeId, VectorClock> others;
+  private final HolderCheck holders;
   private final long deadlineNanos;
   private final Completion<@Nullable Entry> done;
 
@@ -37,12 +38,14 @@ final class LargeRead {
       ReplicaClient client,
       Key key,
       Map<NodeId, VectorClock> others,
+      HolderCheck holders,
       long deadlineNanos,
       Completion<@Nullable Entry> done) {
     this.client = client;
     this.local = client.local();
     this.key = key;
     this.others = others;
+    this.holders = holders;
     this.deadlineNanos = deadlineNanos;
     this.done = done;
   }
@@ -74,11 +77,14 @@ final class LargeRead {
             });
     List<NodeId> stale = those(theirs -> !theirs.covers(Entry.clockOf(held.entry())));
     // the reader may need pages from the disk
+    Completion<Boolean> confirmed =
+        Completions.then(answer, allowed -> local.store().execute(() -> true, answer));
     AllOf.each(
         stale,
         (node, written) ->
             client.writeOwn(new Destination(node, deadlineNanos), key, Written.to(written)),
-        Completions.then(answer, repaired -> local.store().execute(() -> true, answer)));
+        Completions.then(
+            answer, repaired -> holders.confirmRepaired(Entry.clockOf(held.entry()), confirmed)));
   }
 
   private List<NodeId> those(Predicate<VectorClock> condition) {

@@ -12,7 +12,6 @@ import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.Written;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
@@ -29,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Reads a key from R replicas: the contents from one, versions from the others. If they agree, that
  * is the result. Otherwise the newer contents are fetched and merged, and the replicas that miss
  * something receive the merged entry before the client gets the reply. So the next quorum read
- * never returns an older value (Dynamo paper, section 4.5; read repair).
+ * never returns an older value (Dynamo paper, section 4.5; read repair). The {@link HolderCheck}
+ * has the last word on each result.
  *
  * <p>A large collection of this node is not held in memory while others are asked. Its version is
  * compared, and if all agree it is read again, and returned if it has not changed. While it is
@@ -61,8 +61,11 @@ final class ReadOperation {
     /** Whether it may be repeated with {@link #again}. */
     boolean mayRepeat();
 
-    /** Repeats the operation soon, possibly with more replicas than its level needs. */
-    void again(boolean withAllLive);
+    /** Repeats the operation soon. */
+    void again();
+
+    /** Repeats it because the {@link HolderCheck} has refused the result. */
+    void awaitHolder();
   }
 
   /** The last answer of each replica. */
@@ -71,17 +74,13 @@ final class ReadOperation {
   private final boolean wantsElements;
   private final ReadKind contents;
 
-  /** As in {@link Message.Write}: other leases concern neither the holder nor a LOCAL level. */
-  private final long repairLease;
+  private final HolderCheck holders;
 
   /** Whether the result for a large collection is its version, because this node has no copy. */
   private final boolean takesOffer;
 
   /** Whether a copy is exchanged in ranges. */
   private volatile boolean isLarge;
-
-  /** Whether a repair has spread a write that the holder of the slot's lease may not have seen. */
-  private volatile boolean mayMissHolder;
 
   private ReadKind firstKind;
   private int nextSpare;
@@ -124,17 +123,14 @@ final class ReadOperation {
       Reads.Request request,
       Requirement requirement,
       List<NodeId> candidates,
-      boolean holdsLease,
+      HolderCheck holders,
       ExtraReads extraReads,
       Ended done) {
     this.client = client;
     this.state = state;
     this.deadlineNanos = request.deadlineNanos();
     this.key = request.key();
-    this.repairLease =
-        holdsLease || request.level().isLocal()
-            ? Message.Write.NO_CLIENT
-            : Message.Write.WITHOUT_LEASE;
+    this.holders = holders;
     this.wantsElements = request.needsElements();
     boolean isReplica = state.replicas(key.slot()).contains(state.self());
     // only a replica of the key can fetch what an offer leaves out
@@ -176,9 +172,11 @@ final class ReadOperation {
         kind,
         deadlineNanos,
         () -> askAnother(kind, extraReads.hedges()),
+        holders::named,
         Completions.of(
             stored -> answered(node, kind, stored.orElse(null)),
             cause -> {
+              holders.failed(node);
               askAnother(kind, extraReads.retries());
               ended();
             }));
@@ -190,6 +188,7 @@ final class ReadOperation {
     synchronized (this) {
       if (!resolved) {
         answers.put(node, Answer.of(stored));
+        holders.answered(node, Entry.clockOf(stored));
         quorum.answered(node, state.dataCentreOf(node));
       }
       tooLate = answers.containsKey(node) ? null : late;
@@ -270,7 +269,9 @@ final class ReadOperation {
         }
       }
     }
-    if (isHere && (equal || done.mayRepeat())) {
+    if (equal && !holders.allows(Entry.clockOf(anyAnswer()))) {
+      awaitHolder();
+    } else if (isHere && (equal || done.mayRepeat())) {
       succeedFromHere(equal);
     } else if (equal) {
       succeed(merged != null || wantsElements ? merged : anyAnswer());
@@ -289,7 +290,12 @@ final class ReadOperation {
     }
     others.remove(state.self());
     new LargeRead(
-            client, key, others, deadlineNanos, Completions.of(this::succeed, cause -> repeat()))
+            client,
+            key,
+            others,
+            holders,
+            deadlineNanos,
+            Completions.of(this::succeed, cause -> ifSeen(cause, this::repeat)))
         .start();
   }
 
@@ -337,7 +343,7 @@ final class ReadOperation {
     if (!done.mayRepeat()) {
       fail(unavailable(1));
     } else if (finishes()) {
-      done.again(mayMissHolder);
+      done.again();
     }
   }
 
@@ -381,6 +387,8 @@ final class ReadOperation {
         key,
         contents,
         deadlineNanos,
+        () -> {},
+        holders::named,
         Completions.map(
             fetched,
             found -> {
@@ -390,6 +398,7 @@ final class ReadOperation {
               synchronized (this) {
                 answers.put(node, answer);
               }
+              holders.answered(node, answer.clock());
               return true;
             }));
   }
@@ -408,45 +417,30 @@ final class ReadOperation {
         }
       }
     }
-    if (stale.isEmpty()) {
-      succeed(merged);
-      return;
-    }
     EncodedEntry encoded = client.encode(merged);
+    Completion<Boolean> confirmed =
+        Completions.of(
+            allowed -> succeed(merged), cause -> ifSeen(cause, () -> fail(unavailable(1))));
     Loop.forEach(
         stale,
-        stale.size(),
+        Math.max(1, stale.size()),
         (node, written) ->
-            client.write(
-                new Destination(node, null, repairLease, deadlineNanos),
-                key,
-                encoded,
-                result -> {
-                  noteLease(result, merged);
-                  Written.to(written).accept(result);
-                }),
-        orUnavailable(
-            () -> {
-              if (mayMissHolder) {
-                repeat();
-              } else {
-                succeed(merged);
-              }
-            }));
+            client.write(new Destination(node, deadlineNanos), key, encoded, Written.to(written)),
+        orUnavailable(() -> holders.confirmRepaired(merged.clock(), confirmed)));
   }
 
-  /**
-   * A write of an earlier holder may have failed, and the present one may have written without it.
-   * Such a write is no result until that holder's copy was read, too.
-   */
-  private void noteLease(Written result, Entry merged) {
-    NodeId coordinator = state.writeCoordinator(key.slot());
-    boolean isOfHolder =
-        coordinator != null
-            && !coordinator.equals(state.self())
-            && merged.clock().counterOf(coordinator.actor()) == merged.clock().latest();
-    if (result == Written.BY_HOLDER || (result == Written.BESIDE_LEASE && !isOfHolder)) {
-      mayMissHolder = true;
+  /** Handles a failure, unless it only says that a holder has not seen the result. */
+  private void ifSeen(Throwable cause, Runnable handle) {
+    if (cause instanceof HolderCheck.UnseenException) {
+      awaitHolder();
+    } else {
+      handle.run();
+    }
+  }
+
+  private void awaitHolder() {
+    if (finishes()) {
+      done.awaitHolder();
     }
   }
 

@@ -167,7 +167,10 @@ public final class Reads {
     /** How often it was repeated because a large collection was being written. */
     private int repetitions;
 
-    private boolean asksAllLive;
+    /** Null until the replicas are asked. */
+    private @Nullable HolderCheck holders;
+
+    private long holderPauseMillis = 1;
 
     /**
      * @param mayAnswerAlone whether this node's own entry is enough if it holds the lease
@@ -290,11 +293,7 @@ public final class Reads {
 
     private void askReplicas(List<NodeId> replicas) {
       List<NodeId> candidates = state.readers(replicas);
-      boolean areMore =
-          asksAllLive && candidates.size() > request.level().required(replicas.size());
-      Requirement requirement =
-          availability.requirement(
-              areMore ? new Level.Count(candidates.size()) : request.level(), replicas);
+      Requirement requirement = availability.requirement(request.level(), replicas);
       ClusterException refusal =
           availability.readers(request.level(), requirement, replicas, candidates);
       if (refusal != null) {
@@ -309,16 +308,13 @@ public final class Reads {
         // a node that hangs counts as live for half a second; reads need not wait for it meanwhile
         candidates.sort(Comparator.comparing(requests::isOverdue));
       }
+      if (holders == null) {
+        holders = new HolderCheck(state, leases, client, request);
+      }
+      holders.begin(candidates);
       ReadOperation operation =
           new ReadOperation(
-              client,
-              state,
-              request,
-              requirement,
-              candidates,
-              leases.held(request.slot()) != null,
-              extraReads,
-              this);
+              client, state, request, requirement, candidates, holders, extraReads, this);
       if (requirement.total() == 1 && candidates.get(0).equals(state.self())) {
         // another node may be able to read what this one cannot
         local.stored(
@@ -354,9 +350,19 @@ public final class Reads {
     }
 
     @Override
-    public void again(boolean withAllLive) {
-      asksAllLive |= withAllLive;
+    public void again() {
       requests.later(1L << repetitions++, this::attempt);
+    }
+
+    @Override
+    public void awaitHolder() {
+      long millis = holderPauseMillis;
+      holderPauseMillis = Math.min(2 * millis, WaitPolicy.RECHECK_MILLIS);
+      if (requests.deadlineIn(millis) - request.deadlineNanos() < 0) {
+        requests.later(millis, this::attempt);
+      } else {
+        done.failure(new HolderCheck.UnseenException());
+      }
     }
   }
 }

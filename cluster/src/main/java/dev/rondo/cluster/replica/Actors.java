@@ -1,6 +1,8 @@
 package dev.rondo.cluster.replica;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.version.VectorClock;
 
 /**
  * A node's names in vector clocks. A counter stands for all earlier writes of its actor, so writes
@@ -9,6 +11,16 @@ import dev.rondo.storage.bytes.SplitMix;
  * @param own for writes to the node's own copy, under the lock of the row
  */
 public record Actors(long own) {
+  /** The names of a node. */
+  public static Actors of(NodeId node) {
+    return new Actors(node.actor());
+  }
+
+  /** Whether the node wrote the latest event of a version to its own copy, and so has it. */
+  public boolean madeLatest(VectorClock version) {
+    return version.latest() == Math.max(version.counterOf(own), version.counterOf(transacting()));
+  }
+
   /** For clones of large collections, which are stored long after they got their version. */
   public long cloning() {
     return after(own);

@@ -1,22 +1,19 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction;
 
-/** Is asked before a transaction changes something, and may throw to refuse that. */
+/** Is asked before a transaction begins or changes something, and may throw to refuse that. */
 public interface ChangeGuard {
   /** One that allows everything. */
-  ChangeGuard NONE =
-      new ChangeGuard() {
-        @Override
-        public void beforeChange(Key key) {}
+  ChangeGuard NONE = new ChangeGuard() {};
 
-        @Override
-        public void beforeFlush() {}
-      };
+  /** The transaction has locked its rows, and is about to begin. */
+  default void beforeWork(StoreTransaction.Rows rows) {}
 
   /** A key is about to change. */
-  void beforeChange(Key key);
+  default void beforeChange(Key key) {}
 
   /** A database is about to be emptied. */
-  void beforeFlush();
+  default void beforeFlush() {}
 }

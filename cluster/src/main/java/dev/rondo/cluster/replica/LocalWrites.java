@@ -46,21 +46,19 @@ public final class LocalWrites {
    * replicas.
    *
    * @param authority as in {@link #apply}
+   * @param guard is asked while the keys are locked
    * @param done receives the result and the entries of all changed keys
    */
   public <T extends @Nullable Object> void applyAll(
       Iterable<Key> keys,
       Transaction<T> work,
       Authority authority,
+      ChangeGuard guard,
       Completion<AppliedTransaction<T>> done) {
-    transactReplicated(keys, work, authority, ChangeGuard.NONE, done);
+    transactReplicated(keys, work, authority, guard, done);
   }
 
-  /**
-   * As {@link #applyAll}, with all keys; nothing else changes meanwhile.
-   *
-   * @param guard is asked before each change, while everything is locked
-   */
+  /** As {@link #applyAll}, with all keys; nothing else changes meanwhile. */
   public <T extends @Nullable Object> void applyExclusively(
       Transaction<T> work,
       Authority authority,
@@ -84,6 +82,7 @@ public final class LocalWrites {
     long actor = isWholeOrNothing ? actors().transacting() : versioning.actor();
     Function<RowTransaction.Attempt, AppliedTransaction<T>> run =
         attempt -> {
+          guard.beforeWork(attempt.rows());
           ChangedKeys changed = new ChangedKeys(guard);
           T result =
               new TransactionView(replica, actor, attempt, nowMillis, authority, changed, work)

@@ -77,13 +77,15 @@ public final class ReplicaClient implements RowWriter {
   /** Reads a copy: the stored entry, or only its version if no more is requested. */
   public void read(
       NodeId node, Key key, ReadKind kind, long deadlineNanos, Completion<Optional<Entry>> done) {
-    read(node, key, kind, deadlineNanos, () -> {}, done);
+    read(node, key, kind, deadlineNanos, () -> {}, holder -> {}, done);
   }
 
   /**
    * As the other method.
    *
    * @param slow runs if the reply takes long
+   * @param holder receives the holder of the slot's lease before the entry, if another node names
+   *     one
    */
   public void read(
       NodeId node,
@@ -91,6 +93,7 @@ public final class ReplicaClient implements RowWriter {
       ReadKind kind,
       long deadlineNanos,
       Runnable slow,
+      Consumer<NodeId> holder,
       Completion<Optional<Entry>> done) {
     if (node.equals(state.self())) {
       local.stored(
@@ -100,7 +103,14 @@ public final class ReplicaClient implements RowWriter {
       return;
     }
     Completion<Message.ReadReply> decoding =
-        Completions.attempt(done, reply -> decode(reply, kind));
+        Completions.attempt(
+            done,
+            reply -> {
+              if (reply.holder() != null) {
+                holder.accept(reply.holder());
+              }
+              return decode(reply, kind);
+            });
     requests.send(
         node,
         state.addressOf(node),

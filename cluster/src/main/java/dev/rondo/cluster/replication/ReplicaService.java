@@ -90,7 +90,7 @@ public final class ReplicaService {
   }
 
   /** Answers a read. */
-  public void read(Message.Read read, ReplyTo replyTo) {
+  public void read(NodeId from, Message.Read read, ReplyTo replyTo) {
     if (state.missedEpochJump(read.epoch()) || isNoReplica(read.epoch(), read.key().slot())) {
       replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
       return;
@@ -108,7 +108,10 @@ public final class ReplicaService {
               failure(missingPages);
               return;
             }
-            replyTo.send(new Message.ReadReply(read.id(), Status.OK, row));
+            NodeId holder = leases.holderForReader(read.key().slot(), Entry.clockOf(stored));
+            replyTo.send(
+                new Message.ReadReply(
+                    read.id(), Status.OK, row, state.isUpgraded(from) ? holder : null));
           }
 
           @Override

@@ -119,18 +119,36 @@ public sealed interface Message {
    *     only that was requested; null when the replica has none. For ReadChanges the changes, as
    *     {@link dev.rondo.storage.entry.EntryDeltaCodec} writes them, or the entry; null when
    *     nothing is missing
+   * @param holder the node to which the replica has granted the slot's lease; null for none
    */
-  record ReadReply(long id, Status status, byte @Nullable [] row) implements Reply {
+  record ReadReply(long id, Status status, byte @Nullable [] row, @Nullable NodeId holder)
+      implements Reply {
+    private static final int HAS_ROW = 1;
+    private static final int HAS_HOLDER = 2;
+
     static final MessageType<ReadReply> TYPE =
-        new MessageType<>(
-            3,
-            (m, type) ->
-                type.frame(
-                    m.row == null ? NO_TAIL : m.row,
-                    m.id,
-                    numberOf(m.status),
-                    numberOf(m.row != null)),
-            in -> new ReadReply(in.number(), in.status(), in.flag() ? in.tail() : null));
+        new MessageType<>(3, ReadReply::write, ReadReply::read);
+
+    /** A reply that names no holder. */
+    public ReadReply(long id, Status status, byte @Nullable [] row) {
+      this(id, status, row, null);
+    }
+
+    private Frame write(MessageType<ReadReply> type) {
+      byte[] tail = row == null ? NO_TAIL : row;
+      int parts = row == null ? 0 : HAS_ROW;
+      return holder == null
+          ? type.frame(tail, id, numberOf(status), parts)
+          : type.frame(tail, id, numberOf(status), parts | HAS_HOLDER, holder.actor());
+    }
+
+    private static ReadReply read(Fields in) {
+      long id = in.number();
+      Status status = in.status();
+      int parts = in.below(2 * HAS_HOLDER);
+      NodeId holder = (parts & HAS_HOLDER) == 0 ? null : in.node();
+      return new ReadReply(id, status, (parts & HAS_ROW) == 0 ? null : in.tail(), holder);
+    }
   }
 
   /**

@@ -13,6 +13,7 @@ import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.TransactionRows;
 import dev.rondo.cluster.replication.TransactionWriter;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
@@ -101,11 +102,17 @@ class ManyKeysTest {
 
   private CompletableFuture<Boolean> takeOver(CoordinatorTakeover.Reader reader) {
     CompletableFuture<Boolean> ran = new CompletableFuture<>();
-    new CoordinatorTakeover(peers, peers.replica, SlotLeases.NONE, client(), reader)
+    new CoordinatorTakeover(
+            peers,
+            peers.replica,
+            SlotLeases.NONE,
+            new UnconfirmedKeys(peers.replica, SlotLeases.NONE),
+            client(),
+            reader)
         .run(
             Writes.Request.of(KEYS, Level.Named.QUORUM, 0),
             null,
-            () -> ran.complete(true),
+            guard -> ran.complete(true),
             Completions.<Boolean>of(ran::complete, ran::completeExceptionally));
     return ran;
   }

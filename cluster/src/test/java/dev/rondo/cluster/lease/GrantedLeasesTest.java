@@ -63,6 +63,17 @@ final class GrantedLeasesTest {
   }
 
   @Test
+  void holderLearnsThatAVersionOfAnotherNodeWasReadAfterItsLeaseRanOut() {
+    long changed = ask(A, 1, START, 1).changed();
+
+    leases.shown(1, A::equals, nanos(START + 600));
+    assertThat(ask(A, 1, START + 600, 1).changed()).isEqualTo(changed);
+
+    leases.shown(1, B::equals, nanos(START + 1200));
+    assertThat(ask(A, 1, START + 1200, 1).changed()).isNotEqualTo(changed);
+  }
+
+  @Test
   void renewedLeaseGoesOn() {
     ask(A, 1, START, 1);
     ask(A, 1, START + 400, 1);

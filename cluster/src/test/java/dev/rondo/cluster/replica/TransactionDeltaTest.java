@@ -47,6 +47,7 @@ class TransactionDeltaTest {
               return true;
             },
             Authority.WITHOUT_LEASE,
+            ChangeGuard.NONE,
             new Completion<>() {
               @Override
               public void success(AppliedTransaction<Boolean> applied) {

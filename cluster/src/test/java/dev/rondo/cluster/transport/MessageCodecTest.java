@@ -61,6 +61,8 @@ final class MessageCodecTest {
         new Golden(new ReadReply(5, Status.OK, ascii("row")), "0103050001/726f77"),
         new Golden(new ReadReply(5, Status.OK, ascii("")), "0103050001/"),
         new Golden(new ReadReply(5, Status.OVERLOADED, null), "0103050200/"),
+        new Golden(new ReadReply(5, Status.OK, ascii("row"), new NodeId(7)), "010305000307/726f77"),
+        new Golden(new ReadReply(5, Status.OK, null, new NodeId(7)), "010305000207/"),
         new Golden(
             new Write(-1, 9, key, ascii("row"), null), "0104ffffffffffffffffff010900026b31/726f77"),
         new Golden(new Write(1, 9, key, ascii("r"), new NodeId(130)), "010401098201026b31/72"),

@@ -42,8 +42,8 @@ final class Attempts implements ReplyTarget {
    */
   private long forwardedAt;
 
-  /** A hybrid time before the first attempt of a write that may have run; 0 for none. */
-  private long mayHaveRunSince;
+  /** Whether an attempt of a write has ended without showing if it ran. */
+  private boolean mayHaveRun;
 
   /** Whether the last attempt went to the node that another one had named. */
   private boolean wasRedirected;
@@ -68,10 +68,10 @@ final class Attempts implements ReplyTarget {
       call.runEverywhere(peers, local.keyspace(), this);
     } else if (route instanceof Route.Refuse refuse) {
       call.refuse(new CommandException(refuse.error()), this);
-    } else if (mayHaveRunSince == 0) {
+    } else if (!mayHaveRun) {
       call.runHere(this);
     } else {
-      call.session.with(new OtherAttempt(mayHaveRunSince, false), () -> call.runHere(this));
+      call.session.with(new OtherAttempt(beforeFirstAttempt(), false), () -> call.runHere(this));
     }
   }
 
@@ -81,9 +81,7 @@ final class Attempts implements ReplyTarget {
       forwardedAt = local.nextHybridTime();
     }
     byte[] request =
-        mayHaveRunSince == 0
-            ? call.request()
-            : ForwardCodec.repeated(call.request(), mayHaveRunSince);
+        mayHaveRun ? ForwardCodec.repeated(call.request(), beforeFirstAttempt()) : call.request();
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();
     Completion<byte[]> done = Completions.of(reply -> call.answer(reply, this), this::failed);
     if (call.isLong()) {
@@ -93,13 +91,14 @@ final class Attempts implements ReplyTarget {
     }
   }
 
+  private long beforeFirstAttempt() {
+    return OtherAttempt.timeBefore(forwardedAt, 0);
+  }
+
   /** An attempt has ended without a reply. */
   private void failed(Throwable cause) {
     Repetition rule = repetition();
-    boolean isUncertain = call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
-    if (isUncertain && mayHaveRunSince == 0) {
-      mayHaveRunSince = OtherAttempt.timeBefore(forwardedAt, 0);
-    }
+    mayHaveRun |= call.writes() && FailureKind.of(cause) != FailureKind.NOT_RUN;
     ClientConnection loop = call.session.connection();
     if (cause instanceof MovedException moved && mayFollow(moved)) {
       wasRedirected = true;
@@ -131,7 +130,7 @@ final class Attempts implements ReplyTarget {
   public void deliverFailure(Throwable cause, Reply reply) {
     if (cause instanceof MovedException && call.mayMove()) {
       failed(cause);
-    } else if (mayHaveRunSince != 0 && FailureKind.of(cause) != FailureKind.MAY_HAVE_RUN) {
+    } else if (mayHaveRun && FailureKind.of(cause) != FailureKind.MAY_HAVE_RUN) {
       // the error is that of one attempt: the client must not believe that nothing was done
       CommandException uncertain =
           new CommandException("TIMEOUT the command may have run, and could not be repeated");

@@ -550,7 +550,7 @@ final class FrontEnds implements AutoCloseable {
         return false;
       }
       if (message instanceof Message.Read read) {
-        other.replicaService.read(read, reply -> requests.replied(other.id, reply));
+        other.replicaService.read(id, read, reply -> requests.replied(other.id, reply));
       } else if (message instanceof Message.WriteAll write) {
         other.replicaService.writeAll(id, write, reply -> requests.replied(other.id, reply));
       } else if (message instanceof Message.Write write) {

@@ -1,11 +1,15 @@
 package dev.rondo.server.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -88,6 +92,33 @@ final class TransactionSimulationTest {
           cluster.replace(cluster.present().get(0), lost, fresh);
           simulation.runFor(STORM);
           check(cluster);
+        });
+  }
+
+  /** The new node receives the reads before it has the ring that keeps their keys together. */
+  @Test
+  void readThatWaitsForTheRingIsOneSnapshot() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = together(simulation);
+          simulation.runFor(Duration.ofSeconds(2));
+          SimMember fresh = cluster.add();
+          fresh.start();
+          List<String> replies = new ArrayList<>();
+          for (int i = 0; i < 300; i++) {
+            List<String> write = List.of("MULTI", "SET a " + i, "SET b " + i, "EXEC");
+            cluster.member(0).connect(Witness.NONE, Level.Named.QUORUM).send(write, answer -> {});
+            fresh
+                .connect(Witness.NONE, Level.Named.QUORUM)
+                .send(List.of("MGET a b"), answer -> replies.add(answer.text()));
+            simulation.runFor(Duration.ofNanos(500_000));
+          }
+          simulation.runFor(Duration.ofSeconds(2));
+          assertThat(replies)
+              .hasSize(300)
+              .filteredOn(reply -> !reply.matches("(\\d+), \\1"))
+              .isEmpty();
         });
   }
 

@@ -1,0 +1,184 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A failed write of a former lease holder turns up late. A, B and C are the replicas of two keys
+ * with the value 1. A holds the lease, and has not seen that B wrote 2 when it held it.
+ */
+final class FailedWriteSimulationTest {
+  private static final Key ONE = new Key(0, SimCommand.bytes("{k}1"));
+  private static final Key OTHER = new Key(0, SimCommand.bytes("{k}2"));
+  private static final String READ_BOTH = "MGET {k}1 {k}2";
+  private static final FormedRings RINGS = new FormedRings();
+
+  private static final class Scene {
+    final Simulation simulation;
+    final SimCluster cluster;
+    final SimMember a;
+    final SimMember b;
+    final SimMember c;
+    final Map<Key, Entry> failed = new HashMap<>();
+
+    Scene(Simulation simulation) {
+      this.simulation = simulation;
+      this.cluster = RINGS.formed(new SimCluster(simulation, 3, 3, true, 0));
+      List<SimMember> replicas =
+          cluster.member(0).node().state().replicas(ONE.slot()).stream()
+              .map(id -> cluster.member((int) id.actor() - 1))
+              .toList();
+      this.a = replicas.get(0);
+      this.b = replicas.get(1);
+      this.c = replicas.get(2);
+      awaitLease();
+      assertThat(reply(a, "MSET {k}1 1 {k}2 1")).isEqualTo("OK");
+      pass(100);
+      List.of(ONE, OTHER).forEach(key -> failed.put(key, writtenByB(key)));
+      a.crash();
+      a.start(); // so that its lease is younger than these writes
+      awaitLease();
+      pass(12_000); // the nodes learn how long answers usually take
+    }
+
+    private void awaitLease() {
+      simulation.runUntil(
+          "A answers alone", Duration.ofSeconds(20), () -> a.node().leases().isSettled(ONE.slot()));
+    }
+
+    private Entry writtenByB(Key key) {
+      VectorClock seen = Entry.clockOf(b.applied(key));
+      Dot dot = new Dot(b.id().actor(), seen.latest() + 1, seen.latest() + 1);
+      return new Entry(
+          DataType.STRING,
+          seen.advance(dot.actor(), dot.counter()),
+          Entry.NO_EXPIRY,
+          0,
+          SingleElement.of(dot, SimCommand.bytes("2")));
+    }
+
+    void pass(long millis) {
+      simulation.runFor(Duration.ofMillis(millis));
+    }
+
+    void turnUpAt(SimMember member) {
+      failed.forEach(member::alter);
+    }
+
+    /** A gets one row of the failed write. */
+    void deliverHint(Key key) {
+      byte[] row = EntryCodec.encode(StoredRow.of(Objects.requireNonNull(failed.get(key))));
+      a.receive(
+          b.id(),
+          new Message.Write(1, a.node().state().epoch(), key, row, null, Message.Write.NO_CLIENT),
+          reply -> {});
+    }
+
+    /** Sends a command; the result waits for its reply. */
+    Supplier<String> send(SimMember at, String line) {
+      List<Answer> answers = new ArrayList<>();
+      at.connect(Witness.NONE, Level.Named.QUORUM).send(List.of(line), answers::add);
+      return () -> {
+        simulation.runUntil("it ends", Duration.ofSeconds(3), () -> !answers.isEmpty());
+        return answers.get(0).text();
+      };
+    }
+
+    String reply(SimMember at, String line) {
+      return send(at, line).get();
+    }
+
+    /** C reads from the replicas, because A is slow; A's next reply has to agree. */
+    void assertThatHolderAgreesWithReader() {
+      a.pause();
+      Supplier<String> read = send(c, "GET {k}1");
+      pass(300);
+      a.resume();
+      String first = read.get();
+      assertThat(first + ", " + reply(a, "GET {k}1")).isIn("1, 1", "1, 2", "2, 2");
+    }
+  }
+
+  private static void play(Consumer<Scene> events) {
+    Seeds.run(Seeds.count(3), simulation -> events.accept(new Scene(simulation)));
+  }
+
+  @Test
+  void writeOnAMajorityIsNotReadBeforeTheHolderHasIt() {
+    play(
+        s -> {
+          s.turnUpAt(s.b);
+          s.turnUpAt(s.c);
+          s.assertThatHolderAgreesWithReader();
+        });
+  }
+
+  @Test
+  void writeThatAReadRepairsIsNotReadBeforeTheHolderHasIt() {
+    play(
+        s -> {
+          s.turnUpAt(s.b);
+          s.assertThatHolderAgreesWithReader();
+        });
+  }
+
+  @Test
+  void readWaitsUntilTheLeaseOfALostHolderHasEnded() {
+    play(
+        s -> {
+          s.turnUpAt(s.b);
+          s.a.vanish();
+          long lostNanos = s.simulation.nowNanos();
+          assertThat(s.reply(s.c, "GET {k}1")).isEqualTo("2");
+          assertThat(s.simulation.nowNanos() - lostNanos).isBetween(400_000_000L, 800_000_000L);
+        });
+  }
+
+  @Test
+  void transactionIsSeenWholeAfterItsFirstHint() {
+    play(
+        s -> {
+          s.turnUpAt(s.b);
+          s.deliverHint(ONE);
+          s.pass(10);
+          assertThat(s.reply(s.a, READ_BOTH)).isEqualTo("2, 2");
+        });
+  }
+
+  @Test
+  void transactionIsSeenWholeIfARowArrivesDuringATakeover() {
+    play(
+        s -> {
+          LinkQuality slow = new LinkQuality(Duration.ofMillis(50), Duration.ofMillis(50), 0, 0);
+          s.cluster.network.setQuality(s.c.machine, s.a.machine, slow);
+          s.a.node().leases().unsettle(ONE.slot());
+          Supplier<String> read = s.send(s.a, READ_BOTH);
+          s.pass(20); // B has answered, C has not
+          s.turnUpAt(s.b);
+          s.deliverHint(ONE);
+          assertThat(read.get()).isEqualTo("2, 2");
+        });
+  }
+}
