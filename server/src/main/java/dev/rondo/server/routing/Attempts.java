@@ -32,6 +32,7 @@ final class Attempts implements ReplyTarget {
   private final Replica local;
   private final RoutedCall call;
   private final ReplyTarget client;
+  private final long startedNanos;
 
   /** Null until the command is forwarded, which most commands on their coordinator never are. */
   private @Nullable Repetition repetition;
@@ -54,6 +55,7 @@ final class Attempts implements ReplyTarget {
     this.local = local;
     this.call = call;
     this.client = client;
+    this.startedNanos = peers.nanoTime();
   }
 
   /** Makes an attempt. */
@@ -119,7 +121,7 @@ final class Attempts implements ReplyTarget {
 
   private Repetition repetition() {
     if (repetition == null) {
-      repetition = new Repetition(peers);
+      repetition = new Repetition(peers, startedNanos);
     }
     return repetition;
   }

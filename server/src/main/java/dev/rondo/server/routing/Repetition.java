@@ -14,10 +14,12 @@ final class Repetition {
   private final long startedNanos;
   private int failures;
 
-  /** To be created with the first attempt. */
-  Repetition(Peers peers) {
+  /**
+   * @param startedNanos when the first attempt began
+   */
+  Repetition(Peers peers, long startedNanos) {
     this.peers = peers;
-    this.startedNanos = peers.nanoTime();
+    this.startedNanos = startedNanos;
     peers.budget().earn();
   }
 

@@ -73,29 +73,45 @@ final class CollectionHistory {
         of(key).stream()
             .filter(event -> copy.clock().includes(event.dot()) && !wasLost(key, event))
             .toList();
-    Map<byte[], Set<Long>> expected = new TreeMap<>(Arrays::compareUnsigned);
-    for (Event event : seen) {
+    // A failed write that a later holder superseded has removed nothing, unless its copy was merged
+    // with a concurrent one.
+    List<Event> effective =
+        seen.stream()
+            .filter(event -> seen.stream().noneMatch(other -> other.supersedes(event)))
+            .toList();
+    Map<String, Set<Long>> least = describe(left(effective, seen));
+    Map<String, Set<Long>> most = describe(left(effective, effective));
+    Map<String, Set<Long>> held = describe(held(copy));
+    if (!includes(held, least) || !includes(most, held)) {
+      throw new AssertionError(
+          "%s holds %s; the writes that it has seen, %s, leave %s"
+              .formatted(key, held, copy.clock(), most));
+    }
+  }
+
+  /** The elements that some writes have put, and that none of others has replaced or removed. */
+  private static Map<byte[], Set<Long>> left(List<Event> writes, List<Event> others) {
+    Map<byte[], Set<Long>> left = new TreeMap<>(Arrays::compareUnsigned);
+    for (Event event : writes) {
       if (event.edits() != null) {
         for (byte[] element : event.edits().edits().keys()) {
           boolean holds =
               event.edits().edits().puts(element)
-                  && seen.stream()
+                  && others.stream()
                       .noneMatch(
-                          other ->
-                              other.supersedes(event)
-                                  || (other.base().includes(event.dot())
-                                      && other.touches(element)));
+                          other -> other.base().includes(event.dot()) && other.touches(element));
           if (holds) {
-            expected.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
+            left.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
           }
         }
       }
     }
-    if (!describe(expected).equals(describe(held(copy)))) {
-      throw new AssertionError(
-          "%s holds %s; the writes that it has seen, %s, leave %s"
-              .formatted(key, describe(held(copy)), copy.clock(), describe(expected)));
-    }
+    return left;
+  }
+
+  private static boolean includes(Map<String, Set<Long>> all, Map<String, Set<Long>> part) {
+    return part.entrySet().stream()
+        .allMatch(each -> all.getOrDefault(each.getKey(), Set.of()).containsAll(each.getValue()));
   }
 
   /**
