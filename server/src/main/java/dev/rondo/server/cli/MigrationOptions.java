@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** How {@code rondo import} and {@code rondo export} copy. */
 final class MigrationOptions {
-  /** How long a server may take for one answer, which may have 512 MB. */
+  /** How long a server may take for one answer, which may have 2 GB. */
   static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @Option(

@@ -167,7 +167,7 @@ final class Link extends OutputStream {
     }
     String reason = cause.getMessage();
     if (cause instanceof RedisCodecException) {
-      reason = "this is not an answer in Redis's protocol, or a string of more than 512 MB";
+      reason = "this is not an answer in Redis's protocol, or a string of 2 GB or more";
     } else if (cause instanceof ClosedChannelException) {
       reason = "the connection was closed";
     }
@@ -183,7 +183,7 @@ final class Link extends OutputStream {
         tls.setHandshakeTimeoutMillis(address.timeoutMillis());
         opened.pipeline().addLast(tls);
       }
-      opened.pipeline().addLast(new RedisDecoder(), new Receiver());
+      opened.pipeline().addLast(new LongStringDecoder(), new RedisDecoder(), new Receiver());
     }
   }
 
