@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the progress of a copy: as one updating line on a terminal, otherwise as periodic lines.
+ * Shows the progress of a migration: as one updating line on a terminal, otherwise as periodic
+ * lines.
  */
 final class MigrationProgress {
   private static final int BAR = 30;

@@ -3,7 +3,7 @@ package dev.rondo.server.migration;
 import dev.rondo.server.migration.Progress.Phase;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The progress counters of a copy. One thread writes them; any thread may read them. */
+/** The progress counters of a migration. One thread writes them; any thread may read them. */
 final class Counts {
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong total = new AtomicLong();
@@ -46,7 +46,7 @@ final class Counts {
     bytes.addAndGet(more);
   }
 
-  /** Why the copy is stalled; empty if it is not. */
+  /** Why the migration is stalled; empty if it is not. */
   void stallReason(String reason) {
     stallReason = reason;
   }

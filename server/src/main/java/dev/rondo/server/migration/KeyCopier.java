@@ -18,13 +18,13 @@ final class KeyCopier {
 
   private final Server source;
   private final Server target;
-  private final LiveCopy.Job job;
+  private final LiveMigration.Job job;
   private final Counts counts;
   private final ValueReader reader;
   private final KeyWriter writer;
   private final KeyComparison comparison;
 
-  KeyCopier(Server source, Server target, LiveCopy.Job job, Counts counts) {
+  KeyCopier(Server source, Server target, LiveMigration.Job job, Counts counts) {
     this.source = source;
     this.target = target;
     this.job = job;

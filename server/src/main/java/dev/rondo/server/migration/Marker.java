@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A key that marks an incomplete copy in the target. From it, the next attempt knows that the
+ * A key that marks an incomplete migration in the target. From it, the next attempt knows that the
  * target's keys came from the same source, and may be deleted if the source no longer has them.
  */
 final class Marker {

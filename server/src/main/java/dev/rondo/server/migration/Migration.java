@@ -27,7 +27,7 @@ public final class Migration {
   private static final String KEEP = " --replace";
 
   private final ServerAddress target;
-  private final List<Copy> copies;
+  private final List<MigrationTask> tasks;
   private final Problems problems;
   private final String description;
   private final List<CompletableFuture<List<Key>>> ends = new ArrayList<>();
@@ -44,9 +44,9 @@ public final class Migration {
       List<Integer> databases, boolean replace, long retryLimitMillis, Supplier<Pace> pace) {}
 
   private Migration(
-      ServerAddress target, List<Copy> copies, Problems problems, String description) {
+      ServerAddress target, List<MigrationTask> tasks, Problems problems, String description) {
     this.target = target;
-    this.copies = copies;
+    this.tasks = tasks;
     this.problems = problems;
     this.description = description;
   }
@@ -72,19 +72,20 @@ public final class Migration {
       requireDatabases(databases, to);
       boolean isEmpty = prepare(to, source.toString(), options);
       Problems problems = new Problems();
-      List<Copy> copies = new ArrayList<>();
+      List<MigrationTask> tasks = new ArrayList<>();
       for (ClusterMaster master : from.clusterMasters()) {
-        copies.add(new LiveCopy(job(target, options, isEmpty, copies.isEmpty(), problems), master));
+        tasks.add(
+            new LiveMigration(job(target, options, isEmpty, tasks.isEmpty(), problems), master));
       }
       return new Migration(
           target,
-          copies,
+          tasks,
           problems,
           "%s (%s%s) to %s (%s)"
               .formatted(
                   source,
                   from.info().product(),
-                  copies.size() > 1 ? ", cluster of " + copies.size() + " masters" : "",
+                  tasks.size() > 1 ? ", cluster of " + tasks.size() + " masters" : "",
                   target,
                   to.info().product()));
     }
@@ -101,18 +102,18 @@ public final class Migration {
     try (Server to = Server.openWhole(target)) {
       boolean isEmpty = prepare(to, String.valueOf(path.getFileName()), options);
       Problems problems = new Problems();
-      Copy copy = new FileCopy(job(target, options, isEmpty, true, problems), file);
+      MigrationTask task = new FileMigration(job(target, options, isEmpty, true, problems), file);
       return new Migration(
           target,
-          List.of(copy),
+          List.of(task),
           problems,
           "%s to %s (%s)".formatted(path, target, to.info().product()));
     }
   }
 
-  private static LiveCopy.Job job(
+  private static LiveMigration.Job job(
       ServerAddress target, Options options, boolean isEmpty, boolean isFirst, Problems problems) {
-    return new LiveCopy.Job(
+    return new LiveMigration.Job(
         target,
         options.databases(),
         options.replace(),
@@ -175,14 +176,14 @@ public final class Migration {
 
   /** Begins to copy, in the background. */
   public void start() {
-    for (Copy copy : copies) {
+    for (MigrationTask task : tasks) {
       CompletableFuture<List<Key>> end = new CompletableFuture<>();
       ends.add(end);
       Thread thread =
           new Thread(
               () -> {
                 try {
-                  end.complete(copy.run());
+                  end.complete(task.run());
                 } catch (IOException | InterruptedException | RuntimeException | Error e) {
                   end.completeExceptionally(e);
                 }
@@ -195,17 +196,20 @@ public final class Migration {
 
   /** Ends the migration once the target has caught up. Until then it follows the source. */
   public void finish() {
-    copies.forEach(Copy::finish);
+    tasks.forEach(MigrationTask::finish);
   }
 
   /** The combined progress of all parts. */
   public Progress progress() {
-    return copies.stream().map(Copy::progress).reduce(Progress::and).orElseThrow();
+    return tasks.stream().map(MigrationTask::progress).reduce(Progress::and).orElseThrow();
   }
 
   /** What the user should know meanwhile. */
   public List<String> warnings() {
-    return copies.stream().map(Copy::warning).filter(warning -> !warning.isEmpty()).toList();
+    return tasks.stream()
+        .map(MigrationTask::warning)
+        .filter(warning -> !warning.isEmpty())
+        .toList();
   }
 
   /** What could not be copied as it is. */
@@ -253,7 +257,7 @@ public final class Migration {
   }
 
   /**
-   * Ends a successful copy: the target is no longer marked as incomplete.
+   * Ends a successful migration: the target is no longer marked as incomplete.
    *
    * @return keys that differ, which should be none
    */

@@ -1,7 +1,7 @@
 package dev.rondo.server.migration;
 
 /**
- * The progress of a copy.
+ * The progress of a migration.
  *
  * @param phase what is done now
  * @param done keys that this phase has dealt with; bytes of a dump file
@@ -9,11 +9,11 @@ package dev.rondo.server.migration;
  * @param copied keys that were written to the target, repeatedly changed ones each time
  * @param bytes that were read from the source
  * @param waiting changed keys that are not copied yet
- * @param stallReason why the copy is stalled; empty if it is not
+ * @param stallReason why the migration is stalled; empty if it is not
  */
 public record Progress(
     Phase phase, long done, long total, long copied, long bytes, long waiting, String stallReason) {
-  /** What a copy does, in this order. */
+  /** What a migration does, in this order. */
   public enum Phase {
     /** Keys are copied for the first time. */
     COPYING,
@@ -25,7 +25,7 @@ public record Progress(
     ENDED
   }
 
-  /** Combines the progress of two copies. */
+  /** Combines the progress of two tasks. */
   Progress and(Progress other) {
     return new Progress(
         phase.compareTo(other.phase) < 0 ? phase : other.phase,

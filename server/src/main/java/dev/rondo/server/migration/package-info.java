@@ -9,8 +9,8 @@
  * repaired by copying again.
  *
  * <p>{@link dev.rondo.server.migration.Migration} is the entry; it runs a {@link
- * dev.rondo.server.migration.LiveCopy} for each server that has keys, or a {@link
- * dev.rondo.server.migration.FileCopy} for a dump file.
+ * dev.rondo.server.migration.LiveMigration} for each server that has keys, or a {@link
+ * dev.rondo.server.migration.FileMigration} for a dump file.
  *
  * <p>In this module it may use {@code backup}, {@code client} and {@code rdb}.
  */

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Copies the keys of a dump file, and then compares them. After an interruption keys that the
  * target has already are not written again.
  */
-final class FileCopy implements Copy {
+final class FileMigration implements MigrationTask {
   private static final int MAX_KEYS = 500;
   private static final long MAX_BYTES = 8 << 20;
 
   /** Keys that expire while they are compared do not count as different. */
   private static final long EXPIRING_MILLIS = 2_000;
 
-  private final LiveCopy.Job job;
+  private final LiveMigration.Job job;
   private final DumpFile file;
   private final List<Item> batch = new ArrayList<>();
   private long batchBytes;
@@ -36,7 +36,7 @@ final class FileCopy implements Copy {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Item(Key key, byte[] payload, long expireAtMillis) {}
 
-  FileCopy(LiveCopy.Job job, DumpFile file) {
+  FileMigration(LiveMigration.Job job, DumpFile file) {
     this.job = job;
     this.file = file;
     this.counts = new Counts(job.targetIsEmpty() ? Phase.COPYING : Phase.COMPARING);
@@ -147,7 +147,7 @@ final class FileCopy implements Copy {
         .toList();
   }
 
-  /** Does nothing: the copy ends at the end of the file. */
+  /** Does nothing: the migration ends at the end of the file. */
   @Override
   public void finish() {}
 

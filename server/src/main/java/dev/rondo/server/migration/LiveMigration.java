@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * differ. Keys that change meanwhile are copied between two pages of the scan. One thread does all
  * of this, so an older value never overtakes a newer one.
  */
-final class LiveCopy implements Copy {
+final class LiveMigration implements MigrationTask {
   private static final int MAX_CHANGED_KEYS = 1_000;
   private static final long IDLE_MILLIS = 100;
 
@@ -99,7 +99,7 @@ final class LiveCopy implements Copy {
     }
   }
 
-  LiveCopy(Job job, ClusterMaster master) throws IOException {
+  LiveMigration(Job job, ClusterMaster master) throws IOException {
     this.job = job;
     this.master = master;
     this.targetIsEmpty = job.targetIsEmpty();
@@ -221,7 +221,7 @@ final class LiveCopy implements Copy {
     }
     runId = now;
     String target = to.info().runId();
-    // the initial copy is always followed by a full comparison
+    // the first pass is always followed by a full comparison
     if (!runIdOfTarget.isEmpty()
         && !runIdOfTarget.equals(target)
         && counts.phase() != Phase.COPYING) {

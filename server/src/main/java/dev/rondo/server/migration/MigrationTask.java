@@ -8,7 +8,7 @@ import java.util.List;
  * Copies the keys of one server, or of a file. It runs in one thread; any thread may read its
  * progress or finish it.
  */
-interface Copy {
+interface MigrationTask {
   /**
    * Copies until {@link #finish} was called and nothing is left to do.
    *
@@ -17,7 +17,7 @@ interface Copy {
    */
   List<Key> run() throws IOException, InterruptedException;
 
-  /** Ends the copy once the target has caught up. */
+  /** Ends the migration once the target has caught up. */
   void finish();
 
   /** The current progress. */
