@@ -77,6 +77,26 @@
 
   <build>
     <plugins>
+      <!-- the drills of failover use the example's SilenceLimit, which the docs recommend -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../examples/social/src/main/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>dev/rondo/compat/**/*.java</include>
+                <include>**/SilenceLimit.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- there is nothing to package, and the tests need the packaged server: they run later than
            the test phase, so that `mvn test` does without them -->
       <plugin>

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Closes a connection whose node leaves a request unanswered. Lettuce asks the sentinels only when
  * a connection breaks, and a paused machine breaks none.
  */
-final class SilenceLimit extends ChannelDuplexHandler {
+public final class SilenceLimit extends ChannelDuplexHandler {
   private final Duration limit;
   private @Nullable Future<?> closing;
 
@@ -24,7 +24,7 @@ final class SilenceLimit extends ChannelDuplexHandler {
   }
 
   /** Gives each of Lettuce's connections this limit. */
-  static NettyCustomizer of(Duration limit) {
+  public static NettyCustomizer of(Duration limit) {
     return new NettyCustomizer() {
       @Override
       public void afterChannelInitialized(Channel channel) {
@@ -34,6 +34,7 @@ final class SilenceLimit extends ChannelDuplexHandler {
   }
 
   @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // Lettuce notices the closed connection
   public void write(ChannelHandlerContext context, Object request, ChannelPromise promise)
       throws Exception {
     if (closing == null) {
