@@ -37,6 +37,7 @@ import redis.clients.jedis.params.SetParams;
 class BackupTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int STRINGS = 4_000;
+  private static final int OTHER_KEYS = 9;
   private static final int FIELDS = 2_000;
   private static final int VALUE_BYTES = 300;
   @TempDir Path backups;
@@ -70,18 +71,19 @@ class BackupTest {
   }
 
   private static Jedis connect(int port) {
-    return new Jedis("127.0.0.1", port, 20_000);
+    return new Jedis("127.0.0.1", port, (int) LIMIT.toMillis());
   }
 
   @Test
   void backupIsRestoredToClusterOfOtherSize() {
     RondoProcess.requirePackaged();
-    try (RondoCluster three = RondoCluster.start(3, "--backup-dir", backups.toString())) {
+    try (RondoCluster three = RondoCluster.startPatient(3, "--backup-dir", backups.toString())) {
       Map<String, Object> before;
       int acknowledged;
       String first;
       try (Jedis jedis = connect(three.node(0).port())) {
         fill(jedis);
+        awaitFilled(three);
         before = contents(jedis);
         try (Writer writer = new Writer(three.node(1))) {
           Awaitility.await().atMost(LIMIT).until(() -> writer.acknowledged.get() > 100);
@@ -115,8 +117,8 @@ class BackupTest {
         jedis.set("both", "older");
         jedis.set("only here", "v");
       }
-      there.set("both", "newer");
       lost.kill9();
+      there.set("both", "newer");
       Program.Result result =
           RondoProcess.command(
               LIMIT,
@@ -186,7 +188,7 @@ class BackupTest {
   }
 
   private void onTwoNodes() {
-    try (RondoCluster two = RondoCluster.start(2);
+    try (RondoCluster two = RondoCluster.startPatient(2);
         Jedis jedis = connect(two.node(1).port())) {
       Program.Result result = restore(two.node(0));
       assertThat(result.exitCode()).as(result.output()).isZero();
@@ -240,6 +242,21 @@ class BackupTest {
     jedis.functionLoad(
         "#!lua name=lib\nredis.register_function('greet', function() return 'hello' end)");
     Awaitility.await().atMost(LIMIT).until(() -> !jedis.exists("ended"));
+  }
+
+  /** KEYS asks one replica, which may get a write after it was acknowledged. */
+  private static void awaitFilled(RondoCluster cluster) {
+    for (RondoProcess node : cluster.nodes()) {
+      try (Jedis jedis = connect(node.port())) {
+        Awaitility.await()
+            .atMost(LIMIT)
+            .untilAsserted(
+                () ->
+                    assertThat(jedis.keys("*"))
+                        .hasSize(STRINGS + OTHER_KEYS)
+                        .doesNotContain("deleted"));
+      }
+    }
   }
 
   /** Everything but what the writer wrote, with the very millisecond at which it ends. */

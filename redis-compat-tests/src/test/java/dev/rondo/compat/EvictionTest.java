@@ -23,7 +23,7 @@ class EvictionTest {
   private static final int PIPELINED = 500;
 
   private static long info(RedisUnderTest node, String field) {
-    try (RawClient client = node.connect()) {
+    try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
       return client
           .call("INFO")
           .string()
@@ -56,7 +56,7 @@ class EvictionTest {
             RondoProcess.start(
                 "--maxmemory", "10mb", "--maxmemory-pattern", "cache:* policy=allkeys-lru");
         EventCollector events = EventCollector.on(node, "evicted")) {
-      try (RawClient client = node.connect()) {
+      try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
         client.call("CONFIG", "SET", "notify-keyspace-events", "Ee");
       }
       write(node, "sess:", 1_000);
@@ -77,7 +77,7 @@ class EvictionTest {
   void aClusterEvictsEachKeyOnceAndOnEveryNode() {
     RondoProcess.requirePackaged();
     try (RondoCluster cluster =
-            RondoCluster.start(
+            RondoCluster.startPatient(
                 3,
                 "--maxmemory",
                 "3mb",
@@ -110,7 +110,7 @@ class EvictionTest {
   }
 
   private static long keys(RedisUnderTest node) {
-    try (RawClient client = node.connect()) {
+    try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
       return client.call("DBSIZE").integer();
     }
   }
@@ -122,7 +122,7 @@ class EvictionTest {
     RondoProcess.requirePackaged();
     try (RondoProcess node =
         RondoProcess.start("--maxmemory-policy", "allkeys-lru", "--maxmemory", "1mb")) {
-      try (RawClient client = node.connect()) {
+      try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
         client.call("CONFIG", "SET", "maxmemory", "0");
       }
       write(node, "k", 2_000);
@@ -137,7 +137,7 @@ class EvictionTest {
       node.restart();
       assertThat(info(node, "maxmemory_in_force")).isZero();
 
-      try (RawClient client = node.connect()) {
+      try (RawClient client = RawClient.connect(node.address(), LIMIT)) {
         assertThat(client.call("CONFIG", "SET", "maxmemory", "1mb")).isEqualTo(Reply.line("+OK"));
       }
       Awaitility.await().atMost(LIMIT).until(() -> info(node, "maxmemory_used") <= 1L << 20);

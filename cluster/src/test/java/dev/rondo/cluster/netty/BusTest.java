@@ -1,10 +1,8 @@
 package dev.rondo.cluster.netty;
 
-import static dev.rondo.cluster.netty.TestNode.node;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.TestNode.Received;
@@ -25,17 +23,49 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Buses that treat each other well, over real sockets. */
+/**
+ * Buses that treat each other well, over real sockets. Their clocks stand still: otherwise a slow
+ * handshake on a busy machine drops the messages that wait for it.
+ */
 @Timeout(120)
 final class BusTest {
   private static final byte[] NOTHING = {};
+  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int PAUSE_MILLIS = 50;
+  private static final BusLimits LIMITS =
+      new BusLimits(
+          80 << 20,
+          128 << 10,
+          64L << 20,
+          1L << 20,
+          64,
+          PATIENCE_MILLIS,
+          PATIENCE_MILLIS,
+          PATIENCE_MILLIS,
+          PAUSE_MILLIS,
+          PAUSE_MILLIS);
 
   private final List<TestNode> nodes = new ArrayList<>();
   private long conversations;
+
+  private static TestNode.Builder node(long id) {
+    return TestNode.node(id).limits(LIMITS).stoppedClock();
+  }
+
+  private static ConditionFactory await() {
+    return Awaitility.await().atMost(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Ends the pause after a failed connection. */
+  private static void skipPause(TestNode node) {
+    node.skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+  }
 
   private TestNode start(TestNode.Builder builder) {
     TestNode node = builder.start();
@@ -49,11 +79,7 @@ final class BusTest {
   }
 
   private static Forward forward(long id, byte[] command) {
-    return new Forward(id, 1, nowMillis(), 60_000, command);
-  }
-
-  private static long nowMillis() {
-    return System.nanoTime() / 1_000_000;
+    return new Forward(id, 1, 0, PATIENCE_MILLIS, command);
   }
 
   /** Sends requests from one event loop until one is answered: the first may be lost. */
@@ -63,6 +89,7 @@ final class BusTest {
     await()
         .until(
             () -> {
+              skipPause(from);
               loop.execute(() -> from.transport.send(to, connectionClass, forward(id, NOTHING)));
               return from.received.stream()
                   .anyMatch(r -> r.message() instanceof ForwardReply reply && reply.id() == id);
@@ -72,15 +99,7 @@ final class BusTest {
   /** Makes all connections of a class that this thread uses, and forgets how. */
   private static void connect(TestNode from, TestNode to, ConnectionClass connectionClass) {
     from.transport.send(to.address, connectionClass, forward(-1, NOTHING));
-    await()
-        .until(
-            () -> {
-              if (from.unsent.remove(
-                  -1L)) { // on a busy machine the handshake outlasts a waiting message
-                from.transport.send(to.address, connectionClass, forward(-1, NOTHING));
-              }
-              return !from.received.isEmpty();
-            });
+    await().until(() -> !from.received.isEmpty());
     from.received.clear();
   }
 
@@ -104,7 +123,7 @@ final class BusTest {
     TestNode one = start(node(1));
     TestNode two = start(node(2));
     connect(one, two, ConnectionClass.DATA);
-    Forward old = new Forward(1, 1, nowMillis() - 5_000, 1_000, NOTHING);
+    Forward old = new Forward(1, 1, -5_000, 1_000, NOTHING);
     one.transport.send(two.address, ConnectionClass.DATA, old);
     one.transport.send(two.address, ConnectionClass.DATA, forward(2, NOTHING));
     await().until(() -> one.received.size() >= 2);
@@ -152,7 +171,7 @@ final class BusTest {
     }
     talks.forEach(CompletableFuture::join);
     for (TestNode from : three) {
-      await().atMost(60, TimeUnit.SECONDS).until(() -> from.received.size() == 2 * each);
+      await().until(() -> from.received.size() == 2 * each);
       for (TestNode to : three) {
         if (from != to) {
           checkReplies(from, to.id, each);
@@ -160,7 +179,6 @@ final class BusTest {
       }
       // both its requests and its replies, and what connected first; the others may still be asking
       await()
-          .atMost(60, TimeUnit.SECONDS)
           .untilAsserted(
               () -> {
                 ConnectionTraffic soFar = from.context.traffic(ConnectionClass.DATA);
@@ -209,7 +227,7 @@ final class BusTest {
     byte[] big = new byte[64 << 20];
     new Random(5).nextBytes(big);
     assertThat(one.transport.send(two.address, ConnectionClass.BULK, forward(1, big))).isTrue();
-    await().atMost(60, TimeUnit.SECONDS).until(() -> !one.received.isEmpty());
+    await().until(() -> !one.received.isEmpty());
     assertThat(((ForwardReply) one.received.remove().message()).reply()).isEqualTo(big);
   }
 
@@ -312,7 +330,7 @@ final class BusTest {
         };
     one.transport.send(two.address, ConnectionClass.DATA, forward(7, NOTHING));
     await().until(() -> one.received.size() == 1);
-    assertThat(checked).isCompletedWithValue(true);
+    assertThat(checked).succeedsWithin(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).isEqualTo(true);
   }
 
   @Test
@@ -402,26 +420,13 @@ final class BusTest {
 
   @Test
   void absentNodeIsRetriedWithPauses() {
-    int minuteMillis = 60_000;
-    BusLimits patient =
-        new BusLimits(
-            1 << 20,
-            1 << 20,
-            1 << 20,
-            1 << 20,
-            8,
-            2_000,
-            5_000,
-            15_000,
-            minuteMillis,
-            minuteMillis);
-    TestNode one = start(node(1).limits(patient));
+    TestNode one = start(node(1));
     TestNode gone = node(2).start();
     gone.close();
     one.transport.send(gone.address, ConnectionClass.DATA, forward(1, NOTHING));
     await()
         .until(() -> !one.transport.send(gone.address, ConnectionClass.DATA, forward(1, NOTHING)));
-    one.skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(minuteMillis));
+    skipPause(one);
     assertThat(one.transport.send(gone.address, ConnectionClass.DATA, forward(1, NOTHING)))
         .isTrue();
     await()

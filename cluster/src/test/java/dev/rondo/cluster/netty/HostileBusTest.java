@@ -194,7 +194,7 @@ final class HostileBusTest {
         peer.readToEnd();
       }
     }
-    TestNode two = start(node(2));
+    TestNode two = start(node(2).stoppedClock());
     two.transport.send(one.address, ConnectionClass.DATA, forward(1, NOTHING));
     await().until(() -> !two.received.isEmpty());
   }
@@ -300,7 +300,7 @@ final class HostileBusTest {
   @Test
   void bytesForSlowReaderAreBounded() throws IOException {
     long maxUnsentBytes = 1 << 20;
-    TestNode one = start(node(1).limits(limits(maxUnsentBytes, 5_000)));
+    TestNode one = start(node(1).limits(limits(maxUnsentBytes, 60_000)).stoppedClock());
     byte[] tail = new byte[10_000];
     try (ServerSocket listening = RawPeer.listen()) {
       NodeAddress address = RawPeer.addressOf(listening);
@@ -368,7 +368,7 @@ final class HostileBusTest {
   @Test
   void replyIsSentAfterCommit() {
     Queue<CommitListener> commits = new ConcurrentLinkedQueue<>();
-    TestNode one = start(node(1));
+    TestNode one = start(node(1).stoppedClock());
     TestNode two =
         start(
             node(2)
@@ -395,7 +395,7 @@ final class HostileBusTest {
 
   @Test
   void failedCommitEndsConnection() {
-    TestNode one = start(node(1));
+    TestNode one = start(node(1).stoppedClock());
     TestNode two =
         start(
             node(2)

@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** A node's bus on loopback, with two event loops, that keeps what it receives. */
 final class TestNode implements AutoCloseable, Inbox {
@@ -43,6 +44,7 @@ final class TestNode implements AutoCloseable, Inbox {
     private Committer committer = listener -> Store.Commit.DONE;
     private boolean epoll = Epoll.isAvailable();
     private int port;
+    private LongSupplier nanoClock = System::nanoTime;
 
     private Builder(long id) {
       this.id = new NodeId(id);
@@ -65,6 +67,15 @@ final class TestNode implements AutoCloseable, Inbox {
 
     Builder committer(Committer other) {
       committer = other;
+      return this;
+    }
+
+    /**
+     * The clock stands at 0 until {@link TestNode#skippedNanos} moves it. So no message is dropped
+     * because a handshake was slow.
+     */
+    Builder stoppedClock() {
+      nanoClock = () -> 0;
       return this;
     }
 
@@ -129,7 +140,7 @@ final class TestNode implements AutoCloseable, Inbox {
             with.limits,
             Encryption.NONE,
             new SecureRandom(),
-            () -> System.nanoTime() + skippedNanos.get());
+            () -> with.nanoClock.getAsLong() + skippedNanos.get());
     transport = new NettyTransport(loops, gossip.next(), context);
     transport.start(this);
     listener.start(context, with.committer, this);

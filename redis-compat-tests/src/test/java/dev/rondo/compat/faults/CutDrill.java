@@ -55,6 +55,8 @@ final class CutDrill implements AutoCloseable {
               Namespaces.busHost(i) + " " + Namespaces.clientHost(i),
               "--protected-mode",
               "no",
+              "--cluster-request-timeout",
+              RondoCluster.PATIENCE_MILLIS,
               "--seeds",
               seeds()));
     }
@@ -111,7 +113,7 @@ final class CutDrill implements AutoCloseable {
         addresses(),
         () -> namespaces.cutOff(CUT),
         () -> {
-          try (RawClient alone = RawClient.connect(address(CUT))) {
+          try (RawClient alone = RawClient.connect(address(CUT), LIMIT)) {
             check("a node alone refuses a quorum", alone.call("SET", "alone", "v").isError());
           }
           namespaces.heal(CUT);
@@ -184,7 +186,7 @@ final class CutDrill implements AutoCloseable {
   }
 
   private static Reply call(int node, String... command) {
-    try (RawClient client = RawClient.connect(address(node))) {
+    try (RawClient client = RawClient.connect(address(node), LIMIT)) {
       return client.call(command);
     }
   }

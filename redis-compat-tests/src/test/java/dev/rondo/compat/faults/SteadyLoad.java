@@ -32,6 +32,9 @@ final class SteadyLoad {
   private final Set<String> timeouts = ConcurrentHashMap.newKeySet();
   private final List<Thread> threads = new ArrayList<>();
 
+  /** The clients that got a reply since {@link #awaitEachClient} began. */
+  private final Set<Thread> answered = ConcurrentHashMap.newKeySet();
+
   /** What patient clients were refused with, and how often. */
   private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
 
@@ -71,7 +74,7 @@ final class SteadyLoad {
   }
 
   private void run(InetSocketAddress node, String prefix) {
-    try (RawClient client = RawClient.connect(node)) {
+    try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) {
       for (int i = 0; !stopped; i++) {
         String key = prefix + i % KEYS_A_CLIENT;
         String value = "v" + i;
@@ -108,6 +111,7 @@ final class SteadyLoad {
     }
     long nanos = System.nanoTime() - before;
     latencies.add(nanos);
+    answered.add(Thread.currentThread());
     longestMillis.merge(command[0], nanos / 1_000_000, Math::max);
     return reply;
   }
@@ -118,6 +122,14 @@ final class SteadyLoad {
     Awaitility.await()
         .atMost(PROGRESS_LIMIT)
         .until(() -> !failures.isEmpty() || latencies.count() >= awaited);
+  }
+
+  /** Waits until each client has got another reply, or a request failed. */
+  void awaitEachClient() {
+    answered.clear();
+    Awaitility.await()
+        .atMost(PROGRESS_LIMIT)
+        .until(() -> !failures.isEmpty() || answered.containsAll(threads));
   }
 
   /** Goes on for some time. */
@@ -152,7 +164,7 @@ final class SteadyLoad {
   }
 
   private void read(InetSocketAddress node) {
-    try (RawClient client = RawClient.connect(node)) {
+    try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) {
       for (int i = 0; !stopped; i++) {
         Reply reply = timed(client, "GET", "load:0:" + i % KEYS_A_CLIENT);
         if (reply.isError()) {
@@ -173,7 +185,7 @@ final class SteadyLoad {
   }
 
   private void move(InetSocketAddress node, String prefix) {
-    try (RawClient client = RawClient.connect(node)) {
+    try (RawClient client = RawClient.connect(node, PROGRESS_LIMIT)) {
       for (int i = 0; !stopped; i++) {
         String one = prefix + "one:" + i;
         String two = prefix + "two:" + i;

@@ -40,6 +40,7 @@ final class Survival {
     load.takeLongest();
     fault.run();
     load.keepFor(FAULT);
+    load.awaitEachClient(); // no request waits for the end of the fault
     System.out.printf("%s: longest ms meanwhile %s%n", what, load.takeLongest());
     end.run();
     load.awaitMore(WARM_UP_REQUESTS);

@@ -17,6 +17,12 @@ import org.awaitility.Awaitility;
 
 /** Some Rondo nodes that form one cluster on the loopback interface. */
 public final class RondoCluster implements AutoCloseable {
+  /**
+   * A {@code cluster-request-timeout} for tests that are not about timeouts: the nodes and their
+   * clients share a machine that may be busy with other builds as well.
+   */
+  public static final String PATIENCE_MILLIS = "20000";
+
   private static final int BUS_OFFSET = 10_000;
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
 
@@ -45,6 +51,11 @@ public final class RondoCluster implements AutoCloseable {
    */
   public static RondoCluster start(int nodes, String... options) {
     return startFrom(RondoProcess.libDirectory(), nodes, options);
+  }
+
+  /** As {@link #start}, with {@link #PATIENCE_MILLIS}. */
+  public static RondoCluster startPatient(int nodes, String... options) {
+    return start(nodes, node -> List.of("--cluster-request-timeout", PATIENCE_MILLIS), options);
   }
 
   /** As {@link #start}, with the version whose jars are in {@code lib}. */
