@@ -7,6 +7,7 @@ import dev.rondo.cluster.membership.Membership;
 import dev.rondo.cluster.membership.MembershipView;
 import dev.rondo.cluster.movement.SlotReceiver;
 import dev.rondo.cluster.movement.SlotSender;
+import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Handlers;
@@ -170,10 +171,20 @@ final class RingPart {
     Topology topology = rings.topology();
     if (topology != null
         && data.keyspace.isDeliveredBefore(topology.epoch())
-        && node.world().hints().targets().stream().map(NodeId::new).noneMatch(topology::contains)
+        && node.world().hints().targets().stream()
+            .map(NodeId::new)
+            .noneMatch(target -> awaitsHints(topology, target))
         && !transfer.isUnderWay()) {
       receiver.hintsAreDelivered(topology);
     }
+  }
+
+  /**
+   * A lost node takes none, and the plan that replaces it waits until the leftovers are dropped.
+   */
+  private static boolean awaitsHints(Topology topology, NodeId node) {
+    Plan plan = topology.plan();
+    return topology.contains(node) && (plan == null || !plan.gone().contains(node));
   }
 
   /** Whether slots move: replicas differ for that reason then. */

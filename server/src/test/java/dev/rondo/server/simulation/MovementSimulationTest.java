@@ -263,4 +263,32 @@ final class MovementSimulationTest {
           cluster.history.checkReplicasAreEqual(cluster);
         });
   }
+
+  /**
+   * A cancelled plan leaves rows that are dropped after all hints, and the next plan waits for
+   * that.
+   */
+  @Test
+  void hintsForALostNodeDoNotDelayItsReplacement() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster = formed(new SimCluster(simulation, 4, 2, false, 0));
+          SimClient.start(cluster, mixed(), Duration.ofSeconds(3));
+          simulation.runFor(Duration.ofSeconds(1));
+          SimMember keeper = cluster.member(0);
+          SimMember lost = cluster.member(3);
+          cluster.lose(lost);
+          keeper.node().admin().leave(cluster.member(2).id());
+          simulation.runFor(Duration.ofSeconds(2));
+          keeper.node().admin().cancelPlan();
+          SimMember fresh = cluster.add();
+          fresh.start();
+
+          cluster.replace(keeper, lost, fresh);
+
+          cluster.awaitService(MOVED_WITHIN);
+          cluster.history.checkNothingIsLost(cluster);
+        });
+  }
 }
