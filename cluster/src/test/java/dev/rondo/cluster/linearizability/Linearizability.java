@@ -55,6 +55,12 @@ public final class Linearizability {
     if (PATIENCE.stream().anyMatch(patience -> isExplained(likely, absent, patience))) {
       return null;
     }
+    // a call may have run although no reply shows its value: INCR shows the next one
+    if (PATIENCE.stream()
+        .limit(PATIENCE.size() - 1L)
+        .anyMatch(patience -> isExplained(history, absent, patience))) {
+      return null;
+    }
     Search search = new Search(history, absent, toleranceNanos, MAX_STEPS);
     Call unexplained = search.firstUnexplained();
     if (unexplained == null) {
