@@ -37,7 +37,7 @@ final class ArchitectureTest {
   private static final String MAY_USE = "<p>In this module it may use";
   private static final String RESP = "dev.rondo.resp..";
   private static final String STORAGE = "dev.rondo.storage..";
-  private static final String ROCKSDB = "dev.rondo.storage.rocksdb..";
+  private static final String ROCKSDB = "dev.rondo.storage.table..";
   private static final String CLUSTER = "dev.rondo.cluster..";
   private static final String TLS = "dev.rondo.server.tls..";
   private static final String CLUSTER_NETTY = "dev.rondo.cluster.netty..";

@@ -7,7 +7,7 @@ import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -24,8 +24,8 @@ final class AlterRows {
     StoreSettings settings =
         new StoreSettings(
             Path.of(arguments[0]), 16, StoreSettings.Fsync.ALWAYS, 1 << 20, 8 << 20, 0, 2);
-    try (RocksStore store =
-        RocksStore.open(settings, InstantSource.system(), new SplittableRandom())) {
+    try (DiskStore store =
+        DiskStore.open(settings, InstantSource.system(), new SplittableRandom())) {
       store.pauseExpiry(true);
       for (int i = 0; i < Integer.parseInt(arguments[1]); i++) {
         alter(store, new Key(0, ("k" + i).getBytes(StandardCharsets.UTF_8)), i % 2 == 0);
@@ -33,7 +33,7 @@ final class AlterRows {
     }
   }
 
-  private static void alter(RocksStore store, Key key, boolean removes) {
+  private static void alter(DiskStore store, Key key, boolean removes) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Mutation<Boolean> mutation =
         stored -> {

@@ -3,9 +3,9 @@
  * dev.rondo.storage.Completion} of an operation, and its failure.
  *
  * <p>{@code key}, {@code version}, {@code entry} and {@code stream} define the data. {@code store}
- * and {@code hint} are the interfaces that other modules use, and {@code rocksdb} implements them
- * on disk, with {@code log} and {@code tree}. No package of this module uses the Redis protocol,
- * the network or other nodes.
+ * is the interface that other modules use. {@code engine} implements it with the remaining
+ * packages, and its page describes the life of a row. No package of this module uses the Redis
+ * protocol, the network or other nodes.
  */
 @NullMarked
 package dev.rondo.storage;

@@ -7,7 +7,7 @@ import dev.rondo.cluster.membership.Membership;
 import dev.rondo.cluster.membership.MembershipView;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
-import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.store.HintStore;
 
 /**
  * Removes nodes that are gone for good, with the data that only they had. They leave the ring and

@@ -4,7 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.ring.Ring;
-import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.version.HybridClock;
 import java.util.List;
 import java.util.function.BooleanSupplier;

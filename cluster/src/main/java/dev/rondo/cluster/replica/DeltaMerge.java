@@ -24,6 +24,12 @@ record DeltaMerge(EntryDelta delta, Store store, int database) implements Mutati
         : Outcome.keep(false);
   }
 
+  /** A touch needs no contents. */
+  @Override
+  public boolean needsElements() {
+    return !delta.changed().isEmpty();
+  }
+
   private boolean isNothingNew(@Nullable Entry stored) {
     return delta.clock().latest() <= store.flushedUpTo(database)
         || (stored != null && stored.clock().covers(delta.clock()));

@@ -14,13 +14,13 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
@@ -53,7 +53,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public IntPredicate handedOver = slot -> false;
 
   public final List<Sent> sent = new ArrayList<>();
-  public final RocksStore store;
+  public final DiskStore store;
   public final Replica replica;
   public final Requests requests;
   public long nowMillis;
@@ -61,7 +61,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public TestPeers(Path directory, InFlightLimits limits) {
     InstantSource clock = InstantSource.system();
     store =
-        RocksStore.open(
+        DiskStore.open(
             new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
             clock,
             new Random(1));

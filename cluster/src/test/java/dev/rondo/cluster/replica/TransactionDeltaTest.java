@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.ByteBuffer;
@@ -68,7 +68,7 @@ class TransactionDeltaTest {
     InstantSource clock = InstantSource.system();
     StoreSettings settings =
         new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 24, 1 << 24, 0, 1);
-    try (RocksStore store = RocksStore.open(settings, clock, new Random(1))) {
+    try (DiskStore store = DiskStore.open(settings, clock, new Random(1))) {
       Replica replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
       add(replica, 0, 50_000);
       EntryDelta delta = Objects.requireNonNull(add(replica, 50_000, 70_000).deltas().get(KEY));

@@ -11,12 +11,12 @@ import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.version.HybridClock;
@@ -41,7 +41,7 @@ class RangeServiceTest {
       ElementRange.encode(List.of(new ElementRange(NOTHING, NOTHING, 0, null)));
 
   private final AtomicLong nanos = new AtomicLong();
-  private RocksStore store;
+  private DiskStore store;
   private Replica replica;
   private RangeService service;
 
@@ -49,7 +49,7 @@ class RangeServiceTest {
   void open(@TempDir Path directory) {
     InstantSource clock = InstantSource.fixed(Instant.ofEpochSecond(1_700_000_000));
     store =
-        RocksStore.open(
+        DiskStore.open(
             new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 4 << 20, 4 << 20, 0, 1),
             clock,
             new Random(1));

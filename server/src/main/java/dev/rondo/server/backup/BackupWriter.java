@@ -3,6 +3,7 @@ package dev.rondo.server.backup;
 import dev.rondo.server.backup.Manifest.FileEntry;
 import dev.rondo.server.backup.Manifest.Origin;
 import dev.rondo.storage.files.DurableFiles;
+import dev.rondo.storage.table.RocksTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +34,6 @@ public final class BackupWriter {
   static final String FUNCTIONS = "FUNCTIONS";
 
   private static final String UNFINISHED = ".unfinished";
-  private static final String IMMUTABLE = ".sst";
 
   private final Path staging;
   private final Consumer<Path> checkpoint;
@@ -226,7 +226,8 @@ public final class BackupWriter {
       long modifiedNanos = attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS);
       Path to = target.resolve(path);
       Files.createDirectories(parent(to));
-      if (path.endsWith(IMMUTABLE) && linked(path, attributes.size(), modifiedNanos, to)) {
+      if (RocksTable.IMMUTABLE_FILES.stream().anyMatch(path::endsWith)
+          && linked(path, attributes.size(), modifiedNanos, to)) {
         return;
       }
       String sha256 = Digests.copy(from, to);

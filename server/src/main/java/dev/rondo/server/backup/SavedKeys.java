@@ -1,10 +1,10 @@
 package dev.rondo.server.backup;
 
+import dev.rondo.storage.engine.CheckpointReader;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeDifference;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.CheckpointReader;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;

@@ -7,15 +7,14 @@ import java.util.List;
 /**
  * The JVM's options for a node.
  *
- * <p>Changed rows live for seconds, so a generational collector copies most of them while all
- * threads wait. Shenandoah works beside the event loops instead, and needs less time in all. G1
- * serves small heaps, which leave a concurrent collector too little room, and builds of Java
- * without Shenandoah.
+ * <p>Rows are in a few large arrays, and a request leaves only garbage. So G1 with a small young
+ * generation pauses for a millisecond or two, and a node with few rows stays small.
  */
 final class JvmOptions {
   private static final long MB = 1L << 20;
-  private static final int PAUSE_MILLIS = 50;
-  private static final long MIN_CONCURRENT_HEAP_BYTES = 512 * MB;
+  private static final int PAUSE_MILLIS = 10;
+  private static final int MIN_REGIONS = 128;
+  private static final long MAX_REGION_MEGABYTES = 16;
 
   /** These two and the stacks fill the fixed part of {@link MemoryPlan#runtimeBytes}. */
   private static final int METASPACE_MEGABYTES = 64;
@@ -43,6 +42,8 @@ final class JvmOptions {
     if (!java.isCollectorChosen()) {
       options.addAll(collector(plan, java));
     }
+    // lent memory is taken back when the heap is full, not because it was unused for a while
+    options.add("-XX:SoftRefLRUPolicyMSPerMB=1000000");
     // Netty would record the stacks of sampled buffers
     options.add("-Dio.netty.leakDetection.level=disabled");
     // the first client would wait while Netty starts the flight recorder
@@ -65,16 +66,19 @@ final class JvmOptions {
   }
 
   private static List<String> collector(MemoryPlan plan, JvmFeatures java) {
-    if (!java.hasShenandoah() || plan.heapBytes() < MIN_CONCURRENT_HEAP_BYTES) {
-      return List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=" + PAUSE_MILLIS);
-    }
     List<String> options = new ArrayList<>();
-    options.add("-XX:+UseShenandoahGC");
-    // its control thread would wake an idle node a hundred times a second
-    options.add("-XX:+UnlockExperimentalVMOptions");
-    options.add("-XX:ShenandoahControlIntervalMax=100");
-    options.add("-XX:ShenandoahControlIntervalMin=10");
-    options.add("-XX:ShenandoahControlIntervalAdjustPeriod=200");
+    options.add("-XX:+UseG1GC");
+    options.add("-XX:MaxGCPauseMillis=" + PAUSE_MILLIS);
+    options.add("-XX:NewSize=" + plan.youngBytes() / 2 / MB + "m");
+    options.add("-XX:MaxNewSize=" + plan.youngBytes() / MB + "m");
+    // what survives two collections is a page of rows, which is not worth copying again
+    options.add("-XX:MaxTenuringThreshold=2");
+    // rows may fill nine tenths of the heap, which is no reason to mark it all the time
+    options.add("-XX:G1ReservePercent=1");
+    options.add("-XX:G1HeapWastePercent=1");
+    // large regions, because each wastes up to a page of rows
+    long region = Long.highestOneBit(Math.max(1, plan.heapBytes() / MIN_REGIONS / MB));
+    options.add("-XX:G1HeapRegionSize=" + Math.min(region, MAX_REGION_MEGABYTES) + "m");
     if (java.hasHugePages()) {
       // Look-ups touch the heap at random. It gets huge pages only if it is mapped in one piece;
       // unlike -Xms, this share yields to a smaller -Xmx of the operator. Pages take memory when

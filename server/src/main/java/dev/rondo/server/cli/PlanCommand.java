@@ -178,8 +178,8 @@ final class PlanCommand implements Callable<Integer> {
             100 * SizePlan.TARGET,
             load.failures()),
         text(
-            "Disk: each session is on %d nodes. Deleted and changed rows take room until they are"
-                + " removed, so a disk should be at most %.0f %% full.",
+            "Disk: each session is on %d nodes. Replaced and expired sessions may take as much room"
+                + " again, and a disk should be at most %.0f %% full.",
             load.copies(), 100 * SizePlan.TARGET),
         text(
             "Memory: room for the %.0f %% of the sessions that are used most; the others are read"

@@ -1,44 +1,22 @@
 package dev.rondo.server.config;
 
 /**
- * How the memory of a process is divided, all in bytes. Of {@code node-memory}, M:
+ * How the memory of a process is divided, all in bytes. {@code docs/OPERATIONS.md}, "Memory", has
+ * the table.
  *
- * <table>
- *   <caption>Parts of M</caption>
- *   <tr><td>{@link #blockCacheBytes}</td><td>3/16 M: RocksDB's block cache and write buffers, outside the heap</td></tr>
- *   <tr><td>{@link #nativeBytes}</td><td>1/8 M: RocksDB's index and filter blocks, and the copies it makes of large values
- *       while it writes them</td></tr>
- *   <tr><td>{@link #directBytes}</td><td>1/16 M, at least 48 MB, at most 1 GB: network buffers</td></tr>
- *   <tr><td>{@link #scriptBytes}</td><td>1/16 M, at most 512 MB: the interpreters of scripts, two below M = 2 GB, else
- *       four</td></tr>
- *   <tr><td>{@link #runtimeBytes}</td><td>144 MB for classes, compiled code and thread stacks, and 1/20 of the heap for
- *       the collector's own tables</td></tr>
- *   <tr><td>{@link #heapBytes}</td><td>the rest</td></tr>
- * </table>
+ * <p>Most of {@code node-memory} is heap, and most of the heap is for rows. A part of that belongs
+ * to them. The rest is lent: it is reserved for large requests and for waiting replies, which are
+ * rare, and the collector takes it back when it is needed.
  *
- * <p>And of the heap, H:
- *
- * <table>
- *   <caption>Parts of H</caption>
- *   <tr><td>{@link #payloadBytes}</td><td>9/32 H, at most 1 GB: arguments of requests being received or carried out. From
- *       M = 4 GB on, one argument of 512 MB fits.</td></tr>
- *   <tr><td>{@link #waitingBytes}</td><td>as much again: replies that clients have not taken, and their requests behind
- *       these. The encoded form in which long arguments are stored is made in the same room; because all of it is rarely
- *       full, it is also the collector's room to work in.</td></tr>
- *   <tr><td>{@link #entryCacheBytes}</td><td>what is left after 1/8 H, at least 96 MB, for everything else: connections,
- *       replies, short-lived objects</td></tr>
- * </table>
- *
- * @param nodeBytes M, the bound of the whole process
+ * @param nodeBytes the bound of the whole process
  * @param heapBytes the Java heap, for {@code -Xmx}
- * @param directBytes direct buffers, for {@code -XX:MaxDirectMemorySize}
- * @param blockCacheBytes for {@link dev.rondo.storage.store.StoreSettings#blockCacheBytes}
- * @param nativeBytes other native memory of RocksDB
+ * @param directBytes network buffers, for {@code -XX:MaxDirectMemorySize}
+ * @param blockCacheBytes RocksDB's block cache and write buffers
+ * @param nativeBytes other native memory of RocksDB: batches, compactions and open files
  * @param scriptBytes for all interpreters together
- * @param runtimeBytes the Java runtime's own memory
- * @param entryCacheBytes for {@link dev.rondo.storage.store.StoreSettings#cacheBytes}; part of the
- *     heap
- * @param payloadBytes for the budget of request payloads; part of the heap
+ * @param runtimeBytes classes, compiled code, thread stacks, and the collector's own tables
+ * @param payloadBytes the limit for the arguments of requests that are received or carried out;
+ *     part of the heap. From a {@code node-memory} of 4 GB on, one argument of 512 MB fits
  */
 public record MemoryPlan(
     long nodeBytes,
@@ -48,7 +26,6 @@ public record MemoryPlan(
     long nativeBytes,
     long scriptBytes,
     long runtimeBytes,
-    long entryCacheBytes,
     long payloadBytes) {
   private static final long MB = 1L << 20;
   private static final long GB = 1L << 30;
@@ -58,15 +35,28 @@ public record MemoryPlan(
 
   private static final long MIN_DEFAULT_BYTES = GB;
   private static final long MAX_DEFAULT_BYTES = 8 * GB;
+  private static final long MIN_BLOCK_CACHE_BYTES = 64 * MB;
+  private static final long FIXED_NATIVE_BYTES = 16 * MB;
   private static final long MIN_DIRECT_BYTES = 48 * MB;
+  private static final long USUAL_DIRECT_BYTES = 64 * MB;
   private static final long MAX_DIRECT_BYTES = GB;
   private static final long FIXED_RUNTIME_BYTES = 144 * MB;
+
+  /** The collector's tables take one byte for so many of the heap. */
+  private static final long HEAP_PER_TABLE_BYTE = 25;
+
   private static final long MAX_SCRIPT_BYTES = 512 * MB;
   private static final int FEW_SCRIPT_THREADS = 2;
   private static final int MANY_SCRIPT_THREADS = 4;
   private static final long MAX_PAYLOAD_BYTES = GB;
   private static final long MIN_WORKING_BYTES = 96 * MB;
-  private static final long MIN_ENTRY_CACHE_BYTES = 4 * MB;
+  private static final long MIN_KEPT_BYTES = 4 * MB;
+
+  /** Never lent: what the node itself holds, and the collector's room to work in. */
+  private static final long UNLENT_BYTES = 160 * MB;
+
+  private static final long MIN_YOUNG_BYTES = 32 * MB;
+  private static final long MAX_YOUNG_BYTES = 128 * MB;
 
   /**
    * The plan for a config.
@@ -98,23 +88,18 @@ public record MemoryPlan(
       throw new IllegalArgumentException(
           "a node needs " + MIN_NODE_BYTES + " bytes, not " + nodeBytes);
     }
-    long blockCache = nodeBytes / 16 * 3;
-    long others = nodeBytes / 8;
-    long direct = clamp(nodeBytes / 16, MIN_DIRECT_BYTES, MAX_DIRECT_BYTES);
+    long blockCache = Math.max(nodeBytes / 64 * 3, MIN_BLOCK_CACHE_BYTES);
+    long others = FIXED_NATIVE_BYTES + nodeBytes / 64;
+    long direct =
+        Math.max(
+            clamp(nodeBytes / 16, MIN_DIRECT_BYTES, USUAL_DIRECT_BYTES),
+            Math.min(nodeBytes / 32, MAX_DIRECT_BYTES));
     long scripts = Math.min(nodeBytes / 16, MAX_SCRIPT_BYTES);
     long heapAndTables = nodeBytes - blockCache - others - direct - scripts - FIXED_RUNTIME_BYTES;
-    long heap = roundDownToMegabytes(heapAndTables / 21 * 20);
-    long runtime = FIXED_RUNTIME_BYTES + heap / 20;
-    return new MemoryPlan(
-        nodeBytes,
-        heap,
-        direct,
-        blockCache,
-        others,
-        scripts,
-        runtime,
-        entryCache(heap),
-        payload(heap));
+    long heap = heapAndTables / (HEAP_PER_TABLE_BYTE + 1) * HEAP_PER_TABLE_BYTE / MB * MB;
+    long runtime = FIXED_RUNTIME_BYTES + heap / HEAP_PER_TABLE_BYTE;
+    long payload = Math.min((nodeBytes - 256 * MB) / 32 * 5, MAX_PAYLOAD_BYTES);
+    return new MemoryPlan(nodeBytes, heap, direct, blockCache, others, scripts, runtime, payload);
   }
 
   /** How many threads run scripts, each with an interpreter of its own. */
@@ -127,9 +112,33 @@ public record MemoryPlan(
     return scriptBytes / scriptThreads();
   }
 
-  /** The limit on unsent replies and queued requests of all clients; part of the heap. */
+  /**
+   * The limit on unsent replies and queued requests of all clients; part of the heap. The encoded
+   * form in which long arguments are stored is made in the same room.
+   */
   public long waitingBytes() {
     return payloadBytes;
+  }
+
+  /** The most that the collector's young generation takes of the heap. */
+  public long youngBytes() {
+    return clamp(heapBytes / 32, MIN_YOUNG_BYTES, MAX_YOUNG_BYTES);
+  }
+
+  /** The part of the heap that belongs to rows even when all limits are reached at once. */
+  public long keptRowBytes() {
+    long working = Math.max(heapBytes / 8, MIN_WORKING_BYTES);
+    return Math.max(heapBytes - payloadBytes - waitingBytes() - working, MIN_KEPT_BYTES);
+  }
+
+  /** What rows may take in addition while no other part needs it. */
+  public long lentRowBytes() {
+    return Math.max(0, heapBytes - UNLENT_BYTES - heapBytes / 32 - keptRowBytes());
+  }
+
+  /** All memory for rows. */
+  public long rowBytes() {
+    return keptRowBytes() + lentRowBytes();
   }
 
   /**
@@ -149,21 +158,7 @@ public record MemoryPlan(
         nativeBytes,
         scriptBytes,
         runtimeBytes,
-        entryCache(actualHeapBytes),
-        payload(actualHeapBytes));
-  }
-
-  private static long payload(long heap) {
-    return Math.min(heap / 32 * 9, MAX_PAYLOAD_BYTES);
-  }
-
-  private static long entryCache(long heap) {
-    long working = Math.max(heap / 8, MIN_WORKING_BYTES);
-    return Math.max(heap - 2 * payload(heap) - working, MIN_ENTRY_CACHE_BYTES);
-  }
-
-  private static long roundDownToMegabytes(long bytes) {
-    return bytes / MB * MB;
+        Math.min(payloadBytes, actualHeapBytes / 32 * 9));
   }
 
   private static long clamp(long value, long min, long max) {

@@ -23,12 +23,12 @@ record Costs(
   private static final double FORWARD = 1.5;
   private static final double SEND = 0.9;
   private static final int ROW_BYTES = 100;
-  private static final int CACHED_BYTES = 350;
+  private static final int CACHED_BYTES = 200;
   private static final int MESSAGE_BYTES = 150;
 
   /**
    * The costs for a machine with the given single-node read and write times. The other costs were
-   * measured with 2 KB values; see "The costs behind rondo plan" in docs/PERFORMANCE.md.
+   * measured with 2 KB values; see "The costs behind rondo plan" in docs/SCALE.md.
    */
   static Costs of(double readMicros, double writeMicros) {
     return new Costs(

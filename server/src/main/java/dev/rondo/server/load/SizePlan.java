@@ -27,6 +27,9 @@ public record SizePlan(
   /** The share of the sessions that the nodes keep in memory: the others are read from the disk. */
   public static final double IN_MEMORY = 0.2;
 
+  /** Replaced and expired sessions may take as much of the disk as the present ones. */
+  public static final int DISK_FACTOR = 2;
+
   /** A topology with more nodes does not fit a gossip packet, see docs/MOVEMENT.md. */
   public static final int MAX_NODES = 300;
 
@@ -105,18 +108,18 @@ public record SizePlan(
         write,
         (load.reads() * read + load.writes() * write) / MICROS_A_SECOND,
         memory(sessions * IN_MEMORY * (load.sessionBytes() + costs.cachedBytes())),
-        (long) (sessions * (load.sessionBytes() + costs.rowBytes()) / TARGET),
+        (long) (sessions * (load.sessionBytes() + costs.rowBytes()) * DISK_FACTOR / TARGET),
         (long) ((load.reads() * readBytes + load.writes() * writeBytes) / nodes));
   }
 
   /**
-   * The smallest {@code node-memory}, in whole gigabytes, whose cache of entries has room for this.
-   * The cache of blocks does not count: a block has other sessions, too, which are used less.
+   * The smallest {@code node-memory}, in whole gigabytes, whose rows have room for this. The cache
+   * of blocks does not count: a block has other sessions, too, which are used less.
    */
   private static long memory(double cachedBytes) {
     long bytes = GB;
     while (bytes < MAX_MEMORY_BYTES) {
-      if (MemoryPlan.of(bytes).entryCacheBytes() >= cachedBytes) {
+      if (MemoryPlan.of(bytes).rowBytes() >= cachedBytes) {
         break;
       }
       bytes += GB;

@@ -130,14 +130,18 @@ public final class NodeMetrics implements AutoCloseable {
 
   private void bindStore() {
     storeCounter(
-        "cache.hits", "Reads answered from the cache of entries.", StoreStatistics::cacheHits);
+        "cache.hits", "Reads answered from the rows in memory.", StoreStatistics::cacheHits);
     storeCounter("cache.misses", "Reads that went to RocksDB.", StoreStatistics::cacheMisses);
     storeCounter("expired", "Rows removed because they had expired.", StoreStatistics::expiredRows);
     storeCounter("commits", "Batches written.", StoreStatistics::commits);
     storeCounter("commits.rows", "Row changes written.", StoreStatistics::committedRows);
     storeCounter(
         "commits.stalled", "Commits that waited for RocksDB.", StoreStatistics::stalledCommits);
-    storeGauge("cache.bytes", "Size of the cache of entries.", StoreStatistics::cacheBytes);
+    storeGauge("cache.bytes", "Size of the rows in memory.", StoreStatistics::cacheBytes);
+    storeGauge(
+        "cache.hit.ratio",
+        "Share of the reads since the start that came from memory.",
+        StoreStatistics::hitRatio);
     storeGauge("memtable.bytes", "Size of the write buffers.", StoreStatistics::memtableBytes);
     storeGauge(
         "block.cache.bytes", "Size of the block cache in use.", StoreStatistics::blockCacheBytes);

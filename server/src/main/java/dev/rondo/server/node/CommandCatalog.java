@@ -59,7 +59,7 @@ import dev.rondo.server.net.CommandSender;
 import dev.rondo.server.script.ScriptCache;
 import dev.rondo.server.script.ScriptThreads;
 import dev.rondo.server.script.ScriptTransactions;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
@@ -108,7 +108,7 @@ final class CommandCatalog {
   }
 
   private Stream<List<CommandSpec>> dataCommands() {
-    RocksStore store = base.store();
+    DiskStore store = base.store();
     LongSupplier maxStringBytes = () -> config.get(NetworkSettings.PROTO_MAX_BULK_LEN);
     return Stream.of(
         new StringCommands(maxStringBytes).rows(),
@@ -199,7 +199,7 @@ final class CommandCatalog {
   }
 
   private Stream<List<CommandSpec>> serverCommands() {
-    RocksStore store = base.store();
+    DiskStore store = base.store();
     UsersConfig users = clients.users();
     CommandMetrics metrics = parts.metrics();
     Background background = new Background(base.background());

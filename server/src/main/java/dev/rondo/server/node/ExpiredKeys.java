@@ -1,15 +1,15 @@
 package dev.rondo.server.node;
 
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksExtras;
 
 /** Passes the expired keys of the store to a listener that is set later. */
-final class ExpiredKeys implements RocksExtras.ExpiryListener {
-  private volatile RocksExtras.ExpiryListener listener = RocksExtras.NONE.expired();
+final class ExpiredKeys implements ExpiryRules.ExpiryListener {
+  private volatile ExpiryRules.ExpiryListener listener = ExpiryRules.NONE.expired();
 
   /** Sets the listener. */
-  void listener(RocksExtras.ExpiryListener newListener) {
+  void listener(ExpiryRules.ExpiryListener newListener) {
     listener = newListener;
   }
 

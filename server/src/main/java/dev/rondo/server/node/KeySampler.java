@@ -2,7 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.server.metrics.KeySample;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -19,14 +19,14 @@ final class KeySampler {
   private static final long MAX_PAUSE_MILLIS = 60_000;
   private static final int PAUSE_FACTOR = 200;
 
-  private final RocksStore store;
+  private final DiskStore store;
   private final InstantSource clock;
   private final AtomicReferenceArray<KeySample> samples;
 
   /** When the next round begins; {@link Long#MAX_VALUE} during a round. */
   private volatile long dueMillis;
 
-  KeySampler(RocksStore store, int databases, InstantSource clock) {
+  KeySampler(DiskStore store, int databases, InstantSource clock) {
     this.store = store;
     this.clock = clock;
     this.samples = new AtomicReferenceArray<>(databases);

@@ -2,7 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.server.health.History;
 import dev.rondo.server.metrics.LatencyDistribution;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.StoreStatistics;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
@@ -18,12 +18,12 @@ final class LoadHistory {
 
   private final History history = new History();
   private final CommandMetrics metrics;
-  private final RocksStore store;
+  private final DiskStore store;
   private final InstantSource clock;
   private Totals last;
   private long lastPeriod;
 
-  LoadHistory(CommandMetrics metrics, RocksStore store, InstantSource clock) {
+  LoadHistory(CommandMetrics metrics, DiskStore store, InstantSource clock) {
     this.metrics = metrics;
     this.store = store;
     this.clock = clock;

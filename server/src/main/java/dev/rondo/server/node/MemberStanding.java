@@ -16,7 +16,7 @@ import dev.rondo.server.health.Layout;
 import dev.rondo.server.json.Json;
 import dev.rondo.server.routing.DoctorQuestion;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.hint.HintStore;
+import dev.rondo.storage.store.HintStore;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -10,7 +10,7 @@ import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.metrics.ProcessProbe;
 import dev.rondo.server.net.EventLoops;
 import dev.rondo.server.tls.Tls;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -87,7 +87,7 @@ record NodeBase(
     }
   }
 
-  RocksStore store() {
+  DiskStore store() {
     return data.store();
   }
 

@@ -8,8 +8,9 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.functions.Libraries;
-import dev.rondo.storage.rocksdb.RocksExtras;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.store.HintLimits;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.security.SecureRandom;
@@ -22,7 +23,7 @@ import java.time.InstantSource;
  * @param expired reports the keys that the store's sweeper removes
  * @param libraries the Lua functions
  */
-record NodeData(RocksStore store, Replica replica, ExpiredKeys expired, Libraries libraries) {
+record NodeData(DiskStore store, Replica replica, ExpiredKeys expired, Libraries libraries) {
   /**
    * Opens the directory.
    *
@@ -32,11 +33,11 @@ record NodeData(RocksStore store, Replica replica, ExpiredKeys expired, Librarie
     // in a cluster, deleted and expired keys stay as tombstones until all replicas have these
     boolean alone = !ClusterSettings.isCluster(config);
     ExpiredKeys expired = new ExpiredKeys();
-    RocksExtras extras = new RocksExtras((key, entry) -> alone, expired);
-    RocksStore store =
+    ExpiryRules extras = new ExpiryRules((key, entry) -> alone, expired);
+    DiskStore store =
         resources.add(
-            RocksStore.open(settings(config, memory), clock, new SecureRandom(), extras),
-            RocksStore::close);
+            DiskStore.open(settings(config, memory), clock, new SecureRandom(), extras),
+            DiskStore::close);
     store.pauseExpiry(!alone); // until the nodes agree on the time
     UnpackedLibraries.delete();
     config.onChange(StorageSettings.APPENDFSYNC, store::setFsync);
@@ -63,9 +64,11 @@ record NodeData(RocksStore store, Replica replica, ExpiredKeys expired, Librarie
         config.get(StorageSettings.DIR).toAbsolutePath(),
         config.get(StorageSettings.DATABASES),
         config.get(StorageSettings.APPENDFSYNC),
-        memory.entryCacheBytes(),
+        memory.keptRowBytes(),
+        memory.lentRowBytes(),
         memory.blockCacheBytes(),
         config.get(StorageSettings.MIN_FREE_DISK),
-        config.get(StorageSettings.READ_THREADS));
+        config.get(StorageSettings.READ_THREADS),
+        HintLimits.DEFAULT);
   }
 }

@@ -12,7 +12,7 @@ import dev.rondo.server.health.History;
 import dev.rondo.server.metrics.NodeFigures;
 import dev.rondo.server.tls.Tls;
 import dev.rondo.server.tls.TlsReport;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ final class NodeFacts implements Supplier<Facts> {
 
   private final NodeParts parts;
   private final Config config;
-  private final RocksStore store;
+  private final DiskStore store;
   private final LoadHistory history;
   private final BooleanSupplier isStopping;
   private final long startedNanos = System.nanoTime();
@@ -104,7 +104,7 @@ final class NodeFacts implements Supplier<Facts> {
             && config.get(EvictionSettings.MAXMEMORY_PATTERN).isEmpty();
     return new Facts.Memory(
         data.bytes(),
-        plan.entryCacheBytes() + plan.blockCacheBytes(),
+        plan.rowBytes() + plan.blockCacheBytes(),
         refuses ? data.maxmemory() : 0,
         history.lastMinute(History.Sample::reads),
         history.lastMinute(History.Sample::diskReads));

@@ -68,9 +68,14 @@ public final class RondoServer {
     address = ports.open();
     AdminPages.open(parts, doctor, table, stopping::get);
     parts.others().start(dispatcher);
+    LentMemory lent =
+        new LentMemory(
+            parts.base().memory().lentRowBytes(),
+            LentMemory.fullCollections(),
+            parts.base().store()::lend);
     clients
         .housekeeping()
-        .start(report::sample, doctor::tick, parts.dataLimits().maxMemory()::tick);
+        .start(lent::tick, report::sample, doctor::tick, parts.dataLimits().maxMemory()::tick);
     // a stop begins with these, while all other parts still work
     resources.add(parts.others(), OtherNodes::handOver);
     resources.add(ports, ClientPorts::finish);

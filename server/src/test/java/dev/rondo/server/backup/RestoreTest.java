@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
@@ -13,7 +14,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
@@ -49,7 +49,7 @@ final class RestoreTest {
   }
 
   /** One node's store. */
-  private record Node(RocksStore store) {
+  private record Node(DiskStore store) {
     void put(int database, String key, Entry entry) {
       mutate(new Key(database, key.getBytes(UTF_8)), entry);
     }
@@ -91,7 +91,7 @@ final class RestoreTest {
     Path copy = directory.resolve("copy" + nodes++);
     StoreSettings settings =
         new StoreSettings(data, 16, StoreSettings.Fsync.NO, 1 << 20, 8 << 20, 0, 1);
-    try (RocksStore store = RocksStore.open(settings, clock, new Random(nodes))) {
+    try (DiskStore store = DiskStore.open(settings, clock, new Random(nodes))) {
       store.pauseExpiry(true);
       filling.fill(new Node(store));
       store.checkpoint(copy);

@@ -12,9 +12,9 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.file.Path;
@@ -34,14 +34,14 @@ final class AwaitedKeysTest {
   private final SettableClock clock = new SettableClock();
   private final List<Runnable> timers = new ArrayList<>();
   private final List<Object> answers = new ArrayList<>();
-  private RocksStore store;
+  private DiskStore store;
   private Replica replica;
   private AwaitedKeys awaited;
 
   @BeforeEach
   void open(@TempDir Path directory) {
     store =
-        RocksStore.open(
+        DiskStore.open(
             new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
             clock,
             new Random(1));

@@ -31,9 +31,9 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ final class BlockedClientsTest {
 
   private boolean elsewhere;
   private long lastId;
-  private RocksStore store;
+  private DiskStore store;
   private Replica replica;
   private BlockedClients blocked;
   private Dispatcher dispatcher;
@@ -73,7 +73,7 @@ final class BlockedClientsTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     store =
-        RocksStore.open(
+        DiskStore.open(
             new StoreSettings(directory, 2, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
             clock,
             new Random(1));

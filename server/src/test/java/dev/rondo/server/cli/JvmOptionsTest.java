@@ -10,16 +10,13 @@ class JvmOptionsTest {
   private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
 
   private static JvmFeatures plain(int release) {
-    return new JvmFeatures(release, false, false, false);
+    return new JvmFeatures(release, false, false);
   }
 
   @Test
-  void collectsLargeHeapsConcurrently() {
-    JvmFeatures java = new JvmFeatures(17, true, true, false);
-    assertThat(JvmOptions.of(PLAN, java))
-        .contains("-XX:+UseShenandoahGC", "-XX:+UseTransparentHugePages")
-        .doesNotContain("-XX:+UseG1GC");
-    assertThat(JvmOptions.of(MemoryPlan.of(1L << 30), java)).contains("-XX:+UseG1GC");
+  void usesHugePagesWhereTheSystemHasThem() {
+    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, true, false)))
+        .contains("-XX:+UseTransparentHugePages");
   }
 
   @Test
@@ -32,13 +29,20 @@ class JvmOptionsTest {
   void boundsEveryKindOfMemory() {
     assertThat(JvmOptions.of(PLAN, plain(17)))
         .containsExactly(
-            "-Xmx2057m",
-            "-XX:MaxDirectMemorySize=256m",
-            "-Dio.netty.maxDirectMemory=268435456",
+            "-Xmx3169m",
+            "-XX:MaxDirectMemorySize=128m",
+            "-Dio.netty.maxDirectMemory=134217728",
             "-XX:MaxMetaspaceSize=64m",
             "-XX:ReservedCodeCacheSize=64m",
             "-XX:+UseG1GC",
-            "-XX:MaxGCPauseMillis=50",
+            "-XX:MaxGCPauseMillis=10",
+            "-XX:NewSize=49m",
+            "-XX:MaxNewSize=99m",
+            "-XX:MaxTenuringThreshold=2",
+            "-XX:G1ReservePercent=1",
+            "-XX:G1HeapWastePercent=1",
+            "-XX:G1HeapRegionSize=16m",
+            "-XX:SoftRefLRUPolicyMSPerMB=1000000",
             "-Dio.netty.leakDetection.level=disabled",
             "-Dio.netty.jfr.enabled=false",
             "-XX:+PerfDisableSharedMem",

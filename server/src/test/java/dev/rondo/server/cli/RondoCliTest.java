@@ -203,7 +203,7 @@ class RondoCliTest {
     assertThat(out.toString().lines())
         .singleElement()
         .asString()
-        .startsWith("-Xmx2057m -XX:MaxDirectMemorySize=256m ");
+        .startsWith("-Xmx3169m -XX:MaxDirectMemorySize=128m ");
   }
 
   @Test

@@ -21,13 +21,13 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.ListPositions;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
@@ -105,7 +105,7 @@ public final class CommandHarness implements AutoCloseable {
     StoreSettings settings =
         new StoreSettings(
             directory, DATABASES, StoreSettings.Fsync.NO, CACHE_BYTES, CACHE_BYTES, 0, 1);
-    return new CommandHarness(RocksStore.open(settings, clock, new Random(1)), clock, rows);
+    return new CommandHarness(DiskStore.open(settings, clock, new Random(1)), clock, rows);
   }
 
   /** A node with these commands over a store that the test brings. */

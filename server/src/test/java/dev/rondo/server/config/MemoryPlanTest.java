@@ -16,22 +16,24 @@ class MemoryPlanTest {
 
   @ParameterizedTest
   @CsvSource({
-    // node, heap, direct, block cache, entry cache, payload: all in MB, rounded down
-    "448, 83, 48, 84, 4, 23",
-    "512, 121, 48, 96, 4, 34",
-    "1024, 411, 64, 192, 83, 115",
-    "4096, 2057, 256, 768, 642, 578",
-    "8192, 4251, 512, 1536, 1671, 1024",
-    "65536, 41310, 1024, 12288, 34098, 1024"
+    // node, heap, direct, block cache, kept for rows, lent to them, payload: in MB, rounded down
+    "448, 135, 48, 64, 4, 0, 30",
+    "512, 192, 48, 64, 16, 10, 40",
+    "1024, 630, 64, 64, 294, 156, 120",
+    "2048, 1507, 64, 96, 758, 541, 280",
+    "4096, 3169, 128, 192, 1572, 1337, 600",
+    "8192, 6492, 256, 384, 3632, 2496, 1024",
+    "65536, 57446, 1024, 3072, 48217, 7273, 1024"
   })
   void dividesTheMemory(
-      long node, long heap, long direct, long blocks, long entries, long payload) {
+      long node, long heap, long direct, long blocks, long kept, long lent, long payload) {
     MemoryPlan plan = MemoryPlan.of(node * MB);
 
     assertThat(plan.heapBytes() / MB).isEqualTo(heap);
     assertThat(plan.directBytes() / MB).isEqualTo(direct);
     assertThat(plan.blockCacheBytes() / MB).isEqualTo(blocks);
-    assertThat(plan.entryCacheBytes() / MB).isEqualTo(entries);
+    assertThat(plan.keptRowBytes() / MB).isEqualTo(kept);
+    assertThat(plan.lentRowBytes() / MB).isEqualTo(lent);
     assertThat(plan.payloadBytes() / MB).isEqualTo(payload);
   }
 
@@ -65,8 +67,8 @@ class MemoryPlanTest {
                 + plan.runtimeBytes())
         .isLessThanOrEqualTo(node)
         .isGreaterThan(node - 4 * MB);
-    assertThat(plan.entryCacheBytes() + plan.payloadBytes()).isLessThan(plan.heapBytes());
-    assertThat(plan.entryCacheBytes()).isPositive();
+    assertThat(plan.keptRowBytes() + 2 * plan.payloadBytes()).isLessThan(plan.heapBytes());
+    assertThat(plan.rowBytes()).isPositive();
   }
 
   @ParameterizedTest
@@ -75,7 +77,7 @@ class MemoryPlanTest {
     MemoryPlan plan = MemoryPlan.of(node);
 
     assertThat(plan.payloadBytes()).isGreaterThan(512 * MB + MB);
-    assertThat(plan.heapBytes() - plan.entryCacheBytes()).isGreaterThan(2 * 512 * MB + 256 * MB);
+    assertThat(plan.heapBytes() - plan.keptRowBytes()).isGreaterThan(2 * 512 * MB + 256 * MB);
   }
 
   @ParameterizedTest
@@ -130,7 +132,7 @@ class MemoryPlanTest {
     MemoryPlan small = plan.withinHeap(256 * MB);
 
     assertThat(small.payloadBytes()).isEqualTo(72 * MB);
-    assertThat(small.entryCacheBytes()).isEqualTo(16 * MB);
+    assertThat(small.keptRowBytes()).isEqualTo(16 * MB);
     assertThat(small.blockCacheBytes()).isEqualTo(plan.blockCacheBytes());
     assertThat(plan.withinHeap(100 * GB)).isEqualTo(plan);
   }

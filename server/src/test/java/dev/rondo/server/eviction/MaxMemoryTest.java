@@ -9,9 +9,9 @@ import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ class MaxMemoryTest {
   private final CompletableFuture<Boolean> withinLimits = new CompletableFuture<>();
   private IntPredicate coordinates = slot -> true;
   private Limits limits = limits(0, EvictionPolicy.NOEVICTION, List.of(), List.of());
-  private RocksStore store;
+  private DiskStore store;
   private Replica keyspace;
   private MaxMemory maxMemory;
 
@@ -52,7 +52,7 @@ class MaxMemoryTest {
     StoreSettings settings =
         new StoreSettings(
             directory, DATABASES, StoreSettings.Fsync.NO, CACHE_BYTES, CACHE_BYTES, 0, 1);
-    store = RocksStore.open(settings, clock, new Random(1));
+    store = DiskStore.open(settings, clock, new Random(1));
     keyspace = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     maxMemory =
         new MaxMemory(

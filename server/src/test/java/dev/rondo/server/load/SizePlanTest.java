@@ -44,8 +44,8 @@ class SizePlanTest {
 
     long bytes = SizePlan.withNodes(6, many, COSTS).memoryBytes();
 
-    assertThat(MemoryPlan.of(bytes).entryCacheBytes()).isGreaterThanOrEqualTo(800_000_000);
-    assertThat(MemoryPlan.of(bytes - (1L << 30)).entryCacheBytes()).isLessThan(800_000_000);
+    assertThat(MemoryPlan.of(bytes).rowBytes()).isGreaterThanOrEqualTo(800_000_000);
+    assertThat(MemoryPlan.of(bytes - (1L << 30)).rowBytes()).isLessThan(800_000_000);
   }
 
   @Test
@@ -53,8 +53,8 @@ class SizePlanTest {
     SizePlan six = SizePlan.withNodes(6, load(600, 0, 1), COSTS);
 
     assertThat(six.diskBytes() * SizePlan.TARGET)
-        .as("half of a million rows of 2,000 bytes")
-        .isCloseTo(1e9, within(10.0));
+        .as("half of a million rows of 2,000 bytes, and as many replaced ones")
+        .isCloseTo(2e9, within(10.0));
     assertThat(six.networkBytes())
         .as("100 reads, and five of six from another node")
         .isEqualTo(100 * 1_900 * 11 / 6);

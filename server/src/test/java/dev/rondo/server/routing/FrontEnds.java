@@ -60,10 +60,10 @@ import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.tracking.TrackedKeys;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.file.Path;
@@ -195,7 +195,7 @@ final class FrontEnds implements AutoCloseable {
     final Session session;
     final Peers peers = new Peers(this, this, this, nanos::get, RoutingSettings.DEFAULT);
     private final NodeAddress address;
-    private final RocksStore store;
+    private final DiskStore store;
     private final Replica replica;
     private final Requests requests;
     private final ReplicatedKeyspace coordinator;
@@ -206,7 +206,7 @@ final class FrontEnds implements AutoCloseable {
     Node(int number, Path directory) {
       this.address = new NodeAddress("127.0.0.1", FIRST_PORT + number);
       this.store =
-          RocksStore.open(
+          DiskStore.open(
               new StoreSettings(
                   directory, DATABASES, StoreSettings.Fsync.NO, CACHE_BYTES, CACHE_BYTES, 0, 1),
               clock,

@@ -11,6 +11,7 @@ import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.lua.Dialect;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -18,7 +19,6 @@ import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.charset.StandardCharsets;
@@ -49,14 +49,14 @@ class JoinedChangesTest {
 
   /** A store with the changes that its listener received. */
   private static final class Node implements AutoCloseable {
-    final RocksStore store;
+    final DiskStore store;
     final Replica replica;
     final List<String> events = new ArrayList<>();
 
     Node(Path directory, Deletions deletions) {
       InstantSource clock = InstantSource.system();
       store =
-          RocksStore.open(
+          DiskStore.open(
               new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
               clock,
               new Random(1));

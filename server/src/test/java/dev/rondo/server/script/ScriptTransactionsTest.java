@@ -10,11 +10,11 @@ import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.lua.Dialect;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ class ScriptTransactionsTest {
   private final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
   private final InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
   private final AtomicLong nanos = new AtomicLong();
-  private RocksStore store;
+  private DiskStore store;
   private Replica replica;
   private ScriptThreads scriptThreads;
   private ScriptTransactions transactions;
@@ -56,7 +56,7 @@ class ScriptTransactionsTest {
   @BeforeEach
   void open() {
     store =
-        RocksStore.open(
+        DiskStore.open(
             new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
             clock,
             new Random(1));

@@ -6,10 +6,10 @@ import dev.rondo.server.simulation.SimDisk.Contents;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.hint.Hint;
-import dev.rondo.storage.hint.HintStore;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.Hint;
+import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -224,7 +225,12 @@ final class SimStore implements Store, HintStore {
     watcher.begins();
     Mutation.Outcome<T> outcome = mutation.apply(given(key, mutation.needsElements(), pages));
     Entry given = outcome.entry();
-    Entry entry = given == null || !given.isLoaded() ? given : given.inMemory();
+    Entry entry =
+        given == null
+            ? null
+            : given.isLoaded()
+                ? given.inMemory()
+                : given.with(Objects.requireNonNull(contents.rows.get(key)).elements());
     if (outcome.action() == Mutation.Action.PUT && entry != null) {
       if (!entry.isLoaded()) {
         throw new IllegalStateException("a row without its contents is put under " + key);

@@ -8,6 +8,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * comes before its contents, so it can be read alone. Row version 1 has the contents, and every
  * node can read it. Row version 3 also has the time of creation and the size; it is stored on the
  * disk, and sent to other nodes. Row version 4 refers to a tree, see {@link TreeElements}. Row
- * version 2 is the form of 4 in format 1.
+ * version 2 is the form of 4 in format 1. Row versions 5 and 6 are heads, which refer to a {@link
+ * Body}.
  *
  * <p>Pure. Malformed bytes give a {@link StoreException} of kind CORRUPT.
  */
@@ -25,6 +27,8 @@ public final class EntryCodec {
   private static final int OLD_TREE = 2;
   private static final int STORED = 3;
   private static final int STORED_TREE = 4;
+  private static final int HEAD = 5;
+  private static final int HEAD_OF_LARGE = 6;
 
   private static final byte OFFER = (byte) 0x82;
   private static final long UNKNOWN = -1;
@@ -65,6 +69,30 @@ public final class EntryCodec {
     } else {
       encodeVersion(row, STORED, into);
       encodeContents(row.entry(), row.entry().elements().latestHybridTime(), into);
+    }
+  }
+
+  /** How many bytes {@link #encodeHead} writes. */
+  public static int sizeOfHead(StoredRow row) {
+    int size = sizeOfVersion(row) + sizeOfStoredFields(row.entry());
+    Body body = row.body();
+    if (body != null) {
+      return size + Varint.sizeOf(body.id()) + body.patch().length;
+    }
+    return size + (row.entry().elements().collection() == 0 ? 0 : Long.BYTES);
+  }
+
+  /**
+   * Encodes a row without its contents, for {@link #decodeVersion}. Of a row with a body, this is
+   * what the table has.
+   */
+  public static void encodeHead(StoredRow row, ByteBuffer into) {
+    Body body = row.body();
+    if (body == null) {
+      encodeVersion(row, row.entry().elements().collection() == 0 ? STORED : STORED_TREE, into);
+    } else {
+      encodeVersion(row, body.isLarge() ? HEAD_OF_LARGE : HEAD, into);
+      into.put(body.patch());
     }
   }
 
@@ -147,6 +175,8 @@ public final class EntryCodec {
     into.put((byte) rowVersion).put((byte) entry.type().code()).put((byte) flags);
     if (rowVersion == STORED_TREE) {
       into.putLong(entry.elements().collection());
+    } else if (rowVersion >= HEAD) {
+      Varint.write(Objects.requireNonNull(row.body()).id(), into);
     }
     if (rowVersion != SENT) {
       Varint.write(entry.createdMillis(), into);
@@ -208,15 +238,20 @@ public final class EntryCodec {
 
   /** Decodes the rest of the buffer as a row with its contents. */
   public static StoredRow decode(ByteBuffer from) {
-    return decodeStored(
-        from,
-        collection -> {
-          throw StoreException.corrupt("a row that refers to a tree of another node");
-        });
+    StoredRow row =
+        decodeStored(
+            from,
+            collection -> {
+              throw StoreException.corrupt("a row that refers to a tree of another node");
+            });
+    if (row.body() != null) {
+      throw StoreException.corrupt("a row that refers to a body of another node");
+    }
+    return row;
   }
 
   /**
-   * Decodes the rest of the buffer as a row of this node's disk.
+   * Decodes the rest of the buffer as a row of this node's disk. A head stays unloaded.
    *
    * @param pages reads the pages of a collection's tree
    */
@@ -242,13 +277,15 @@ public final class EntryCodec {
 
   private static StoredRow decodeRow(ByteBuffer from, @Nullable LongFunction<PageSource> pages) {
     int version = from.get();
-    if (version < SENT || version > STORED_TREE) {
+    if (version < SENT || version > HEAD_OF_LARGE) {
       throw StoreException.corrupt("row of unknown version " + version);
     }
-    boolean isStored = version == STORED || version == STORED_TREE;
+    boolean isStored = version >= STORED;
+    boolean isHead = version >= HEAD;
     DataType type = DataType.ofCode(from.get());
     int flags = from.get() & 0xFF;
     long collection = version == OLD_TREE || version == STORED_TREE ? from.getLong() : 0;
+    long bodyId = isHead ? Varint.read(from) : Body.NO_ID;
     long created = isStored ? Varint.read(from) : UNKNOWN;
     long weight = isStored ? Varint.read(from) : UNKNOWN;
     VectorClock clock = decodeClock(from);
@@ -263,7 +300,7 @@ public final class EntryCodec {
     Elements elements =
         has(flags, EMPTY)
             ? Elements.NONE
-            : pages == null
+            : pages == null || isHead
                 ? new UnloadedElements(
                     latest, fieldsEnd, collection, weight == UNKNOWN ? from.remaining() : weight)
                 : collection != 0
@@ -273,24 +310,33 @@ public final class EntryCodec {
         created == UNKNOWN
             ? new Entry(type, clock, expireAt, expirySet, elements)
             : new Entry(type, clock, expireAt, expirySet, created, elements);
+    Body body = isHead ? new Body(bodyId, version == HEAD_OF_LARGE, rest(from)) : null;
     if (pages != null
         && (from.hasRemaining()
             || elements.latestHybridTime() != latest
             || entry.fieldsEndMillis() != fieldsEnd)) {
       throw StoreException.corrupt("row's contents do not fit its version");
     }
-    return new StoredRow(entry, has(flags, INDEXED_AT_END) ? entry.endMillis() : indexedEarlier);
+    return new StoredRow(
+        entry, has(flags, INDEXED_AT_END) ? entry.endMillis() : indexedEarlier, body);
+  }
+
+  private static byte[] rest(ByteBuffer from) {
+    if (!from.hasRemaining()) {
+      return Patch.NONE;
+    }
+    byte[] bytes = new byte[from.remaining()];
+    from.get(bytes);
+    return bytes;
   }
 
   static VectorClock decodeClock(ByteBuffer from) {
-    int size = Varint.readCount(from, 9);
-    long[] actors = new long[size];
-    long[] counters = new long[size];
-    for (int i = 0; i < size; i++) {
-      actors[i] = from.getLong();
-      counters[i] = Varint.read(from);
+    long[] pairs = new long[2 * Varint.readCount(from, 9)];
+    for (int i = 0; i < pairs.length; i += 2) {
+      pairs[i] = from.getLong();
+      pairs[i + 1] = Varint.read(from);
     }
-    return VectorClock.of(actors, counters);
+    return VectorClock.ofPairs(pairs);
   }
 
   private static Elements decodeContents(

@@ -88,7 +88,7 @@ public record EntryDelta(
   /**
    * The entry with this change.
    *
-   * @param stored an entry that this {@link #fits}, with its contents
+   * @param stored an entry that this {@link #fits}, with its contents if elements change
    */
   public Entry mergeInto(Entry stored) {
     boolean laterExpiry =
@@ -102,6 +102,16 @@ public record EntryDelta(
         laterExpiry ? expiryHybridTime : stored.expiryHybridTime(),
         stored.createdMillis(),
         changed.isEmpty() ? stored.elements() : merged(stored));
+  }
+
+  /**
+   * The version that this change makes of the one that it was made from, without reading elements.
+   *
+   * @param contents describes the contents afterwards
+   */
+  public Entry applyTo(Entry before, UnloadedElements contents) {
+    return new Entry(
+        type, clock, expireAtMillis, expiryHybridTime, before.createdMillis(), contents);
   }
 
   private Elements merged(Entry stored) {

@@ -36,11 +36,15 @@ public final class EntryDeltaCodec {
   /** How many bytes {@link #encode} writes. */
   public static int sizeOf(EntryDelta delta) {
     int size = 2 + sizeOf(delta.seen()) + sizeOf(delta.clock()) + 2 * Long.BYTES;
-    size += Varint.sizeOf(delta.changed().size());
-    if (delta.changed().isEmpty()) {
-      return size;
+    return size + Varint.sizeOf(delta.changed().size()) + sizeOfElements(delta.changed());
+  }
+
+  static int sizeOfElements(SortedMap<byte[], SingleElement> changed) {
+    if (changed.isEmpty()) {
+      return 0; // a touch needs no iterator
     }
-    for (var change : delta.changed().entrySet()) {
+    int size = 0;
+    for (var change : changed.entrySet()) {
       int element = sizeOf(change.getValue());
       size += Varint.sizeOf(change.getKey().length) + change.getKey().length;
       size += Varint.sizeOf(element) + element;
@@ -59,10 +63,13 @@ public final class EntryDeltaCodec {
     encode(delta.clock(), into);
     into.putLong(delta.expireAtMillis()).putLong(delta.expiryHybridTime());
     Varint.write(delta.changed().size(), into);
-    if (delta.changed().isEmpty()) {
-      return;
+    if (!delta.changed().isEmpty()) {
+      encodeElements(delta.changed(), into);
     }
-    for (var change : delta.changed().entrySet()) {
+  }
+
+  static void encodeElements(SortedMap<byte[], SingleElement> changed, ByteBuffer into) {
+    for (var change : changed.entrySet()) {
       Varint.write(change.getKey().length, into);
       into.put(change.getKey());
       Varint.write(sizeOf(change.getValue()), into);
@@ -90,10 +97,7 @@ public final class EntryDeltaCodec {
       long expiryHybridTime = from.getLong();
       SortedMap<byte[], SingleElement> changed = new TreeMap<>(Arrays::compareUnsigned);
       for (int i = Varint.readCount(from, MIN_ELEMENT_BYTES); i > 0; i--) {
-        byte[] key = readBytes(from);
-        byte[] element = readBytes(from);
-        changed.put(
-            key, element.length == 0 ? SingleElement.NOTHING : StoredElement.decode(element));
+        decodeElement(from, changed);
       }
       if (from.hasRemaining()) {
         throw StoreException.corrupt("delta does not end where it should");
@@ -102,6 +106,12 @@ public final class EntryDeltaCodec {
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("delta ends early");
     }
+  }
+
+  static void decodeElement(ByteBuffer from, SortedMap<byte[], SingleElement> into) {
+    byte[] key = readBytes(from);
+    byte[] element = readBytes(from);
+    into.put(key, element.length == 0 ? SingleElement.NOTHING : StoredElement.decode(element));
   }
 
   static byte[] readBytes(ByteBuffer from) {

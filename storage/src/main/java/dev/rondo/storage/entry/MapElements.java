@@ -40,7 +40,7 @@ public abstract sealed class MapElements implements Elements
    * clients.
    */
   static final long MAX_COPIED_BYTES =
-      Math.min(MAX_WEIGHT_BYTES, Runtime.getRuntime().maxMemory() / 4);
+      Math.min(MAX_WEIGHT_BYTES, Runtime.getRuntime().maxMemory() / 6);
 
   /** What {@link #changesSince} returns when nothing has changed. */
   static final SortedMap<byte[], SingleElement> NO_CHANGES =

@@ -9,8 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param entry the entry; may be unloaded
  * @param indexedExpiryMillis the time under which the expiry index has the row, which may be
  *     earlier than the entry's end; {@link #NOT_INDEXED} when it is not there
+ * @param body where the contents are; null if they are in the row itself, or in a tree
  */
-public record StoredRow(Entry entry, long indexedExpiryMillis) {
+public record StoredRow(Entry entry, long indexedExpiryMillis, @Nullable Body body) {
+  /** A row without a body. */
+  public StoredRow(Entry entry, long indexedExpiryMillis) {
+    this(entry, indexedExpiryMillis, null);
+  }
+
   /** The row is not in the expiry index. */
   public static final long NOT_INDEXED = Long.MAX_VALUE;
 
@@ -61,7 +67,12 @@ public record StoredRow(Entry entry, long indexedExpiryMillis) {
   /** The same row without the contents. */
   public StoredRow unloaded() {
     return entry.isLoaded() && !entry.isTombstone()
-        ? new StoredRow(entry.unloaded(), indexedExpiryMillis)
+        ? new StoredRow(entry.unloaded(), indexedExpiryMillis, body)
         : this;
+  }
+
+  /** The same row with its elements in another form. */
+  public StoredRow with(Elements same) {
+    return new StoredRow(entry.with(same), indexedExpiryMillis, body);
   }
 }

@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log that makes changes durable. A position counts the bytes from the log's first one ever;
- * each file is named by the position at which it begins, so a missing file is noticed.
+ * The log on the disk. Each file is named by the position at which it begins, so a missing file is
+ * noticed.
  *
  * <p>Safe for use by many threads. Appends go on while the log is forced to disk.
  */
-public final class CommitLog implements AutoCloseable {
+public final class CommitLog implements Log {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLog.class);
 
   /** "RLOG". */
@@ -122,23 +122,14 @@ public final class CommitLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Appends a frame, all of it or nothing.
-   *
-   * @throws StoreException when it cannot be written; later frames may find a disk that works again
-   */
+  @Override
   public void append(Frame frame) {
     int size = frame.sizeBytes();
     byte[] bytes = frame.complete(forcedUpTo());
     append(size, file -> file.append(bytes, 0, size));
   }
 
-  /**
-   * Appends a frame that may be too large for the memory, all of it or nothing.
-   *
-   * @param contents builds the contents, always the same ones; called several times
-   * @throws StoreException as the other method
-   */
+  @Override
   public void append(Consumer<Frame> contents) {
     PartedFrame counted = new PartedFrame((bytes, length) -> {});
     contents.accept(counted);
@@ -175,6 +166,7 @@ public final class CommitLog implements AutoCloseable {
    *
    * @throws StoreException when they cannot be written
    */
+  @Override
   public void probe() {
     append(
         0,
@@ -245,11 +237,7 @@ public final class CommitLog implements AutoCloseable {
     return file;
   }
 
-  /**
-   * Ends the current file and begins another one.
-   *
-   * @return where it begins: everything before this position is in earlier files
-   */
+  @Override
   public long roll() {
     try {
       synchronized (appending) {
@@ -301,6 +289,7 @@ public final class CommitLog implements AutoCloseable {
    * of the disk is unknown: the system may have dropped what it could not write. Linux reports that
    * only once, so all later calls fail, too.
    */
+  @Override
   public void force() {
     synchronized (forcing) {
       if (forceFailure != null) {
@@ -372,21 +361,21 @@ public final class CommitLog implements AutoCloseable {
     }
   }
 
-  /** Up to which position everything is on the disk. */
+  @Override
   public long forcedUpTo() {
     synchronized (lock) {
       return forced;
     }
   }
 
-  /** Where the next frame goes. */
+  @Override
   public long end() {
     synchronized (lock) {
       return end;
     }
   }
 
-  /** Deletes the files that end at or before a position, the earliest first. */
+  @Override
   public void removeBefore(long position) {
     try {
       for (long file : positions(directory)) {
@@ -401,7 +390,6 @@ public final class CommitLog implements AutoCloseable {
     }
   }
 
-  /** Closes the files; what was not forced stays with the system. */
   @Override
   public void close() {
     List<LogFile> files;

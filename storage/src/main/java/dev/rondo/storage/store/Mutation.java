@@ -42,7 +42,10 @@ public interface Mutation<T extends @Nullable Object> {
    */
   Outcome<T> apply(@Nullable Entry stored);
 
-  /** Whether {@link #apply} uses the contents; if not, the entry may be unloaded. */
+  /**
+   * Whether {@link #apply} uses the contents; if not, the entry may be unloaded. The new entry may
+   * keep unloaded contents, as a touch does.
+   */
   default boolean needsElements() {
     return true;
   }

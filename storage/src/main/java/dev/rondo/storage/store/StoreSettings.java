@@ -1,6 +1,5 @@
 package dev.rondo.storage.store;
 
-import dev.rondo.storage.hint.HintLimits;
 import java.nio.file.Path;
 
 /**
@@ -9,7 +8,9 @@ import java.nio.file.Path;
  * @param directory the node's data directory; created if it is missing
  * @param databases the number of logical databases, 1 to 64
  * @param fsync when writes are forced to disk
- * @param cacheBytes the limit of the cache of hot entries, on the heap
+ * @param cacheBytes the heap memory that belongs to rows
+ * @param lentBytes more heap memory, for bodies that the table has; the collector takes it back
+ *     when others need it
  * @param blockCacheBytes the limit of RocksDB's block cache with its write buffers, outside the
  *     heap
  * @param minFreeDiskBytes with less free disk, changes that add data are refused
@@ -21,6 +22,7 @@ public record StoreSettings(
     int databases,
     Fsync fsync,
     long cacheBytes,
+    long lentBytes,
     long blockCacheBytes,
     long minFreeDiskBytes,
     int readThreads,
@@ -32,12 +34,12 @@ public record StoreSettings(
     if (databases < 1 || databases > MAX_DATABASES) {
       throw new IllegalArgumentException("databases must be 1 to 64: " + databases);
     }
-    if (readThreads < 1 || cacheBytes < 0 || blockCacheBytes < 1) {
+    if (readThreads < 1 || cacheBytes < 0 || lentBytes < 0 || blockCacheBytes < 1) {
       throw new IllegalArgumentException("threads and sizes must be positive");
     }
   }
 
-  /** With the default bounds of hints. */
+  /** Without lent memory, and with the default bounds of hints. */
   public StoreSettings(
       Path directory,
       int databases,
@@ -51,6 +53,7 @@ public record StoreSettings(
         databases,
         fsync,
         cacheBytes,
+        0,
         blockCacheBytes,
         minFreeDiskBytes,
         readThreads,

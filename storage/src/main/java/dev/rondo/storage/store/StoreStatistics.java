@@ -3,9 +3,9 @@ package dev.rondo.storage.store;
 /**
  * A store's figures at one moment.
  *
- * @param cacheHits reads answered from the cache of hot entries, since start
+ * @param cacheHits reads answered from the rows in memory, since start
  * @param cacheMisses reads that went to RocksDB, since start
- * @param cacheBytes what the cache holds now
+ * @param cacheBytes the memory of rows and of the pages of large collections
  * @param memtableBytes write buffers in memory, in bytes
  * @param blockCacheBytes block cache in use, in bytes
  * @param tableReaderBytes index and filter memory outside the block cache, in bytes
@@ -36,4 +36,9 @@ public record StoreStatistics(
     long pendingRows,
     long stalledCommits,
     long lastSyncMillis,
-    boolean writable) {}
+    boolean writable) {
+  /** The share of the reads that were answered from memory; 1 before the first. */
+  public double hitRatio() {
+    return cacheMisses == 0 ? 1 : (double) cacheHits / (cacheHits + cacheMisses);
+  }
+}

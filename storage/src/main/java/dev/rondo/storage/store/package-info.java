@@ -1,13 +1,12 @@
 /**
  * The interface of a node's rows, {@link dev.rondo.storage.store.Store}, with its transactions,
- * scans and Merkle leaves.
+ * scans, Merkle leaves and hints.
  *
  * <p>A change is a {@link dev.rondo.storage.store.Mutation}, applied under the key's lock. It is
  * durable after the next commit, which every event loop requests once in an iteration, before it
  * sends replies.
  *
- * <p>In this module it may use {@code bytes}, {@code entry}, {@code hint}, {@code key} and {@code
- * version}.
+ * <p>In this module it may use {@code bytes}, {@code entry}, {@code key} and {@code version}.
  */
 @NullMarked
 package dev.rondo.storage.store;

@@ -42,20 +42,28 @@ public final class VectorClock {
     this.floor = at < 0 ? 0 : counter(at);
   }
 
-  /** A clock from its parts, as a codec reads them; actors must ascend and counters be positive. */
+  /** A clock from its parts; actors must ascend and counters be positive. */
   public static VectorClock of(long[] actors, long[] counters) {
     if (actors.length != counters.length) {
       throw new IllegalArgumentException("one counter an actor");
     }
     long[] pairs = new long[2 * actors.length];
-    for (int i = 0; i < actors.length; i++) {
-      if (counters[i] <= 0 || (i > 0 && actors[i - 1] >= actors[i])) {
+    Arrays.setAll(pairs, i -> (i % 2 == 0 ? actors : counters)[i / 2]);
+    return ofPairs(pairs);
+  }
+
+  /**
+   * As {@link #of}, as a codec reads them.
+   *
+   * @param pairs each actor followed by its counter; the caller must not use it any more
+   */
+  public static VectorClock ofPairs(long[] pairs) {
+    for (int i = 0; i < pairs.length; i += 2) {
+      if (pairs[i + 1] <= 0 || (i > 0 && pairs[i - 2] >= pairs[i])) {
         throw StoreException.corrupt("vector clock out of order");
       }
-      pairs[2 * i] = actors[i];
-      pairs[2 * i + 1] = counters[i];
     }
-    return actors.length == 0 ? EMPTY : new VectorClock(pairs);
+    return pairs.length == 0 ? EMPTY : new VectorClock(pairs);
   }
 
   /**

@@ -6,6 +6,7 @@ import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
@@ -76,25 +77,27 @@ final class ExpiryCommands {
     String command = call.spec().name();
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
-          long at = time.resolve(amount, nowMillis, command);
-          if (current == null || !condition.allows(current, at)) {
-            return Change.keep(false);
-          }
-          return at <= nowMillis
-              ? Change.delete(true)
-              : Change.expire(true, Math.min(at, ExpireTime.LATEST_MILLIS)).as(Events.EXPIRE);
-        },
+        Update.ofVersion(
+            (current, nowMillis) -> {
+              long at = time.resolve(amount, nowMillis, command);
+              if (current == null || !condition.allows(current, at)) {
+                return Change.keep(false);
+              }
+              return at <= nowMillis
+                  ? Change.delete(true)
+                  : Change.expire(true, Math.min(at, ExpireTime.LATEST_MILLIS)).as(Events.EXPIRE);
+            }),
         (changed, out) -> out.integer(changed ? 1 : 0));
   }
 
   private static void persist(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) ->
-            current == null || !current.hasExpiry()
-                ? Change.keep(false)
-                : Change.expire(true, Entry.NO_EXPIRY).as(Events.PERSIST),
+        Update.ofVersion(
+            (current, nowMillis) ->
+                current == null || !current.hasExpiry()
+                    ? Change.keep(false)
+                    : Change.expire(true, Entry.NO_EXPIRY).as(Events.PERSIST)),
         (changed, out) -> out.integer(changed ? 1 : 0));
   }
 

@@ -6,7 +6,7 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.strings.StringCommands;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
@@ -81,7 +81,7 @@ final class PersistenceCommandsTest {
   void rewriteRemovesOldLog() throws IOException {
     SettableClock clock = new SettableClock();
     Path data = directory.resolve("data");
-    try (RocksStore store = open(data, clock)) {
+    try (DiskStore store = open(data, clock)) {
       Checkpoints checkpoints =
           new Checkpoints(data.resolve("checkpoints"), store::checkpoint, clock, Runnable::run);
       var rows = new ArrayList<>(new PersistenceCommands(checkpoints).rows());
@@ -111,7 +111,7 @@ final class PersistenceCommandsTest {
   void aNodeCanBeOpenedOnACheckpoint() throws IOException {
     SettableClock clock = new SettableClock();
     Path checkpoints = directory.resolve("data/checkpoints");
-    try (RocksStore store = open(directory.resolve("data"), clock)) {
+    try (DiskStore store = open(directory.resolve("data"), clock)) {
       PersistenceCommands commands =
           new PersistenceCommands(
               new Checkpoints(checkpoints, store::checkpoint, clock, Runnable::run));
@@ -134,8 +134,8 @@ final class PersistenceCommandsTest {
     }
   }
 
-  private static RocksStore open(Path data, SettableClock clock) {
-    return RocksStore.open(
+  private static DiskStore open(Path data, SettableClock clock) {
+    return DiskStore.open(
         new StoreSettings(
             data, CommandHarness.DATABASES, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
         clock,

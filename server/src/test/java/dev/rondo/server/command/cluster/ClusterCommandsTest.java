@@ -35,7 +35,7 @@ import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.tracking.TrackedKeys;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
@@ -77,7 +77,7 @@ final class ClusterCommandsTest {
   private CommandHarness open(@Nullable Supplier<ClusterReport> report) {
     CommandHarness.SettableClock nodeClock = new CommandHarness.SettableClock();
     Store store =
-        RocksStore.open(
+        DiskStore.open(
             new StoreSettings(
                 directory,
                 CommandHarness.DATABASES,

@@ -8,6 +8,7 @@ import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -16,7 +17,6 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
@@ -36,7 +36,7 @@ class SiblingCommandsTest {
   private static final String CONTEXT = "a:1,b:1";
 
   @TempDir Path directory;
-  private RocksStore store;
+  private DiskStore store;
   private CommandHarness client;
 
   @BeforeEach
@@ -44,7 +44,7 @@ class SiblingCommandsTest {
     CommandHarness.SettableClock clock = new CommandHarness.SettableClock();
     StoreSettings settings =
         new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 8 << 20, 8 << 20, 0, 1);
-    store = RocksStore.open(settings, clock, new Random(1));
+    store = DiskStore.open(settings, clock, new Random(1));
     List<CommandSpec> rows = new ArrayList<>(new StringCommands(() -> 512L << 20).rows());
     rows.addAll(new SiblingCommands().rows());
     rows.addAll(new HashCommands(clock, new Random(1)).rows());

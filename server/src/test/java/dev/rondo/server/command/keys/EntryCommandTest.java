@@ -6,7 +6,7 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.storage.rocksdb.RocksStore;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.StoreSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ class EntryCommandTest {
     SettableClock clock = new SettableClock();
     StoreSettings settings =
         new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 8 << 20, 8 << 20, 0, 1);
-    RocksStore store = RocksStore.open(settings, clock, new Random(1));
+    DiskStore store = DiskStore.open(settings, clock, new Random(1));
     List<CommandSpec> rows = new ArrayList<>(new EntryCommand(store, clock).rows());
     rows.addAll(new StringCommands(() -> 1 << 20).rows());
     try (CommandHarness node = CommandHarness.over(store, clock, rows)) {

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -128,10 +129,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
     switch (outcome.action()) {
       case KEEP -> {}
       case PUT -> {
-        if (outcome.entry() == null || !outcome.entry().isLoaded()) {
-          throw new IllegalStateException("an entry without its contents cannot be put");
-        }
-        at(key).put(key, outcome.entry());
+        Entry entry = Objects.requireNonNull(outcome.entry());
+        at(key)
+            .put(
+                key,
+                entry.isLoaded() ? entry : entry.with(Objects.requireNonNull(stored).elements()));
         sizes[key.database()] += stored == null ? 1 : 0;
       }
       case PURGE -> {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +39,7 @@ final class ListSiblingsTest {
     StoreSettings settings =
         new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1);
     return CommandHarness.over(
-        RocksStore.open(settings, clock, new Random(seed)),
+        DiskStore.open(settings, clock, new Random(seed)),
         clock,
         CommonRows.with(new ListCommands().rows()));
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.rocksdb.RocksStore;
 import dev.rondo.storage.store.StoreSettings;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ final class StreamSiblingsTest {
     StoreSettings settings =
         new StoreSettings(directory, 16, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1);
     return CommandHarness.over(
-        RocksStore.open(settings, clock, new Random(seed)),
+        DiskStore.open(settings, clock, new Random(seed)),
         clock,
         CommonRows.with(new StreamCommands(clock).rows(), clock));
   }

@@ -1,0 +1,61 @@
+package dev.rondo.server.node;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how much of the heap is lent to rows. A full collection shows that others need it, so
+ * each one halves the loan. It grows back within some minutes. For one thread at a time.
+ */
+final class LentMemory {
+  private static final Logger LOG = LoggerFactory.getLogger(LentMemory.class);
+
+  /** The ticks in which the loan grows from nothing to all. */
+  private static final int RECOVERY_TICKS = 3000;
+
+  /** The collectors that count only collections of the whole heap while all threads wait. */
+  private static final Set<String> FULL_COLLECTORS =
+      Set.of("G1 Old Generation", "MarkSweepCompact", "PS MarkSweep");
+
+  private final long maxBytes;
+  private final LongSupplier fullCollections;
+  private final LongConsumer lend;
+  private long seenCollections;
+  private long bytes;
+
+  LentMemory(long maxBytes, LongSupplier fullCollections, LongConsumer lend) {
+    this.maxBytes = maxBytes;
+    this.fullCollections = fullCollections;
+    this.lend = lend;
+    this.seenCollections = fullCollections.getAsLong();
+    this.bytes = maxBytes;
+  }
+
+  /** Counts the full collections of this process. */
+  static LongSupplier fullCollections() {
+    List<GarbageCollectorMXBean> collectors =
+        ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .filter(collector -> FULL_COLLECTORS.contains(collector.getName()))
+            .toList();
+    return () -> collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
+  }
+
+  /** Called ten times a second. */
+  void tick() {
+    long collections = fullCollections.getAsLong();
+    if (collections != seenCollections && bytes > 0) {
+      bytes /= 2;
+      LOG.info("the heap was full, so rows get {} MB less of it for a while", bytes >> 20);
+    } else {
+      bytes = Math.min(maxBytes, bytes + maxBytes / RECOVERY_TICKS + 1);
+    }
+    seenCollections = collections;
+    lend.accept(bytes);
+  }
+}

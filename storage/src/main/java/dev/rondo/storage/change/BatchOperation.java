@@ -1,0 +1,115 @@
+package dev.rondo.storage.change;
+
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.HintCodec;
+import java.util.BitSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation on the store. The log has them in the order in which they were appended to the open
+ * batch; {@code LogCodec} encodes them.
+ */
+public sealed interface BatchOperation
+    permits RowChange,
+        BatchOperation.RemoveEverything,
+        BatchOperation.EndOfFile,
+        BatchOperation.OfMeta {
+
+  /** A batch that weighs more takes too long for an event loop. */
+  long MAX_INLINE_BYTES = 1 << 20;
+
+  /** The approximate number of bytes in the log. */
+  default long weightBytes() {
+    return 64;
+  }
+
+  /** Removes all rows of all databases. */
+  final class RemoveEverything implements BatchOperation {
+    /** The removed rows, which are kept until the log has the removal. */
+    public interface Removed {
+      /** The log has the removal. */
+      void release();
+
+      /** The log has lost the removal; called with everything locked. */
+      void restore();
+    }
+
+    private final CompletableFuture<Removed> removed = new CompletableFuture<>();
+
+    /** The removal is visible to all readers; another thread may have logged it already. */
+    public void shown(Removed rows) {
+      removed.complete(rows);
+    }
+
+    /** The log has the removal. */
+    public void logged() {
+      var unused = removed.thenAccept(Removed::release);
+    }
+
+    /** Called with everything locked, so after {@link #shown}. */
+    public void undo() {
+      var unused = removed.thenAccept(Removed::restore);
+    }
+  }
+
+  /**
+   * Ends the current log file. Exactly the changes before it are in the generation of changed rows
+   * that was ended at the same moment.
+   */
+  final class EndOfFile implements BatchOperation {
+    private volatile long position;
+
+    /** The next file begins at this position of the log. */
+    public void reached(long nextFile) {
+      position = nextFile;
+    }
+
+    /** Where the next file begins; 0 when the file could not be ended. */
+    public long position() {
+      return position;
+    }
+
+    /** Files are created on the commit thread, because that takes too long for an event loop. */
+    @Override
+    public long weightBytes() {
+      return MAX_INLINE_BYTES;
+    }
+  }
+
+  /**
+   * An operation without a row: it is stored in the column family {@code meta} or {@code hints}.
+   */
+  sealed interface OfMeta extends BatchOperation
+      permits MapDatabases, SettleSlots, AddHint, RemoveHints, MarkOverflow {}
+
+  /** The map of databases changed. */
+  record MapDatabases(DatabaseMap map) implements OfMeta {}
+
+  /**
+   * Slots are settled up to an event.
+   *
+   * @param upTo see {@link dev.rondo.storage.store.Store#settledUpTo}; 0 for not at all
+   */
+  record SettleSlots(BitSet slots, long upTo) implements OfMeta {
+    @Override
+    public long weightBytes() {
+      return 32L * slots.cardinality();
+    }
+  }
+
+  /** A hint; see {@link dev.rondo.storage.store.Hint}. */
+  @SuppressWarnings("ArrayRecordComponent") // written once, never compared
+  record AddHint(long target, long sequence, Key key, byte @Nullable [] row) implements OfMeta {
+    @Override
+    public long weightBytes() {
+      return 64 + HintCodec.sizeOf(key, row);
+    }
+  }
+
+  /** The hints from one sequence to another are removed, both included. */
+  record RemoveHints(long target, long first, long last) implements OfMeta {}
+
+  /** Hints for the target were dropped, or the target was repaired since. */
+  record MarkOverflow(long target, boolean overflown) implements OfMeta {}
+}

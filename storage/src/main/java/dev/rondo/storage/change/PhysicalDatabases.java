@@ -1,0 +1,38 @@
+package dev.rondo.storage.change;
+
+import dev.rondo.storage.key.Key;
+
+/** The present map of databases. */
+public final class PhysicalDatabases {
+  private volatile DatabaseMap current;
+  private volatile long removals;
+
+  public PhysicalDatabases(DatabaseMap map) {
+    this.current = map;
+  }
+
+  public DatabaseMap current() {
+    return current;
+  }
+
+  /** Changes the map; called with everything locked. */
+  public void use(DatabaseMap map) {
+    current = map;
+  }
+
+  /** The key as it is on the disk. Constant while the caller holds the key's lock. */
+  public Key physical(Key logical) {
+    return logical.inDatabase(current.physical(logical.database()));
+  }
+
+  /** How often everything was removed at once. Changes only with everything locked. */
+  public long removals() {
+    return removals;
+  }
+
+  /** Everything was removed, so that ids of dropped databases may be in use again. */
+  public void removedEverything() {
+    long next = removals + 1;
+    removals = next;
+  }
+}

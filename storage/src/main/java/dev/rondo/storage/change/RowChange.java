@@ -1,0 +1,314 @@
+package dev.rondo.storage.change;
+
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation.Outcome;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of one row: its old state, its new state, and its log record. Compared by identity.
+ *
+ * <p>The expiry index has at most one row for an entry, at or before its expiry. Extending an
+ * expiry, as for an active session, does not change the index; the sweeper moves the index row when
+ * it reaches it.
+ */
+public final class RowChange implements BatchOperation {
+  /** What the log gets. */
+  public enum Kind {
+    /** The whole entry. */
+    PUT,
+    /** What differs from the version before. */
+    DELTA,
+    /** A delta of elements that stay in the row's patch, so that replay needs no body. */
+    PATCH,
+    /** The entry with the roots of a {@link TreeDraft}, whose pages are on the disk. */
+    ATTACH,
+    /** A {@link TreeMove} to this row. */
+    MOVE,
+    /** The row's removal. */
+    REMOVE,
+    /** Nothing: only the row's place in the expiry index is another one. */
+    REINDEX
+  }
+
+  /** Reading a row from the table takes as long as reading so many bytes of the log. */
+  private static final long READ_COST_BYTES = 4 << 10;
+
+  private final Key key;
+  private final StoredRow before;
+  private final StoredRow after;
+  private final Kind kind;
+  private final @Nullable Entry entry;
+  private final @Nullable EntryDelta delta;
+  private @Nullable TreeMove move;
+  private final int deltaBytes;
+
+  // For undoing it; see shown().
+  private int generation;
+  private boolean wasWritten;
+  private byte @Nullable [] replacedBody;
+
+  /** Whether a later change in the same batch makes this one's log record unnecessary. */
+  private volatile boolean superseded;
+
+  private RowChange(
+      Key key,
+      StoredRow before,
+      StoredRow after,
+      Kind kind,
+      @Nullable Entry entry,
+      @Nullable EntryDelta delta) {
+    this.key = key;
+    this.before = before;
+    this.after = after;
+    this.kind = kind;
+    this.entry = entry;
+    this.delta = delta;
+    this.deltaBytes = delta == null ? 0 : EntryDeltaCodec.sizeOf(delta);
+  }
+
+  /**
+   * What a mutation's outcome means for a row; null when it stays as it is.
+   *
+   * @param newCollection gives ids to collections that are to be kept in a tree
+   * @throws IllegalArgumentException when the entry to store is not loaded
+   */
+  public static @Nullable RowChange of(
+      Key physical, StoredRow before, Outcome<?> outcome, LongSupplier newCollection) {
+    RowChange change =
+        switch (outcome.action()) {
+          case KEEP -> null;
+          case PUT -> put(physical, before, Objects.requireNonNull(outcome.entry()), newCollection);
+          case PURGE -> purge(physical, before);
+        };
+    return change != null && change.after.isAbsent() && before.isAbsent() ? null : change;
+  }
+
+  /**
+   * The row becomes an entry; with its elements in a tree if they are large.
+   *
+   * @param entry may be unloaded only if it keeps the contents of a row with a body
+   */
+  public static RowChange put(
+      Key physical, StoredRow before, Entry entry, LongSupplier newCollection) {
+    EntryDelta delta = EntryDelta.between(before.entry(), entry);
+    Entry kept = kept(before.entry().elements(), entry, newCollection);
+    RowChange change = delta == null ? null : keepingBody(physical, before, kept, delta);
+    if (change != null) {
+      return change;
+    }
+    if (!entry.isLoaded()) {
+      throw new IllegalArgumentException("only an entry with its contents can be stored");
+    }
+    StoredRow after = indexed(before, kept, Body.of(kept));
+    return delta == null || isCheaperWhole(before, entry, delta)
+        ? new RowChange(physical, before, after, Kind.PUT, entry, null)
+        : new RowChange(physical, before, after, Kind.DELTA, null, delta);
+  }
+
+  /** The change of only the head of a row; null if the row has no body, or needs a new one. */
+  public static @Nullable RowChange keepingBody(
+      Key physical, StoredRow before, Entry entry, EntryDelta delta) {
+    Body old = before.body();
+    Body body =
+        old == null || entry.elements() instanceof TreeElements
+            ? null
+            : old.after(
+                delta, before.entry().elements().weightBytes(), entry.elements().weightBytes());
+    Kind kind = delta.changed().isEmpty() ? Kind.DELTA : Kind.PATCH;
+    return body == null
+        ? null
+        : new RowChange(physical, before, indexed(before, entry, body), kind, null, delta);
+  }
+
+  /** To replay a delta that replaces a body, that body has to be read from the disk. */
+  private static boolean isCheaperWhole(StoredRow before, Entry entry, EntryDelta delta) {
+    Body body = before.body();
+    return body != null
+        && body.id() != Body.NO_ID
+        && !(entry.elements() instanceof TreeElements)
+        && entry.elements().weightBytes() <= READ_COST_BYTES + 2L * EntryDeltaCodec.sizeOf(delta);
+  }
+
+  /** The row becomes an entry whose tree was built as a draft. */
+  public static RowChange attach(Key physical, StoredRow before, Entry entry) {
+    return new RowChange(physical, before, indexed(before, entry, null), Kind.ATTACH, null, null);
+  }
+
+  /** The row becomes an entry with the tree of another row. */
+  public static RowChange move(TreeMove move, StoredRow before, Entry entry) {
+    RowChange change =
+        new RowChange(
+            move.target(), before, indexed(before, entry, Body.of(entry)), Kind.MOVE, null, null);
+    change.move = move;
+    return change;
+  }
+
+  /** What the log gets of a {@link Kind#MOVE}. */
+  public TreeMove move() {
+    return Objects.requireNonNull(move);
+  }
+
+  private static StoredRow indexed(StoredRow before, Entry entry, @Nullable Body body) {
+    long endMillis = entry.endMillis();
+    return new StoredRow(
+        entry,
+        endMillis == Entry.NO_EXPIRY || entry.isTombstone()
+            ? StoredRow.NOT_INDEXED
+            : Math.min(before.indexedExpiryMillis(), Math.max(0, endMillis)),
+        body);
+  }
+
+  private static Entry kept(Elements before, Entry entry, LongSupplier newCollection) {
+    Entry fitting = entry.fitting(TreeElements.MIN_ELEMENTS);
+    if (!(fitting.elements() instanceof TreeElements tree)) {
+      return fitting;
+    }
+    boolean isNew = tree.collection() == 0;
+    if (!isNew && tree.collection() != before.collection()) {
+      throw new IllegalStateException("a tree was given to a row that it does not belong to");
+    }
+    return fitting.with(tree.keptAs(isNew ? newCollection.getAsLong() : tree.collection()));
+  }
+
+  /** The row moves to its end in the index. It must be loaded, unless it has a body. */
+  public static RowChange reindex(Key physical, StoredRow before) {
+    Entry entry = before.entry();
+    Body body = before.body() != null ? before.body() : Body.of(entry);
+    StoredRow after = new StoredRow(entry, entry.endMillis(), body);
+    return new RowChange(physical, before, after, Kind.REINDEX, null, null);
+  }
+
+  /** Removes the row. */
+  public static RowChange purge(Key physical, StoredRow before) {
+    return new RowChange(physical, before, StoredRow.ABSENT, Kind.REMOVE, null, null);
+  }
+
+  /** The key, its database being the physical one. */
+  public Key key() {
+    return key;
+  }
+
+  public StoredRow before() {
+    return before;
+  }
+
+  public StoredRow after() {
+    return after;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /** The entry as the log gets it, of a {@link Kind#PUT}: its elements are not in a tree. */
+  public Entry entry() {
+    return Objects.requireNonNull(entry).inMemory();
+  }
+
+  /** What the log gets of a {@link Kind#DELTA} or {@link Kind#PATCH}. */
+  public EntryDelta delta() {
+    return Objects.requireNonNull(delta);
+  }
+
+  /** The length of the encoded {@link #delta}. */
+  public int deltaBytes() {
+    return deltaBytes;
+  }
+
+  /**
+   * Keeps what is needed to undo this change, when it becomes visible.
+   *
+   * @param inGeneration the number of the generation that has it
+   * @param tableHadRow whether the table has the row as it was before
+   * @param unwrittenBody the replaced body, if only the memory had it
+   */
+  public void shown(int inGeneration, boolean tableHadRow, byte @Nullable [] unwrittenBody) {
+    generation = inGeneration;
+    wasWritten = tableHadRow;
+    replacedBody = unwrittenBody;
+  }
+
+  public int generation() {
+    return generation;
+  }
+
+  public boolean wasWritten() {
+    return wasWritten;
+  }
+
+  public byte @Nullable [] replacedBody() {
+    return replacedBody;
+  }
+
+  /** Whether the row takes a new place in the expiry index. */
+  public boolean addsIndexRow() {
+    return after.isIndexed() && before.indexedExpiryMillis() != after.indexedExpiryMillis();
+  }
+
+  public int rowsAdded() {
+    return (after.isAbsent() ? 0 : 1) - (before.isAbsent() ? 0 : 1);
+  }
+
+  public int liveAdded() {
+    return live(after) - live(before);
+  }
+
+  public int expiringAdded() {
+    return expiring(after) - expiring(before);
+  }
+
+  public long bytesAdded() {
+    return bytes(after) - bytes(before);
+  }
+
+  private long bytes(StoredRow row) {
+    return row.entry().isTombstone()
+        ? 0
+        : key.bytes().length + row.entry().elements().weightBytes();
+  }
+
+  private static int live(StoredRow row) {
+    return row.entry().isTombstone() ? 0 : 1;
+  }
+
+  private static int expiring(StoredRow row) {
+    return !row.entry().isTombstone() && row.entry().hasExpiry() ? 1 : 0;
+  }
+
+  /** Marks this change as replaced by a later change of the row in the same batch. */
+  public void supersede() {
+    superseded = true;
+  }
+
+  /** Whether the log has to know of this. */
+  public boolean isLogged() {
+    return kind != Kind.REINDEX && !superseded;
+  }
+
+  @Override
+  public long weightBytes() {
+    long bytes = 64L + key.bytes().length;
+    return switch (kind) {
+      case PUT -> bytes + after.entry().elements().weightBytes();
+      case MOVE -> bytes + move().source().bytes().length;
+      case DELTA, PATCH -> bytes + deltaBytes;
+      case ATTACH, REMOVE, REINDEX -> bytes;
+    };
+  }
+
+  /** How much more memory a large collection takes after the change; 0 for other entries. */
+  public long treeGrowthBytes() {
+    return after().entry().elements() instanceof TreeElements
+        ? after().entry().weightBytes() - before().entry().weightBytes()
+        : 0;
+  }
+}

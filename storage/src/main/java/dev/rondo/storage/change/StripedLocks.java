@@ -1,0 +1,173 @@
+package dev.rondo.storage.change;
+
+import dev.rondo.storage.key.Key;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * One lock for each group of keys ("stripe"), with a version that every change of its keys
+ * increases: odd while a change is being made visible, otherwise even. A reader without the lock
+ * can find out later whether the row may have changed since.
+ *
+ * <p>A key's stripe depends only on its bytes, so it is the same in all databases.
+ */
+public final class StripedLocks {
+  static final int STRIPES = 1024;
+
+  private final ReentrantLock[] locks = new ReentrantLock[STRIPES];
+  private final AtomicLongArray versions = new AtomicLongArray(STRIPES);
+  private volatile boolean exclusive;
+
+  public StripedLocks() {
+    for (int i = 0; i < STRIPES; i++) {
+      locks[i] = new ReentrantLock();
+    }
+  }
+
+  public static int stripeOf(Key key) {
+    return key.hash() & (STRIPES - 1);
+  }
+
+  /** The stripes of some keys, ascending, each once. */
+  public static int[] stripesOf(Collection<Key> keys) {
+    int[] stripes = new int[keys.size()];
+    int count = 0;
+    for (Key key : keys) {
+      stripes[count++] = stripeOf(key);
+    }
+    Arrays.sort(stripes);
+    int distinct = 0;
+    for (int stripe : stripes) {
+      if (distinct == 0 || stripes[distinct - 1] != stripe) {
+        stripes[distinct++] = stripe;
+      }
+    }
+    return distinct == count ? stripes : Arrays.copyOf(stripes, distinct);
+  }
+
+  /** All stripes, ascending. */
+  public static int[] allStripes() {
+    int[] all = new int[STRIPES];
+    Arrays.setAll(all, i -> i);
+    return all;
+  }
+
+  public void lock(int stripe) {
+    locks[stripe].lock();
+  }
+
+  public boolean tryLock(int stripe) {
+    return locks[stripe].tryLock();
+  }
+
+  /**
+   * Locks a stripe for an event loop, which must not wait for long work on a large value.
+   *
+   * @return false if another thread holds it for more than a moment
+   */
+  public boolean lockSoon(int stripe) {
+    try {
+      return tryLock(stripe) || locks[stripe].tryLock(1, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** The same for ascending stripes: locks all or none. */
+  public boolean lockSoon(int[] stripes) {
+    for (int i = 0; i < stripes.length; i++) {
+      if (!lockSoon(stripes[i])) {
+        unlock(Arrays.copyOf(stripes, i));
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public void unlock(int stripe) {
+    locks[stripe].unlock();
+  }
+
+  /** Locks some stripes, which must ascend. */
+  public void lock(int[] stripes) {
+    for (int stripe : stripes) {
+      locks[stripe].lock();
+    }
+  }
+
+  public void unlock(int[] stripes) {
+    for (int i = stripes.length - 1; i >= 0; i--) {
+      locks[stripes[i]].unlock();
+    }
+  }
+
+  /**
+   * Locks everything; {@link #isHeldExclusively} returns true from the first lock on until the end.
+   */
+  public void lockExclusively() {
+    locks[0].lock();
+    exclusive = true;
+    for (int i = 1; i < STRIPES; i++) {
+      locks[i].lock();
+    }
+  }
+
+  public void unlockExclusively() {
+    for (int i = STRIPES - 1; i > 0; i--) {
+      locks[i].unlock();
+    }
+    exclusive = false;
+    locks[0].unlock();
+  }
+
+  /**
+   * Whether a thread has, or waits for, all stripes, perhaps for long: an event loop must not wait
+   * then.
+   */
+  public boolean isHeldExclusively() {
+    return exclusive;
+  }
+
+  /** Waits until all changes that are under way now are visible. */
+  @SuppressWarnings("LockNotBeforeTry") // the lock is only used to wait for it
+  public void awaitChanges() {
+    for (ReentrantLock lock : locks) {
+      lock.lock();
+      lock.unlock();
+    }
+  }
+
+  /** The stripe's version; see {@link #isChanging}. */
+  public long version(int stripe) {
+    return versions.get(stripe);
+  }
+
+  /** Whether a change of the stripe was being made visible when this version was read. */
+  public static boolean isChanging(long version) {
+    return (version & 1) != 0;
+  }
+
+  /** Starts to make changes of locked stripes visible. */
+  public void beginChange(int[] stripes) {
+    for (int stripe : stripes) {
+      versions.incrementAndGet(stripe);
+    }
+  }
+
+  /** The changes are visible. */
+  public void endChange(int[] stripes) {
+    beginChange(stripes);
+  }
+
+  public void beginChange(int stripe) {
+    versions.incrementAndGet(stripe);
+  }
+
+  public void endChange(int stripe) {
+    versions.incrementAndGet(stripe);
+  }
+}

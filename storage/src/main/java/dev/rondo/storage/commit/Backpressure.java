@@ -1,0 +1,121 @@
+package dev.rondo.storage.commit;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.threads.StoreThreads;
+import dev.rondo.storage.threads.StoreThreads.Task;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays changes when the disk cannot keep up. While the memory for the log's next batch or for
+ * changed rows is full, changes are parked without blocking a thread, and continue in order when
+ * there is room. They fail if too many are parked, or if the table cannot be written: then the wait
+ * would be unbounded.
+ */
+public final class Backpressure {
+  private static final int MAX_PARKED = 65_536;
+
+  private final BooleanSupplier isFull;
+  private final StoreThreads threads;
+  private final LongAdder parkedEver = new LongAdder();
+  private final Queue<Task> parked = new ArrayDeque<>();
+  private volatile boolean waiting;
+
+  /** Why the table cannot be written; null while it can. */
+  private volatile @Nullable StoreException tableFailure;
+
+  /**
+   * @param isFull whether changes have to wait
+   */
+  public Backpressure(BooleanSupplier isFull, StoreThreads threads) {
+    this.isFull = isFull;
+    this.threads = threads;
+  }
+
+  /** Whether changes have to wait. */
+  public boolean isFull() {
+    return isFull.getAsBoolean();
+  }
+
+  /** Parks a change if it has to wait; false when it may continue. */
+  public boolean park(Task change) {
+    if (!isFull()) {
+      return false;
+    }
+    synchronized (parked) {
+      if (!isFull()) {
+        return false;
+      }
+      if (tableFailure == null && parked.size() < MAX_PARKED) {
+        parked.add(change);
+        parkedEver.increment();
+        waiting = true;
+        return true;
+      }
+    }
+    StoreException failure = tableFailure;
+    change.fail(
+        failure == null
+            ? StoreException.overloaded("too many changes wait for the disk")
+            : failure);
+    return true;
+  }
+
+  /** Changed rows have left the memory. */
+  public void tableWritten() {
+    tableFailure = null;
+    release();
+  }
+
+  /** Changed rows stay in memory until a later attempt succeeds. */
+  public void tableFailed(StoreException cause) {
+    StoreException reason =
+        StoreException.diskFull("changed rows cannot be written: " + cause.getMessage());
+    tableFailure = reason;
+    if (isFull()) {
+      fail(reason);
+    }
+  }
+
+  /** How many changes had to wait, since start. */
+  public long parkedEver() {
+    return parkedEver.sum();
+  }
+
+  /**
+   * Lets parked changes continue if there is room. If there is none, they stay: each would only be
+   * parked again and ask for another commit.
+   */
+  public void release() {
+    while (!isFull()) {
+      Task next = poll();
+      if (next == null) {
+        return;
+      }
+      threads.execute(next);
+    }
+  }
+
+  /** Nothing will be written any more. */
+  public void fail(StoreException reason) {
+    Task next = poll();
+    while (next != null) {
+      next.fail(reason);
+      next = poll();
+    }
+  }
+
+  private @Nullable Task poll() {
+    if (!waiting) {
+      return null;
+    }
+    synchronized (parked) {
+      Task next = parked.poll();
+      waiting = !parked.isEmpty();
+      return next;
+    }
+  }
+}

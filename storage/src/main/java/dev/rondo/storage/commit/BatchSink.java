@@ -1,0 +1,17 @@
+package dev.rondo.storage.commit;
+
+/** Writes the batches of the commit queue, one at a time. */
+public interface BatchSink {
+  /**
+   * Writes a batch to the operating system's memory, completely or not at all.
+   *
+   * @throws dev.rondo.storage.StoreException when it cannot be written
+   */
+  void write(OpenBatch.Taken batch);
+
+  /** Fails as {@link #write} would, and leaves nothing behind. */
+  void probe();
+
+  /** Forces everything written before to disk; may be called by any thread, while others write. */
+  void sync();
+}

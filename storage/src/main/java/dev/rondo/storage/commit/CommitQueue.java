@@ -1,0 +1,370 @@
+package dev.rondo.storage.commit;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.Store.CommitListener;
+import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.threads.StoreThreads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Group commit. A call of {@link #commit} writes the open batch to the log on the caller's thread
+ * when that is quick: it goes to the operating system's memory. Otherwise, and always when the log
+ * has to be forced to disk, the one commit thread writes it, and whatever piles up meanwhile
+ * becomes its next batch. There is never more than one batch being written.
+ *
+ * <p>When a write fails, the unwritten changes are lost, every thread's next commit throws once,
+ * and no changes are accepted until {@link #tryAgain} finds that the log can be written. After the
+ * log could not be forced to disk its content is unknown, and no changes are accepted until the
+ * store is opened again.
+ */
+public final class CommitQueue implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);
+
+  private static final OpenBatch.Taken NOTHING = new OpenBatch.Taken(List.of(), 0, List.of());
+
+  private final OpenBatch open;
+  private final BatchSink sink;
+  private final Outcomes outcomes;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final StoreThreads.Serial thread;
+
+  /** How many failures each thread has received. */
+  private final ThreadLocal<Integer> reportedFailures = ThreadLocal.withInitial(() -> 0);
+
+  /** From before a batch is taken until after it was written. */
+  private volatile boolean writing;
+
+  /** Whether the commit thread has work; then all other commits wait for it. */
+  private boolean background;
+
+  /** Whether the commit thread was woken since it last checked for work. */
+  private boolean asked;
+
+  private List<CommitListener> listeners = new ArrayList<>();
+
+  private volatile Fsync fsync;
+  private volatile int failures;
+  private volatile @Nullable StoreException latest;
+
+  /** Why nothing can be written now, or null. */
+  private volatile @Nullable StoreException failure;
+
+  /** Whether nothing can be written until the store is opened again. */
+  private volatile boolean isLost;
+
+  private final LongAdder commits = new LongAdder();
+  private final LongAdder committedRows = new LongAdder();
+
+  /**
+   * Receives the results of batches; the first two methods are called under the queue's lock or on
+   * the commit thread.
+   */
+  public interface Outcomes {
+    /**
+     * A batch was written; its waiting listeners are notified afterwards.
+     *
+     * @param forced whether it, and everything before, is on the disk
+     */
+    void written(OpenBatch.Taken batch, boolean forced);
+
+    /**
+     * A write failed, and no changes are accepted.
+     *
+     * @param batches what is not in the log, in order
+     */
+    void lost(List<OpenBatch.Taken> batches);
+
+    /** The open batch was taken or given up; called without any lock. */
+    void madeRoom();
+  }
+
+  public CommitQueue(
+      OpenBatch open, BatchSink sink, Fsync fsync, Outcomes outcomes, StoreThreads threads) {
+    this.thread = threads.serial("rondo-commit");
+    this.open = open;
+    this.sink = sink;
+    this.fsync = fsync;
+    this.outcomes = outcomes;
+  }
+
+  public void setFsync(Fsync when) {
+    fsync = when;
+  }
+
+  public Fsync fsync() {
+    return fsync;
+  }
+
+  /** See {@link dev.rondo.storage.store.Store#commit}. */
+  public Commit commit(CommitListener whenCommitted) {
+    // the order matters: a batch leaves the open one only after writing was set
+    if (isIdle()) {
+      throwOnceAfterFailure();
+      return Commit.DONE;
+    }
+    lock.lock();
+    try {
+      throwOnceAfterFailure();
+      if (!background && (open.isEmpty() || writeHere())) {
+        return Commit.DONE;
+      }
+      listeners.add(whenCommitted);
+      wakeCommitThread();
+      return Commit.PENDING;
+    } finally {
+      lock.unlock();
+      outcomes.madeRoom();
+    }
+  }
+
+  /** Commits and waits for the end; not for event loops. */
+  public void commitAndWait() {
+    CompletableFuture<@Nullable StoreException> end = new CompletableFuture<>();
+    if (commit(end::complete) == Commit.PENDING) {
+      StoreException failed = end.join();
+      if (failed != null) {
+        throw failed;
+      }
+    }
+  }
+
+  /** Lets the commit thread write the open batch, without waiting. */
+  public void commitSoon() {
+    lock.lock();
+    try {
+      if (failure == null) {
+        wakeCommitThread();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void throwOnceAfterFailure() {
+    int known = failures;
+    if (known != 0 && reportedFailures.get() != known) {
+      reportedFailures.set(known);
+      StoreException cause = Objects.requireNonNull(latest);
+      throw StoreException.io("uncommitted changes are lost: " + cause.getMessage(), cause);
+    }
+  }
+
+  private void wakeCommitThread() {
+    asked = true;
+    writing = true;
+    if (!background) {
+      background = true;
+      thread.executeAfter(0, this::writeInBackground);
+    }
+  }
+
+  /**
+   * Writes the open batch on this thread, with the lock held, if that takes no waiting.
+   *
+   * @return false when the commit thread has to do it
+   */
+  private boolean writeHere() {
+    if (fsync == Fsync.ALWAYS || open.weightBytes() >= BatchOperation.MAX_INLINE_BYTES) {
+      return false;
+    }
+    writing = true;
+    OpenBatch.Taken batch = open.take();
+    try {
+      sink.write(batch);
+      written(batch, false);
+      writing = false;
+      return true;
+    } catch (RuntimeException | Error e) {
+      StoreException cause = asFailure(e);
+      fail(cause, batch);
+      writing = false;
+      reportedFailures.set(failures);
+      throw cause;
+    }
+  }
+
+  private void written(OpenBatch.Taken batch, boolean forced) {
+    commits.increment();
+    committedRows.add(batch.operations().size());
+    outcomes.written(batch, forced);
+  }
+
+  private void writeInBackground() {
+    while (hasWork()) {
+      OpenBatch.Taken batch;
+      List<CommitListener> notified;
+      lock.lock();
+      try {
+        asked = false;
+        notified = listeners;
+        listeners = new ArrayList<>();
+        batch = open.take();
+      } finally {
+        lock.unlock();
+      }
+      StoreException failed = write(batch);
+      outcomes.madeRoom();
+      notified.forEach(listener -> notifyListener(listener, failed));
+    }
+  }
+
+  private @Nullable StoreException write(OpenBatch.Taken batch) {
+    StoreException known = failure;
+    if (known != null || batch.operations().isEmpty()) {
+      return known;
+    }
+    boolean forced = fsync == Fsync.ALWAYS;
+    try {
+      sink.write(batch);
+    } catch (RuntimeException | Error e) {
+      StoreException cause = asFailure(e);
+      failed(cause, batch);
+      return cause;
+    }
+    try {
+      if (forced) {
+        sink.sync();
+      }
+      written(batch, forced);
+      return null;
+    } catch (RuntimeException | Error e) {
+      StoreException cause = asFailure(e);
+      failed(cause);
+      return cause;
+    }
+  }
+
+  /** Whether the commit thread has to go on. */
+  private boolean hasWork() {
+    lock.lock();
+    try {
+      background = asked || !listeners.isEmpty();
+      writing = background;
+      return background;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A bug leaves a batch half written, just as a disk failure does. */
+  private static StoreException asFailure(Throwable e) {
+    return e instanceof StoreException known
+        ? known
+        : StoreException.io("a batch could not be written: " + e, e);
+  }
+
+  /** A failing listener does not prevent the next ones. */
+  private static void notifyListener(CommitListener listener, @Nullable StoreException failed) {
+    try {
+      listener.committed(failed);
+    } catch (RuntimeException | Error e) {
+      LOG.error("a commit listener failed", e);
+    }
+  }
+
+  /** Accepts no more changes, and drops those that are not written; with the lock held. */
+  private void fail(StoreException cause, OpenBatch.Taken unwritten) {
+    if (failure != null) {
+      return;
+    }
+    LOG.error("the log cannot be written; no changes are accepted until it can", cause);
+    failure = cause;
+    OpenBatch.Taken later =
+        open.refuse(StoreException.io("writes are refused: " + cause.getMessage(), cause));
+    latest = cause;
+    int known = failures + 1;
+    failures = known;
+    outcomes.lost(List.of(unwritten, later));
+  }
+
+  private void failed(StoreException cause, OpenBatch.Taken unwritten) {
+    lock.lock();
+    try {
+      fail(cause, unwritten);
+    } finally {
+      lock.unlock();
+    }
+    outcomes.madeRoom();
+  }
+
+  /** The log cannot be forced to disk: stops the queue permanently. */
+  public void failed(StoreException cause) {
+    isLost = true;
+    failed(cause, NOTHING);
+  }
+
+  /** Forces what is written to disk; a failure stops the queue permanently. */
+  public void force() {
+    StoreException known = failure;
+    if (isLost && known != null) {
+      throw known;
+    }
+    try {
+      sink.sync();
+    } catch (StoreException e) {
+      failed(e);
+      throw e;
+    }
+  }
+
+  /** Accepts changes again if the log can be written again; called periodically. */
+  public void tryAgain() {
+    if (failure == null || isLost) {
+      return;
+    }
+    lock.lock();
+    try {
+      sink.probe();
+      failure = null;
+      open.accept();
+      LOG.info("the log can be written again; changes are accepted");
+    } catch (StoreException e) {
+      LOG.debug("the log still cannot be written", e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether nothing is applied that is not written. */
+  public boolean isIdle() {
+    return open.isEmpty() && !writing;
+  }
+
+  /** Why nothing can be written any more, or null. */
+  public @Nullable StoreException failure() {
+    return failure;
+  }
+
+  public long commits() {
+    return commits.sum();
+  }
+
+  public long committedRows() {
+    return committedRows.sum();
+  }
+
+  /** Writes the rest and ends the commit thread. Nothing may be appended any more. */
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      if (!open.isEmpty() && failure == null) {
+        wakeCommitThread();
+      }
+    } finally {
+      lock.unlock();
+    }
+    thread.close();
+  }
+}

@@ -1,0 +1,85 @@
+package dev.rondo.storage.commit;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.log.DiskReserve;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a reserve on the disk: while less is free, changes that add data are refused; deletions and
+ * purges, which give space back, are not.
+ */
+public final class DiskGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
+
+  private final long minFreeBytes;
+  private final LongSupplier freeBytes;
+  private final DiskReserve reserve;
+  private volatile boolean full;
+
+  /**
+   * @param freeBytes how many bytes of the disk can still be used
+   * @param reserve what is kept for deletions
+   */
+  public DiskGuard(long minFreeBytes, LongSupplier freeBytes, DiskReserve reserve) {
+    this.minFreeBytes = minFreeBytes;
+    this.freeBytes = freeBytes;
+    this.reserve = reserve;
+  }
+
+  /** Checks the free disk space. */
+  public void check() {
+    long free = freeBytes.getAsLong();
+    if (reserve.isMissing() && free >= minFreeBytes + reserve.bytes()) {
+      reserve.take();
+    }
+    boolean isFull = free < minFreeBytes || reserve.isMissing();
+    if (isFull != full) {
+      LOG.warn(
+          isFull
+              ? "the disk has {} bytes left: writes that add data are refused until it has {}"
+              : "the disk has {} bytes left: writes that add data are accepted again, down to {}",
+          free,
+          neededBytes());
+    }
+    full = isFull;
+  }
+
+  /** The free bytes that the disk needs to accept new data. */
+  private long neededBytes() {
+    return minFreeBytes + (reserve.isMissing() ? reserve.bytes() : 0);
+  }
+
+  public long freeBytes() {
+    return freeBytes.getAsLong();
+  }
+
+  /** Whether it is full because space is missing, and not because the reserve cannot be written. */
+  public boolean lacksSpace() {
+    return full && freeBytes() < neededBytes();
+  }
+
+  public boolean isFull() {
+    return full;
+  }
+
+  /**
+   * Lets a change pass or not.
+   *
+   * @throws StoreException DISK_FULL
+   */
+  public void admit(RowChange change) {
+    if (!change.after().entry().isTombstone()) {
+      requireRoom();
+    }
+  }
+
+  /** Fails with DISK_FULL unless data may be added. */
+  public void requireRoom() {
+    if (full) {
+      throw StoreException.diskFull("new data needs a disk with " + neededBytes() + " free bytes");
+    }
+  }
+}

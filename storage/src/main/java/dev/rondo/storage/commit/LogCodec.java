@@ -1,0 +1,269 @@
+package dev.rondo.storage.commit;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.change.TreeMove;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.UnloadedElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.store.HintCodec;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+
+/**
+ * Encodes and decodes the store's operations as log records: see {@code storage/FORMAT.md}, "Commit
+ * log". Pure.
+ */
+public final class LogCodec {
+  private static final byte PUT = 1;
+  private static final byte DELTA = 2;
+  private static final byte REMOVE = 3;
+  private static final byte COUNTS = 4;
+  private static final byte REMOVE_EVERYTHING = 5;
+  private static final byte MAP_DATABASES = 6;
+  private static final byte SETTLE = 7;
+  private static final byte ADD_HINT = 8;
+  private static final byte REMOVE_HINTS = 9;
+  private static final byte MARK_OVERFLOW = 10;
+  private static final byte ATTACH = 11;
+  private static final byte MOVE = 12;
+  private static final byte PATCH = 13;
+
+  private LogCodec() {}
+
+  /** Gets the records of a frame, in order. Keys are physical. */
+  public interface Receiver {
+    void put(Key key, Entry entry);
+
+    void change(Key key, EntryDelta delta);
+
+    /** A delta, with what is needed to apply it without the row's contents: their description. */
+    void patch(Key key, EntryDelta delta, UnloadedElements after);
+
+    /** The row takes the tree of a draft; the bytes are those of a row of the table. */
+    void attach(Key key, ByteBuffer row);
+
+    void move(TreeMove move);
+
+    void remove(Key key);
+
+    void removeEverything();
+
+    void counts(RowCounts.Of counts);
+
+    void meta(BatchOperation.OfMeta operation);
+  }
+
+  /** Writes an operation into a frame, unless the log need not know of it. */
+  static void encode(BatchOperation operation, Frame into) {
+    if (operation instanceof RowChange change) {
+      if (change.isLogged()) {
+        encode(change, into);
+      }
+    } else if (operation instanceof BatchOperation.RemoveEverything) {
+      into.room(1).put(REMOVE_EVERYTHING);
+    } else if (operation instanceof BatchOperation.OfMeta meta) {
+      encode(meta, into);
+    }
+  }
+
+  private static void encode(RowChange change, Frame into) {
+    Key key = change.key();
+    switch (change.kind()) {
+      case PUT -> {
+        StoredRow row = StoredRow.of(change.entry());
+        int size = EntryCodec.sizeOfStored(row);
+        EntryCodec.encodeStored(row, record(PUT, key, size, into));
+      }
+      case DELTA ->
+          EntryDeltaCodec.encode(change.delta(), record(DELTA, key, change.deltaBytes(), into));
+      case PATCH -> encodePatch(change, into);
+      case ATTACH -> {
+        StoredRow row = StoredRow.of(change.after().entry());
+        EntryCodec.encodeStored(row, record(ATTACH, key, EntryCodec.sizeOfStored(row), into));
+      }
+      case MOVE -> encode(change.move(), into);
+      case REMOVE -> encodeKey(REMOVE, key, 0, into);
+      case REINDEX -> throw new IllegalArgumentException("only this node's index changed");
+    }
+  }
+
+  private static void encodePatch(RowChange change, Frame into) {
+    EntryDeltaCodec.encode(change.delta(), record(PATCH, change.key(), change.deltaBytes(), into));
+    UnloadedElements after = (UnloadedElements) change.after().entry().unloaded().elements();
+    long beforeNever = Entry.NO_EXPIRY - after.fieldsEndMillis();
+    ByteBuffer out =
+        into.room(Long.BYTES + Varint.sizeOf(beforeNever) + Varint.sizeOf(after.weightBytes()));
+    out.putLong(after.latestHybridTime());
+    Varint.write(beforeNever, out);
+    Varint.write(after.weightBytes(), out);
+  }
+
+  private static void encode(TreeMove move, Frame into) {
+    EntryDeltaCodec.encode(
+        move.version(), record(MOVE, move.target(), EntryDeltaCodec.sizeOf(move.version()), into));
+    withLength((byte) move.source().database(), move.source().bytes(), into);
+    into.room(2 * Long.BYTES).putLong(move.number()).putLong(move.createdMillis());
+  }
+
+  private static ByteBuffer record(byte kind, Key key, int size, Frame into) {
+    ByteBuffer out = encodeKey(kind, key, Integer.BYTES + size, into);
+    return out.putInt(size);
+  }
+
+  private static ByteBuffer encodeKey(byte kind, Key key, int moreBytes, Frame into) {
+    byte[] bytes = key.bytes();
+    int size = 2 + Varint.sizeOf(bytes.length) + bytes.length;
+    ByteBuffer out = into.room(Math.addExact(size, moreBytes));
+    out.put(kind).put((byte) key.database());
+    Varint.write(bytes.length, out);
+    return out.put(bytes);
+  }
+
+  /** Writes a database's counts as they are after what is in the frame. */
+  static void encode(RowCounts.Of counts, Frame into) {
+    into.room(2 + 4 * Long.BYTES)
+        .put(COUNTS)
+        .put((byte) counts.id())
+        .putLong(counts.rows())
+        .putLong(counts.live())
+        .putLong(counts.expiring())
+        .putLong(counts.bytes());
+  }
+
+  private static void encode(BatchOperation.OfMeta operation, Frame into) {
+    if (operation instanceof BatchOperation.MapDatabases mapped) {
+      withLength(MAP_DATABASES, mapped.map().encode(), into);
+    } else if (operation instanceof BatchOperation.SettleSlots settled) {
+      byte[] slots = settled.slots().toByteArray();
+      withLength(SETTLE, slots, into);
+      into.room(Long.BYTES).putLong(settled.upTo());
+    } else if (operation instanceof BatchOperation.AddHint hint) {
+      withLength(ADD_HINT, HintCodec.encode(hint.key(), hint.row()), into);
+      into.room(2 * Long.BYTES).putLong(hint.target()).putLong(hint.sequence());
+    } else if (operation instanceof BatchOperation.RemoveHints removed) {
+      into.room(1 + 3 * Long.BYTES)
+          .put(REMOVE_HINTS)
+          .putLong(removed.target())
+          .putLong(removed.first())
+          .putLong(removed.last());
+    } else if (operation instanceof BatchOperation.MarkOverflow mark) {
+      into.room(2 + Long.BYTES)
+          .put(MARK_OVERFLOW)
+          .put((byte) (mark.overflown() ? 1 : 0))
+          .putLong(mark.target());
+    }
+  }
+
+  private static void withLength(byte kind, byte[] bytes, Frame into) {
+    into.room(1 + Integer.BYTES + bytes.length).put(kind).putInt(bytes.length).put(bytes);
+  }
+
+  /**
+   * Decodes a frame's records.
+   *
+   * @throws StoreException CORRUPT when they are malformed
+   */
+  public static void decode(ByteBuffer from, Receiver receiver) {
+    try {
+      while (from.hasRemaining()) {
+        decodeRecord(from, receiver);
+      }
+    } catch (BufferUnderflowException tooShort) {
+      throw StoreException.corrupt("a record of the log ends early");
+    }
+  }
+
+  private static void decodeRecord(ByteBuffer from, Receiver receiver) {
+    byte kind = from.get();
+    switch (kind) {
+      case PUT -> receiver.put(key(from), EntryCodec.decode(part(from)).entry());
+      case DELTA -> {
+        Key key = key(from);
+        receiver.change(key, EntryDeltaCodec.decode(bytes(from)));
+      }
+      case PATCH -> receiver.patch(key(from), EntryDeltaCodec.decode(bytes(from)), contents(from));
+      case ATTACH -> receiver.attach(key(from), part(from));
+      case MOVE -> receiver.move(move(from));
+      case REMOVE -> receiver.remove(key(from));
+      case COUNTS ->
+          receiver.counts(
+              new RowCounts.Of(
+                  from.get() & 0xFF,
+                  from.getLong(),
+                  from.getLong(),
+                  from.getLong(),
+                  from.getLong()));
+      case REMOVE_EVERYTHING -> receiver.removeEverything();
+      case MAP_DATABASES ->
+          receiver.meta(new BatchOperation.MapDatabases(DatabaseMap.decode(bytes(from))));
+      case SETTLE ->
+          receiver.meta(
+              new BatchOperation.SettleSlots(BitSet.valueOf(bytes(from)), from.getLong()));
+      case ADD_HINT -> receiver.meta(hint(from));
+      case REMOVE_HINTS ->
+          receiver.meta(
+              new BatchOperation.RemoveHints(from.getLong(), from.getLong(), from.getLong()));
+      case MARK_OVERFLOW -> {
+        boolean overflown = from.get() != 0;
+        receiver.meta(new BatchOperation.MarkOverflow(from.getLong(), overflown));
+      }
+      default -> throw StoreException.corrupt("the log has a record of unknown kind " + kind);
+    }
+  }
+
+  private static UnloadedElements contents(ByteBuffer from) {
+    return new UnloadedElements(
+        from.getLong(), Entry.NO_EXPIRY - Varint.read(from), 0, Varint.read(from));
+  }
+
+  private static TreeMove move(ByteBuffer from) {
+    Key target = key(from);
+    EntryDelta version = EntryDeltaCodec.decode(bytes(from));
+    Key source = new Key(from.get() & 0xFF, bytes(from));
+    return new TreeMove(from.getLong(), source, target, version, from.getLong());
+  }
+
+  private static BatchOperation.AddHint hint(ByteBuffer from) {
+    byte[] value = bytes(from);
+    long target = from.getLong();
+    long sequence = from.getLong();
+    var hint = HintCodec.decode(HintCodec.encodeKey(target, sequence), value);
+    return new BatchOperation.AddHint(target, sequence, hint.key(), hint.row());
+  }
+
+  private static Key key(ByteBuffer from) {
+    int database = from.get() & 0xFF;
+    byte[] bytes = new byte[Varint.readCount(from, 1)];
+    from.get(bytes);
+    return new Key(database, bytes);
+  }
+
+  private static byte[] bytes(ByteBuffer from) {
+    ByteBuffer part = part(from);
+    byte[] bytes = new byte[part.remaining()];
+    part.get(bytes);
+    return bytes;
+  }
+
+  /** Reads a length-prefixed field. */
+  private static ByteBuffer part(ByteBuffer from) {
+    int length = from.getInt();
+    if (length < 0 || length > from.remaining()) {
+      throw StoreException.corrupt("a record of the log is longer than its frame");
+    }
+    ByteBuffer part = from.slice(from.position(), length);
+    from.position(from.position() + length);
+    return part;
+  }
+}

@@ -1,0 +1,121 @@
+package dev.rondo.storage.commit;
+
+import dev.rondo.storage.StoreException;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Forces the log to disk, and knows which batches are on the disk: they are numbered in the order
+ * of writing.
+ */
+public final class LogSyncer {
+  private static final Logger LOG = LoggerFactory.getLogger(LogSyncer.class);
+
+  private final BatchSink sink;
+  private final InstantSource clock;
+  private final Object lock = new Object();
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private long written;
+  private long synced;
+  private volatile long lastSyncMillis;
+
+  /** A task that waits for a batch to be on the disk. */
+  private record Waiting(long batch, Runnable task) {}
+
+  public LogSyncer(BatchSink sink, InstantSource clock) {
+    this.sink = sink;
+    this.clock = clock;
+  }
+
+  /**
+   * A batch was written.
+   *
+   * @param forced whether it, and everything before it, is on the disk already
+   */
+  public void written(boolean forced) {
+    long batch;
+    synchronized (lock) {
+      batch = ++written;
+    }
+    if (forced) {
+      reached(batch, clock.millis());
+    }
+  }
+
+  /**
+   * Forces all written batches, if there are new ones.
+   *
+   * @param failed receives the failure, after which written batches may be lost
+   */
+  public void sync(Consumer<StoreException> failed) {
+    long begin = clock.millis();
+    long batch;
+    synchronized (lock) {
+      batch = written;
+      if (batch == synced) {
+        lastSyncMillis = begin;
+        return;
+      }
+    }
+    try {
+      sink.sync();
+    } catch (StoreException e) {
+      failed.accept(e);
+      return;
+    }
+    reached(batch, begin);
+  }
+
+  private void reached(long batch, long nowMillis) {
+    List<Waiting> done = new ArrayList<>();
+    synchronized (lock) {
+      synced = Math.max(synced, batch);
+      lastSyncMillis = nowMillis;
+      while (!waiting.isEmpty() && waiting.element().batch() <= synced) {
+        done.add(waiting.remove());
+      }
+    }
+    done.forEach(waited -> run(waited.task()));
+  }
+
+  /** A failing task does not prevent the next ones. */
+  private static void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      LOG.error("a task failed when its writes were on the disk", e);
+    }
+  }
+
+  /** Whether all written batches are on the disk. */
+  public boolean isSynced() {
+    synchronized (lock) {
+      return synced == written;
+    }
+  }
+
+  /**
+   * Runs a task when all batches written so far are on the disk: now, or later on the syncing
+   * thread.
+   */
+  public void whenSynced(Runnable task) {
+    synchronized (lock) {
+      if (synced != written) {
+        waiting.add(new Waiting(written, task));
+        return;
+      }
+    }
+    task.run();
+  }
+
+  /** When the log was last forced to disk, milliseconds since 1970; 0 for never. */
+  public long lastSyncMillis() {
+    return lastSyncMillis;
+  }
+}

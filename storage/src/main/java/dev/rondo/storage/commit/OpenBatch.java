@@ -1,0 +1,204 @@
+package dev.rondo.storage.commit;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.counts.MerkleLeaves;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.counts.SlotCounts;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batch to which all changes are appended until a commit takes it. Changes that are appended
+ * together stay together.
+ */
+public final class OpenBatch {
+  /** How many changes may wait for a stopped disk; beyond that, new ones are delayed. */
+  public static final int MAX_OPERATIONS = 100_000;
+
+  /** The same in bytes. */
+  public static final long MAX_BYTES = 64L << 20;
+
+  /** For larger changes, the log gets only the last one of each row in a batch. */
+  private static final long LARGE_BYTES = 4 << 10;
+
+  /**
+   * What one commit writes.
+   *
+   * @param operations in order
+   * @param weightBytes about how many bytes
+   * @param counts the counts of the databases where they changed, as they are after the batch
+   */
+  public record Taken(
+      List<BatchOperation> operations, long weightBytes, List<RowCounts.Of> counts) {}
+
+  private final RowCounts counts;
+  private final SlotCounts slots;
+  private final MerkleLeaves leaves;
+  private final Object lock = new Object();
+  private List<BatchOperation> operations = new ArrayList<>();
+  private final BitSet counted = new BitSet(DatabaseMap.IDS);
+  private Map<Key, RowChange> large = new HashMap<>();
+  private volatile int size;
+  private volatile long weightBytes;
+  private @Nullable StoreException refusal;
+
+  public OpenBatch(RowCounts counts, SlotCounts slots, MerkleLeaves leaves) {
+    this.slots = slots;
+    this.counts = counts;
+    this.leaves = leaves;
+  }
+
+  boolean isEmpty() {
+    return size == 0;
+  }
+
+  /** How many operations wait in it. */
+  public int size() {
+    return size;
+  }
+
+  public long weightBytes() {
+    return weightBytes;
+  }
+
+  /** Whether the limit is reached, so that new changes must wait. */
+  public boolean isFull() {
+    return size >= MAX_OPERATIONS || weightBytes >= MAX_BYTES;
+  }
+
+  /**
+   * Appends one operation.
+   *
+   * @throws StoreException when the store does not accept changes any more
+   */
+  public void append(BatchOperation operation) {
+    synchronized (lock) {
+      checkAccepts();
+      add(operation);
+    }
+  }
+
+  /** Appends some operations, completely or, with an exception, not at all. */
+  public void append(List<? extends BatchOperation> together) {
+    synchronized (lock) {
+      checkAccepts();
+      together.forEach(this::add);
+    }
+  }
+
+  private void checkAccepts() {
+    if (refusal != null) {
+      throw refusal;
+    }
+  }
+
+  private void add(BatchOperation operation) {
+    long weight = operation.weightBytes();
+    if (operation instanceof RowChange change) {
+      if (counts.add(change)) {
+        counted.set(change.key().database());
+      }
+      slots.add(change);
+      supersede(change, weight);
+    } else if (operation instanceof BatchOperation.MapDatabases mapped) {
+      BitSet dropped = mapped.map().dropped();
+      dropped.or(mapped.map().unused());
+      int[] emptied = dropped.stream().filter(id -> counts.rows(id) != 0).toArray();
+      if (emptied.length > 0) {
+        Arrays.stream(emptied).forEach(this::forget);
+        leaves.forgetAll();
+      }
+    }
+    operations.add(operation);
+    long grown = weightBytes + weight;
+    weightBytes = grown;
+    size = operations.size();
+    if (operation instanceof RowChange change) {
+      // a slot is counted without changes that were not in the batch when counting began
+      leaves.changed(change.key(), change.before(), change.after());
+    }
+  }
+
+  /** A thousand APPENDs to a large string write one string to the log. */
+  private void supersede(RowChange change, long weight) {
+    if (change.kind() == RowChange.Kind.MOVE || !change.isLogged()) {
+      large.remove(change.key()); // a move needs the earlier records of its source
+    } else if (weight >= LARGE_BYTES || !large.isEmpty()) {
+      RowChange earlier =
+          weight >= LARGE_BYTES ? large.put(change.key(), change) : large.remove(change.key());
+      boolean isWhole =
+          change.kind() == RowChange.Kind.PUT || change.kind() == RowChange.Kind.REMOVE;
+      if (earlier != null && isWhole) {
+        earlier.supersede();
+      }
+    }
+  }
+
+  /** A database that is not in use any more has no counts. */
+  private void forget(int id) {
+    counts.set(id, 0, 0, 0, 0);
+    slots.forget(id);
+    counted.set(id);
+  }
+
+  /** Takes all appended operations and begins a new batch. */
+  Taken take() {
+    synchronized (lock) {
+      Taken taken = new Taken(operations, weightBytes, changedCounts());
+      operations = new ArrayList<>();
+      counted.clear();
+      if (!large.isEmpty()) {
+        large = new HashMap<>();
+      }
+      weightBytes = 0;
+      size = 0;
+      return taken;
+    }
+  }
+
+  private List<RowCounts.Of> changedCounts() {
+    List<RowCounts.Of> changed = new ArrayList<>();
+    for (int id = counted.nextSetBit(0); id >= 0; id = counted.nextSetBit(id + 1)) {
+      changed.add(counts.of(id));
+    }
+    return changed;
+  }
+
+  /**
+   * From now on every append fails with this exception; returns the operations that were appended
+   * and not taken.
+   */
+  Taken refuse(StoreException reason) {
+    synchronized (lock) {
+      if (refusal == null) {
+        refusal = reason;
+      }
+      return take();
+    }
+  }
+
+  /** Changes are accepted again, unless the store was closed. */
+  void accept() {
+    synchronized (lock) {
+      if (refusal != null && refusal.kind() != StoreException.Kind.CLOSED) {
+        refusal = null;
+      }
+    }
+  }
+
+  /** The store closes: appended operations will be written, but no more are accepted. */
+  public void refuseMore() {
+    synchronized (lock) {
+      refusal = StoreException.closed();
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package dev.rondo.storage.counts;
+
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.VersionHash;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leaves of all slots that were requested, updated with each change that is appended to the
+ * open batch. Other slots are unknown, and their changes cost nothing. {@link LeafCounter} computes
+ * unknown ones while changes continue.
+ *
+ * <p>Thread-safe.
+ */
+public final class MerkleLeaves {
+  /** If so many rows change while their slot is counted, counting is cancelled. */
+  static final int MAX_CHANGED = 100_000;
+
+  private final long[][] sums = new long[Slots.COUNT][];
+  private final int[] tombstones = new int[Slots.COUNT];
+  private final @Nullable Counting[] counting = new Counting[Slots.COUNT];
+
+  /** How many slots are known or being counted. */
+  private volatile int watched;
+
+  /** The part of a row in its leaf. */
+  private record Share(long hash, int tombstones) {
+    static final Share NONE = new Share(0, 0);
+
+    static Share of(Key physical, StoredRow row) {
+      return row.isAbsent()
+          ? NONE
+          : new Share(VersionHash.of(physical, row.entry()), row.entry().isTombstone() ? 1 : 0);
+    }
+  }
+
+  /**
+   * A slot that is being counted. Rows are visited in their order. If a row changes after its
+   * visit, the sum is corrected. If it changes before, it is counted with its new version, and
+   * skipped at its visit.
+   */
+  public final class Counting {
+    private final int slot;
+    private final long[] counted = new long[SlotLeaves.COUNT];
+    private final Map<Key, Share> changed = new HashMap<>();
+    private int countedTombstones;
+    private byte[] visited = {};
+
+    private Counting(int slot) {
+      this.slot = slot;
+    }
+
+    public int slot() {
+      return slot;
+    }
+
+    /** The next row, in its present state or that from the beginning of the count. */
+    public void visit(byte[] rowKey, Key physical, StoredRow row) {
+      synchronized (MerkleLeaves.this) {
+        if (!changed.containsKey(physical)) {
+          add(physical, Share.of(physical, row), Share.NONE);
+        }
+        visited = rowKey;
+      }
+    }
+
+    private void change(Key physical, Share before, Share after) {
+      boolean wasVisited = Arrays.compareUnsigned(RowKey.encode(physical), visited) <= 0;
+      if (wasVisited && !changed.containsKey(physical)) {
+        add(physical, after, before);
+      } else {
+        changed.put(physical, after);
+      }
+    }
+
+    private void add(Key physical, Share more, Share less) {
+      counted[SlotLeaves.leafOf(physical)] += more.hash() - less.hash();
+      countedTombstones += more.tombstones() - less.tombstones();
+    }
+  }
+
+  /**
+   * A change was appended to the open batch; must be called after the next commit would write it.
+   *
+   * @param before the previous row
+   */
+  public void changed(Key physical, StoredRow before, StoredRow after) {
+    if (watched == 0) {
+      return;
+    }
+    int slot = physical.slot();
+    synchronized (this) {
+      long[] known = sums[slot];
+      Counting current = counting[slot];
+      if (known == null && current == null) {
+        return;
+      }
+      if (known != null && before.isUnreadable()) {
+        // it was counted with its previous version, or as unreadable
+        sums[slot] = null;
+        watched--;
+        return;
+      }
+      Share less = Share.of(physical, before);
+      Share more = Share.of(physical, after);
+      if (known != null) {
+        known[SlotLeaves.leafOf(physical)] += more.hash() - less.hash();
+        tombstones[slot] += more.tombstones() - less.tombstones();
+      } else if (current != null) {
+        current.change(physical, less, more);
+        if (current.changed.size() > MAX_CHANGED) {
+          giveUp(current);
+        }
+      }
+    }
+  }
+
+  /** Many rows were removed at once: all slots are unknown again. */
+  public synchronized void forgetAll() {
+    Arrays.fill(sums, null);
+    Arrays.fill(counting, null);
+    watched = 0;
+  }
+
+  /** The leaves of a slot; null when they are unknown. */
+  public synchronized @Nullable SlotLeaves known(int slot) {
+    long[] known = sums[slot];
+    return known == null ? null : new SlotLeaves(known.clone(), tombstones[slot]);
+  }
+
+  /** Sets the leaves of a slot when the store opens. */
+  public synchronized void set(int slot, SlotLeaves leaves) {
+    long[] known = new long[SlotLeaves.COUNT];
+    Arrays.setAll(known, leaves::leaf);
+    become(slot, known, leaves.tombstones());
+  }
+
+  private synchronized void become(int slot, long[] known, int knownTombstones) {
+    watched += sums[slot] == null ? 1 : 0;
+    sums[slot] = known;
+    tombstones[slot] = knownTombstones;
+  }
+
+  /**
+   * Starts to count an unknown slot. Everything that was appended before this call must be visible
+   * before rows are visited.
+   */
+  public synchronized Counting begin(int slot) {
+    if (counting[slot] != null || sums[slot] != null) {
+      throw new IllegalStateException("slot " + slot + " cannot be counted now");
+    }
+    Counting begun = new Counting(slot);
+    counting[slot] = begun;
+    watched++;
+    return begun;
+  }
+
+  /** All rows were visited; false when counting was cancelled meanwhile. */
+  public synchronized boolean finish(Counting ended) {
+    if (counting[ended.slot] != ended) {
+      return false;
+    }
+    ended.changed.forEach((key, share) -> ended.add(key, share, Share.NONE));
+    giveUp(ended);
+    become(ended.slot, ended.counted, ended.countedTombstones);
+    return true;
+  }
+
+  /** Counting was abandoned. */
+  public synchronized void giveUp(Counting ended) {
+    if (counting[ended.slot] == ended) {
+      counting[ended.slot] = null;
+      watched--;
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package dev.rondo.storage.counts;
+
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many rows with elements each physical database has in each slot, so that scans can skip slots
+ * of which only deleted rows are left: RocksDB steps over the deletion markers ("traces") of
+ * deleted rows one by one, and in a cluster they stay as tombstones.
+ *
+ * <p>Changed together with the open batch. The numbers of a database that had rows when the store
+ * opened are unknown at first. {@link SlotCounter} counts the slots that a scan found empty. Until
+ * then a number is relative: it has the changes since the opening. Thread-safe; no locks.
+ */
+public final class SlotCounts {
+  /**
+   * Skipping some slots costs about as much as passing over so many traces: for fewer, a scan
+   * continues.
+   */
+  static final int MIN_TRACES = 64;
+
+  private static final int UNKNOWN = 0;
+
+  /** Unknown, and to be counted. */
+  private static final int WANTED = 1;
+
+  private static final int KNOWN = 2;
+
+  private final AtomicReferenceArray<@Nullable OfDatabase> databases =
+      new AtomicReferenceArray<>(DatabaseMap.IDS);
+
+  /** The slots of one physical database. */
+  public static final class OfDatabase {
+    private final AtomicIntegerArray live = new AtomicIntegerArray(Slots.COUNT);
+
+    /** About how many deleted rows may have left a trace. */
+    private final AtomicIntegerArray traces = new AtomicIntegerArray(Slots.COUNT);
+
+    /** How often the first number has changed; increased before it. */
+    private final AtomicIntegerArray changes = new AtomicIntegerArray(Slots.COUNT);
+
+    /** Whether the first number is known: {@link #UNKNOWN}, {@link #WANTED}, {@link #KNOWN}. */
+    private final AtomicIntegerArray states = new AtomicIntegerArray(Slots.COUNT);
+
+    private volatile boolean anyWanted;
+
+    private OfDatabase(boolean isEmpty) {
+      if (isEmpty) {
+        for (int slot = 0; slot < Slots.COUNT; slot++) {
+          states.set(slot, KNOWN);
+        }
+      }
+    }
+
+    private void add(int slot, int added) {
+      changes.incrementAndGet(slot);
+      live.addAndGet(slot, added);
+      if (added < 0) {
+        traces.addAndGet(slot, -added);
+      }
+    }
+
+    boolean isKnown(int slot) {
+      return states.get(slot) == KNOWN;
+    }
+
+    boolean isEmpty(int slot) {
+      return isKnown(slot) && live.get(slot) == 0;
+    }
+
+    /** The first slot from one on that may have rows; {@link Slots#COUNT} if there is none. */
+    public int firstUsed(int from) {
+      int slot = from;
+      while (slot < Slots.COUNT && isEmpty(slot)) {
+        slot++;
+      }
+      return slot;
+    }
+
+    /** The next slot after one at which a scan should not continue, but skip to another. */
+    public int endOfRun(int from) {
+      int end = from;
+      while (end < Slots.COUNT) {
+        long left = 0;
+        int next = end + 1;
+        while (next < Slots.COUNT && isEmpty(next)) {
+          left += traces.get(next++);
+        }
+        if (left >= MIN_TRACES) {
+          return end + 1;
+        }
+        end = next;
+      }
+      return Slots.COUNT;
+    }
+
+    /**
+     * A scan has read some slots: those that are unknown, and in which it found nothing, are to be
+     * counted.
+     *
+     * @param end not included
+     */
+    public void read(int first, int end, List<ScanPage.Row> found) {
+      BitSet used = new BitSet();
+      for (ScanPage.Row row : found) {
+        if (!row.entry().isTombstone()) {
+          used.set(row.key().slot());
+        }
+      }
+      for (int slot = used.nextClearBit(first); slot < end; slot = used.nextClearBit(slot + 1)) {
+        if (states.get(slot) == UNKNOWN && states.compareAndSet(slot, UNKNOWN, WANTED)) {
+          anyWanted = true;
+        }
+      }
+    }
+
+    /** Whether any slots are to be counted. */
+    public boolean isAnyWanted() {
+      return anyWanted;
+    }
+
+    /** Some slots to count; they are unknown until they were counted, or are wanted again. */
+    public BitSet takeWanted(int max) {
+      BitSet taken = new BitSet();
+      int left = max;
+      anyWanted = false;
+      for (int slot = 0; slot < Slots.COUNT && !anyWanted; slot++) {
+        if (states.get(slot) == WANTED) {
+          if (left-- == 0) {
+            anyWanted = true;
+          } else if (states.compareAndSet(slot, WANTED, UNKNOWN)) {
+            taken.set(slot);
+          }
+        }
+      }
+      return taken;
+    }
+
+    /** Begins to count an unknown slot. */
+    public Counting begin(int slot) {
+      return new Counting(this, slot);
+    }
+  }
+
+  /** A slot that is being counted. */
+  public static final class Counting {
+    private final OfDatabase database;
+    private final int slot;
+    private final int changes;
+    private int live;
+
+    private Counting(OfDatabase database, int slot) {
+      this.database = database;
+      this.slot = slot;
+      this.changes = database.changes.get(slot);
+    }
+
+    /** All changes from before the beginning are visible; the rows are visited next. */
+    public void changesAreVisible() {
+      live = database.live.get(slot);
+    }
+
+    /** All rows were visited. If the slot has changed since the beginning, it stays unknown. */
+    public void finish(int counted) {
+      if (database.changes.get(slot) == changes) {
+        // a change is added to this number, whether it comes before or after this line
+        database.live.addAndGet(slot, counted - live);
+        database.traces.addAndGet(slot, MIN_TRACES);
+        database.states.set(slot, KNOWN);
+      }
+    }
+  }
+
+  /** The slots of a database; null if it never had rows. */
+  public @Nullable OfDatabase of(int id) {
+    return databases.get(id);
+  }
+
+  /** A change was appended to the open batch. */
+  public void add(RowChange change) {
+    int live = change.liveAdded();
+    if (live == 0 && !change.before().isUnreadable()) {
+      return;
+    }
+    int id = change.key().database();
+    OfDatabase database = databases.get(id);
+    if (database == null) {
+      databases.compareAndSet(id, null, new OfDatabase(true));
+      database = databases.get(id);
+    }
+    if (database != null) {
+      database.add(change.key().slot(), live);
+      if (change.before().isUnreadable()) {
+        database.states.set(change.key().slot(), UNKNOWN); // it may have been counted otherwise
+      }
+    }
+  }
+
+  /** A database has no rows any more. */
+  public void forget(int id) {
+    databases.set(id, null);
+  }
+
+  /** Nothing is known of the databases that have rows. */
+  public void begin(RowCounts counts) {
+    for (int id = 0; id < DatabaseMap.IDS; id++) {
+      databases.set(id, counts.rows(id) == 0 ? null : new OfDatabase(false));
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.rondo.storage.engine;
+
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.store.StoreStatistics;
+import dev.rondo.storage.table.Table;
+import dev.rondo.storage.threads.StoreThreads;
+import dev.rondo.storage.writeback.SpaceReclaimer;
+
+/** The regular background work of a store, and its figures. */
+final class BackgroundWork {
+  private static final long TICK_MILLIS = 100;
+  private static final long SYNC_MILLIS = 1000;
+
+  private static final long DISK_CHECK_MILLIS = 1000;
+  private static final long RETRY_MILLIS = 500;
+  private static final long PURGE_MILLIS = 1000;
+  private static final long RECHECK_MILLIS = 60_000;
+
+  private final StoreParts parts;
+  private long tableErrors;
+
+  BackgroundWork(StoreParts parts) {
+    this.parts = parts;
+  }
+
+  void start() {
+    StoreThreads threads = parts.threads;
+    threads.every(TICK_MILLIS, "sweeping and counting rows", this::tick);
+    threads.every(SYNC_MILLIS, "forcing the log to disk", this::syncLog);
+    threads.every(DISK_CHECK_MILLIS, "checking the free disk space", parts.guard::check);
+    threads.every(DISK_CHECK_MILLIS, "checking the table", this::checkTable);
+    threads.every(SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", parts.reclaimer::tick);
+    threads.every(RETRY_MILLIS, "writing the log again", parts.commits::tryAgain);
+    threads.every(PURGE_MILLIS, "purging flushed databases", parts.purger::purge);
+    threads.every(RECHECK_MILLIS, "reading unreadable rows again", this::readAgain);
+  }
+
+  /** One timer for all frequent work: waking a thread costs an idle node more than the work. */
+  private void tick() {
+    parts.shares.share(parts.memory);
+    try {
+      parts.sweeper.tick();
+    } finally {
+      parts.slotCounter.tick();
+    }
+  }
+
+  /** RocksDB may have stopped after an error on a thread of its own. */
+  private void checkTable() {
+    long errors = parts.table.figures().errors();
+    if (errors != tableErrors) {
+      tableErrors = errors;
+      parts.writer.writeSoon();
+    } else if (!parts.guard.isFull()) {
+      parts.table.reclaim();
+    }
+  }
+
+  /** With ALWAYS, only changes from before that setting was made still have to be forced. */
+  private void syncLog() {
+    if (parts.commits.fsync() != Fsync.NO) {
+      parts.sync();
+    }
+  }
+
+  /** Rows that the disk could not return for a moment may be readable again. */
+  private void readAgain() {
+    for (Key physical : parts.unreadable.physicalKeys()) {
+      StoredRow row = parts.lookup.find(physical, true).row();
+      if (!row.isUnreadable() && parts.pages.areWhole(physical, row)) {
+        parts.unreadable.forget(physical);
+      }
+    }
+  }
+
+  /**
+   * Purges dropped databases until an exclusive transaction can flush every database once; may take
+   * long.
+   */
+  void makeRoomForFlushes() {
+    DatabaseMap map = parts.databases.current();
+    if (map.unused().cardinality() < map.databases()) {
+      parts.purger.purge();
+    }
+  }
+
+  StoreStatistics statistics() {
+    Table.Figures table = parts.table.figures();
+    CommitQueue commits = parts.commits;
+    return new StoreStatistics(
+        parts.lookup.hits(),
+        parts.lookup.misses(),
+        parts.memory.heapBytes() + parts.pages.weightBytes(),
+        table.bufferBytes(),
+        table.cacheBytes(),
+        table.readerBytes(),
+        table.diskBytes(),
+        table.rows(),
+        parts.sweeper.purgedRows(),
+        parts.unreadable.keys().size(),
+        commits.commits(),
+        commits.committedRows(),
+        parts.open.size(),
+        parts.backpressure.parkedEver(),
+        parts.syncer.lastSyncMillis(),
+        commits.failure() == null && !parts.guard.isFull() && !parts.writer.isFailing());
+  }
+}

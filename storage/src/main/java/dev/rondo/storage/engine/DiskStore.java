@@ -1,0 +1,539 @@
+package dev.rondo.storage.engine;
+
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.commit.Backpressure;
+import dev.rondo.storage.commit.BatchSink;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.pages.TreeDraft;
+import dev.rondo.storage.rows.Result;
+import dev.rondo.storage.rows.RowOperations;
+import dev.rondo.storage.rows.RowSample;
+import dev.rondo.storage.rows.SlotDropper;
+import dev.rondo.storage.store.Draft;
+import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.Store;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.Store.CommitListener;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.store.StoreStatistics;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.threads.StoreThreads;
+import dev.rondo.storage.writeback.GrowthThrottle;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of a node. This class decides on which thread an operation runs: on the caller's thread
+ * if everything is in memory and nothing makes it wait, otherwise on a thread of the store, which
+ * commits before the operation completes. {@link RowOperations} does the work.
+ */
+public final class DiskStore implements Store {
+  private final long actor;
+  private final StoreParts parts;
+  private final RowOperations rows;
+  private final StoreThreads threads;
+  private final Backpressure backpressure;
+  private final BackgroundWork background;
+  private volatile boolean closed;
+
+  private DiskStore(long actor, StoreParts parts) {
+    this.actor = actor;
+    this.parts = parts;
+    this.rows = parts.rows;
+    this.threads = parts.threads;
+    this.backpressure = parts.backpressure;
+    this.background = new BackgroundWork(parts);
+  }
+
+  /** Opens a store without extensions. */
+  public static DiskStore open(
+      StoreSettings settings, InstantSource clock, RandomGenerator random) {
+    return open(settings, clock, random, ExpiryRules.NONE);
+  }
+
+  /**
+   * Opens the store in a directory, or creates it.
+   *
+   * @param clock wall clock time, for expiry
+   * @param random creates the actor of a new directory
+   * @throws StoreException LOCKED when it is in use, CORRUPT when it is damaged or of a newer
+   *     format, IO when it cannot be read
+   */
+  public static DiskStore open(
+      StoreSettings settings, InstantSource clock, RandomGenerator random, ExpiryRules rules) {
+    return open(settings, StoreResources.onDisk(settings, clock, random), rules);
+  }
+
+  /** Opens a store on any table, log and threads; the settings' directory is not used. */
+  public static DiskStore open(
+      StoreSettings settings, StoreResources resources, ExpiryRules rules) {
+    return open(settings, resources, rules, sink -> sink);
+  }
+
+  static DiskStore open(
+      StoreSettings settings,
+      StoreResources resources,
+      ExpiryRules rules,
+      UnaryOperator<BatchSink> aroundSink) {
+    DiskStore store =
+        new DiskStore(resources.actor(), StoreParts.open(settings, resources, rules, aroundSink));
+    store.background.start();
+    return store;
+  }
+
+  @Override
+  public void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
+    if (failsClosed(done)) {
+      return;
+    }
+    if (!completes(done, () -> rows.readInMemory(key, needsElements))) {
+      threads.execute(readOnThread(key, needsElements, done));
+    }
+  }
+
+  @Override
+  public <T extends @Nullable Object> void mutate(
+      Key key, Mutation<T> mutation, Completion<T> done) {
+    Work<T> anywhere = () -> rows.mutateAnywhere(key, mutation);
+    long pauseMillis = mutation.mayPause() ? pauseMillis(key) : 0;
+    if (pauseMillis > 0) {
+      threads.executeAfter(pauseMillis, changeOnThread(done, anywhere));
+    } else {
+      change(done, () -> rows.mutateInMemory(key, mutation), anywhere);
+    }
+  }
+
+  @Override
+  public long pauseMillis(Key key) {
+    GrowthThrottle throttle = parts.throttle;
+    return throttle.isActive() ? throttle.pauseMillis(parts.databases.physical(key)) : 0;
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transact(
+      Iterable<Key> keys, StoreTransaction<T> work, Completion<T> done) {
+    Set<Key> named = distinct(keys);
+    change(
+        done, () -> rows.transactInMemory(named, work), () -> rows.transactAnywhere(named, work));
+  }
+
+  private static Set<Key> distinct(Iterable<Key> keys) {
+    if (keys instanceof Set<Key> set) {
+      return set;
+    }
+    Set<Key> distinct = new LinkedHashSet<>();
+    keys.forEach(distinct::add);
+    return distinct;
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactExclusively(
+      StoreTransaction<T> work, Completion<T> done) {
+    if (!failsClosed(done)) {
+      threads.execute(
+          onThread(
+              done,
+              () -> {
+                background.makeRoomForFlushes();
+                return rows.transactExclusively(work);
+              }));
+    }
+  }
+
+  @Override
+  public <T extends @Nullable Object> void execute(Supplier<T> work, Completion<T> done) {
+    if (!failsClosed(done)) {
+      threads.execute(onThread(done, work::get));
+    }
+  }
+
+  @Override
+  public Draft draft(Key key) {
+    return new TreeDraft(key, parts.pages, parts.table, parts.databases, parts.guard::requireRoom)
+        .begin(parts.writer::writeRemovals);
+  }
+
+  @Override
+  public void scan(int database, long cursor, int maxRows, Completion<ScanPage> done) {
+    if (!failsClosed(done)) {
+      threads.execute(onThread(done, () -> rows.scan(database, cursor, maxRows)));
+    }
+  }
+
+  /**
+   * Passes about a thousand entries of a database to a reader, on a thread of the store. No key
+   * counts as used. Long strings are not loaded, and entries may have expired.
+   */
+  public void sample(int database, Consumer<Entry> reader, Completion<Boolean> done) {
+    execute(
+        () -> {
+          RowSample.read(rows, database, size(database), reader);
+          return true;
+        },
+        done);
+  }
+
+  @Override
+  public void scanSlots(
+      int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done) {
+    if (!failsClosed(done)) {
+      threads.execute(onThread(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
+    }
+  }
+
+  @Override
+  public void dropSlots(int firstSlot, int lastSlot, Completion<Long> done) {
+    if (!failsClosed(done)) {
+      BitSet slots = new BitSet();
+      slots.set(firstSlot, lastSlot + 1);
+      setSettled(slots, 0);
+      dropSlots(firstSlot, lastSlot, new SlotDropper.Step(ScanPage.END, 0), done);
+    }
+  }
+
+  /** Continues to drop rows, with each step in the queue of the store's threads. */
+  private void dropSlots(
+      int firstSlot, int lastSlot, SlotDropper.Step before, Completion<Long> done) {
+    Completion<SlotDropper.Step> next =
+        new Completion<>() {
+          @Override
+          public void success(SlotDropper.Step step) {
+            long dropped = before.dropped() + step.dropped();
+            if (step.nextCursor() == ScanPage.END) {
+              done.success(dropped);
+            } else {
+              SlotDropper.Step so = new SlotDropper.Step(step.nextCursor(), dropped);
+              dropSlots(firstSlot, lastSlot, so, done);
+            }
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            done.failure(cause);
+          }
+        };
+    threads.execute(
+        onThread(next, () -> parts.slotDropper.step(firstSlot, lastSlot, before.nextCursor())));
+  }
+
+  @Override
+  public void leaves(int firstSlot, int lastSlot, Completion<List<SlotLeaves>> done) {
+    if (!failsClosed(done)) {
+      threads.execute(onThread(done, () -> parts.leafCounter.leaves(firstSlot, lastSlot)));
+    }
+  }
+
+  @Override
+  public void settle(BitSet slots, long upTo) {
+    BitSet later = new BitSet();
+    slots.stream().filter(slot -> parts.settled.get(slot) < upTo).forEach(later::set);
+    setSettled(later, upTo);
+  }
+
+  private void setSettled(BitSet slots, long upTo) {
+    if (!slots.isEmpty()) {
+      parts.open.append(new BatchOperation.SettleSlots((BitSet) slots.clone(), upTo));
+      slots.stream().forEach(slot -> parts.settled.set(slot, upTo));
+    }
+  }
+
+  @Override
+  public long settledUpTo(int slot) {
+    return parts.settled.get(slot);
+  }
+
+  @Override
+  public long settledUpTo() {
+    return parts.settled.max();
+  }
+
+  @Override
+  public boolean isWhole(int firstSlot, int lastSlot) {
+    return parts.unreadable.isWhole(firstSlot, lastSlot);
+  }
+
+  @Override
+  public List<Key> unreadable() {
+    return parts.unreadable.keys();
+  }
+
+  /** An attempt that returns null if it would have to read the disk. */
+  private interface Attempt<T extends @Nullable Object> {
+    @Nullable Result<T> run();
+  }
+
+  /** Work that may wait for the disk. */
+  private interface Work<T extends @Nullable Object> {
+    T run();
+  }
+
+  private <T extends @Nullable Object> void change(
+      Completion<T> done, Attempt<T> inMemory, Work<T> anywhere) {
+    if (failsClosed(done)) {
+      return;
+    }
+    if (rows.isHeldExclusively()) {
+      threads.execute(changeOnThread(done, anywhere));
+    } else if (backpressure.isFull() && backpressure.park(changeOnThread(done, anywhere))) {
+      parts.commits.commitSoon();
+    } else if (!completes(done, inMemory)) {
+      threads.execute(changeOnThread(done, anywhere));
+    }
+  }
+
+  /** Completes on this thread if the attempt has a result or fails; false if the disk is needed. */
+  private static <T extends @Nullable Object> boolean completes(
+      Completion<T> done, Attempt<T> inMemory) {
+    Result<T> result;
+    try {
+      result = inMemory.run();
+    } catch (RuntimeException | Error e) {
+      done.failure(e);
+      return true;
+    }
+    if (result != null) {
+      done.success(result.value());
+    }
+    return result != null;
+  }
+
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  private StoreThreads.Task readOnThread(
+      Key key, boolean needsElements, Completion<@Nullable Entry> done) {
+    AtomicReference<StoreTransaction.@Nullable Held> opened = new AtomicReference<>();
+    Completion<StoreTransaction.Held> closing =
+        new Completion<>() {
+          @Override
+          public void success(StoreTransaction.Held held) {
+            try (held) {
+              done.success(held.entry());
+            }
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            // the result must not be returned if the commit after it fails
+            StoreTransaction.Held held = opened.get();
+            if (held != null) {
+              held.close();
+            }
+            done.failure(cause);
+          }
+        };
+    return onThread(
+        closing,
+        () -> {
+          StoreTransaction.Held held = rows.readAnywhere(key, needsElements);
+          opened.set(held);
+          return held;
+        });
+  }
+
+  /** A change that may have to be delayed again when its turn comes. */
+  private <T extends @Nullable Object> StoreThreads.Task changeOnThread(
+      Completion<T> done, Work<T> work) {
+    StoreThreads.Task task = onThread(done, work);
+    return new StoreThreads.Task() {
+      @Override
+      public void run() {
+        if (backpressure.park(this)) {
+          parts.commits.commitSoon();
+        } else {
+          task.run();
+        }
+      }
+
+      @Override
+      public void fail(StoreException reason) {
+        done.failure(reason);
+      }
+    };
+  }
+
+  /** Work for a thread of the store: it commits before it completes. */
+  private <T extends @Nullable Object> StoreThreads.Task onThread(
+      Completion<T> done, Work<T> work) {
+    return new StoreThreads.Task() {
+      @Override
+      public void run() {
+        T result;
+        Commit commit;
+        try {
+          result = work.run();
+          commit =
+              parts.commits.commit(
+                  failure -> {
+                    if (failure == null) {
+                      done.success(result);
+                    } else {
+                      done.failure(failure);
+                    }
+                  });
+        } catch (RuntimeException | Error e) {
+          done.failure(e);
+          return;
+        }
+        if (commit == Commit.DONE) {
+          done.success(result);
+        }
+      }
+
+      @Override
+      public void fail(StoreException reason) {
+        done.failure(reason);
+      }
+    };
+  }
+
+  private boolean failsClosed(Completion<?> done) {
+    if (closed) {
+      done.failure(StoreException.closed());
+    }
+    return closed;
+  }
+
+  @Override
+  public long flushedUpTo(int database) {
+    return rows.flushedUpTo(database);
+  }
+
+  @Override
+  public long size(int database) {
+    return rows.size(database);
+  }
+
+  @Override
+  public long sizeWithExpiry(int database) {
+    return rows.sizeWithExpiry(database);
+  }
+
+  @Override
+  public long bytes(int database) {
+    return rows.bytes(database);
+  }
+
+  @Override
+  public Commit commit(CommitListener whenCommitted) {
+    return parts.commits.commit(whenCommitted);
+  }
+
+  @Override
+  public void setFsync(StoreSettings.Fsync fsync) {
+    parts.commits.setFsync(fsync);
+  }
+
+  @Override
+  public boolean isSynced() {
+    return parts.commits.isIdle() && parts.syncer.isSynced();
+  }
+
+  @Override
+  public void whenSynced(Runnable task) {
+    Commit commit =
+        parts.commits.commit(
+            failure -> {
+              if (failure == null) {
+                parts.syncer.whenSynced(task);
+              }
+            });
+    if (commit == Commit.DONE) {
+      parts.syncer.whenSynced(task);
+    }
+  }
+
+  @Override
+  public long idleMillis(Key key) {
+    return parts.memory.idleMillis(parts.databases.physical(key));
+  }
+
+  @Override
+  public void setIdleMillis(Key key, long idleMillis) {
+    parts.memory.setIdleMillis(parts.databases.physical(key), idleMillis);
+  }
+
+  @Override
+  public void checkpoint(Path target) {
+    try {
+      Files.createDirectory(target);
+      try {
+        parts.writer.writeAllThen(() -> parts.table.checkpoint(target.resolve("db")));
+      } catch (StoreException e) {
+        Files.delete(target);
+        throw e;
+      }
+    } catch (IOException e) {
+      throw StoreException.io("cannot create " + target, e);
+    }
+  }
+
+  /** The writes that other nodes miss; open as long as the store. */
+  public HintStore hints() {
+    return parts.hints;
+  }
+
+  @Override
+  public long actor() {
+    return actor;
+  }
+
+  @Override
+  public StoreStatistics statistics() {
+    return background.statistics();
+  }
+
+  /** How many reads have waited for the disk since the start. */
+  public long diskReads() {
+    return parts.lookup.diskReads();
+  }
+
+  /** Whether changes that add data are refused because the disk is full. */
+  public boolean isDiskFull() {
+    return parts.guard.lacksSpace();
+  }
+
+  /** Stops and resumes the removal of expired keys, for the node's start and for tests. */
+  public void pauseExpiry(boolean paused) {
+    parts.sweeper.pause(paused);
+  }
+
+  /** Changes {@link StoreSettings#lentBytes}; rows give memory back within some seconds. */
+  public void lend(long bytes) {
+    parts.shares.lend(bytes);
+  }
+
+  /** The parts, for tests that look inside. */
+  StoreParts parts() {
+    return parts;
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+    }
+
+    parts.close();
+  }
+}

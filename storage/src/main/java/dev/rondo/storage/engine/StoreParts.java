@@ -1,0 +1,325 @@
+package dev.rondo.storage.engine;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.PhysicalDatabases;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.commit.Backpressure;
+import dev.rondo.storage.commit.BatchSink;
+import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.commit.LogSink;
+import dev.rondo.storage.commit.LogSyncer;
+import dev.rondo.storage.commit.OpenBatch;
+import dev.rondo.storage.counts.MerkleLeaves;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.counts.SettledSlots;
+import dev.rondo.storage.counts.SlotCounts;
+import dev.rondo.storage.expiry.ExpiryHorizon;
+import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.expiry.ExpirySweeper;
+import dev.rondo.storage.hints.HintLog;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.log.Log;
+import dev.rondo.storage.memory.RowMemory;
+import dev.rondo.storage.pages.TreePages;
+import dev.rondo.storage.rows.LeafCounter;
+import dev.rondo.storage.rows.PageScanner;
+import dev.rondo.storage.rows.RowLookup;
+import dev.rondo.storage.rows.RowOperations;
+import dev.rondo.storage.rows.RowPublisher;
+import dev.rondo.storage.rows.RowScanner;
+import dev.rondo.storage.rows.SlotCounter;
+import dev.rondo.storage.rows.SlotDropper;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.table.Family;
+import dev.rondo.storage.table.MetaChanges;
+import dev.rondo.storage.table.MetaRows;
+import dev.rondo.storage.table.RowWalk;
+import dev.rondo.storage.table.Table;
+import dev.rondo.storage.table.TableRows;
+import dev.rondo.storage.table.UnreadableRows;
+import dev.rondo.storage.threads.StoreThreads;
+import dev.rondo.storage.writeback.DatabasePurger;
+import dev.rondo.storage.writeback.GenerationWriter;
+import dev.rondo.storage.writeback.GrowthThrottle;
+import dev.rondo.storage.writeback.LogReplay;
+import dev.rondo.storage.writeback.SpaceReclaimer;
+import dev.rondo.storage.writeback.TableBatch;
+import dev.rondo.storage.writeback.TableLimits;
+import dev.rondo.storage.writeback.TableWriter;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the parts of a store, gives each what it uses, and passes the outcome of each commit to
+ * those that it concerns. No part knows this class.
+ */
+final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreParts.class);
+
+  final InstantSource clock;
+  final Table table;
+  final StoreThreads threads;
+  final DiskGuard guard;
+  final RowCounts counts = new RowCounts();
+  final MerkleLeaves leaves = new MerkleLeaves();
+  final SettledSlots settled = new SettledSlots();
+  final SlotCounts slotCounts = new SlotCounts();
+  final OpenBatch open = new OpenBatch(counts, slotCounts, leaves);
+  final StripedLocks locks = new StripedLocks();
+  final PhysicalDatabases databases;
+  final UnreadableRows unreadable;
+  final MemoryShares shares;
+  final RowMemory memory;
+  final TreePages pages;
+  final RowLookup lookup;
+  final Log log;
+  final CommitQueue commits;
+  final LogSyncer syncer;
+  final Backpressure backpressure;
+  final GrowthThrottle throttle;
+  final TableWriter writer;
+  final RowOperations rows;
+  final HintLog hints;
+  final LeafCounter leafCounter;
+  final SlotCounter slotCounter;
+  final SlotDropper slotDropper;
+  final ExpirySweeper sweeper;
+  final DatabasePurger purger;
+  final SpaceReclaimer reclaimer;
+
+  private final MetaChanges meta;
+
+  /** The map of databases and the counts as they are after what the log has. */
+  private volatile DatabaseMap loggedMap;
+
+  private final RowCounts loggedCounts = new RowCounts();
+
+  private StoreParts(
+      StoreSettings settings,
+      StoreResources resources,
+      ExpiryRules rules,
+      UnaryOperator<BatchSink> aroundSink) {
+    clock = resources.clock();
+    table = resources.table();
+    threads = resources.threads();
+    guard = resources.guard();
+    meta = new MetaChanges(table);
+    databases = new PhysicalDatabases(MetaRows.readDatabases(table, settings.databases()));
+    unreadable = new UnreadableRows(databases, resources.quarantine());
+    long opens = prepare();
+
+    shares = new MemoryShares(settings);
+    memory = new RowMemory(shares.ofRows(), clock, opens, resources.seed(), isTableEmpty());
+    pages = new TreePages(table, unreadable, shares.pages(), opens, this::lookUps);
+    TableRows tableRows = new TableRows(table, pages, unreadable);
+    lookup = new RowLookup(memory, tableRows, locks, databases, unreadable);
+
+    LogReplay replay =
+        new LogReplay(memory, table, tableRows, lookup, pages, counts, this::replayed);
+    log = resources.log().open(replay);
+    meta.write();
+    replay.finish();
+    databases.use(databases.current().resized(settings.databases()));
+    loggedMap = databases.current();
+    counts.all().forEach(loggedCounts::set);
+    slotCounts.begin(counts);
+
+    BatchSink sink = aroundSink.apply(new LogSink(log));
+    commits = new CommitQueue(open, sink, settings.fsync(), this, threads);
+    syncer = new LogSyncer(sink, clock);
+    backpressure = new Backpressure(this::isBehind, threads);
+
+    TableLimits limits = TableLimits.of(settings.cacheBytes());
+    ExpiryHorizon horizon = new ExpiryHorizon();
+    TableBatch batch = new TableBatch(table, tableRows, pages, unreadable, horizon::added);
+    GenerationWriter generations =
+        new GenerationWriter(memory, table, batch, pages, locks, open, commits, meta, counts);
+    throttle = new GrowthThrottle(clock, () -> limits.roomBytes(memory));
+    writer = new TableWriter(generations, memory, log, limits, backpressure, throttle, threads);
+
+    RowPublisher publisher = new RowPublisher(locks, open, memory, databases, unreadable);
+    RowScanner scanner = new RowScanner(memory, table, unreadable);
+    PageScanner scans = new PageScanner(scanner, slotCounts);
+    rows = new RowOperations(locks, databases, lookup, publisher, counts, guard, scans, pages);
+    leafCounter = new LeafCounter(leaves, scanner, locks, databases);
+    slotCounter = new SlotCounter(slotCounts, scanner, locks, unreadable);
+    slotDropper = new SlotDropper(scans, lookup, publisher, locks, databases);
+    sweeper =
+        new ExpirySweeper(
+            memory, table, lookup, publisher, locks, databases, pages, commits, horizon, clock,
+            rules);
+    purger =
+        new DatabasePurger(writer, table, memory, publisher, commits, locks, databases, unreadable);
+    reclaimer = new SpaceReclaimer(writer, table, memory, commits, guard, counts);
+    hints = new HintLog(table, meta, open, commits, threads, guard, settings.hintLimits(), opens);
+  }
+
+  /**
+   * Reads the log, and starts committing.
+   *
+   * @param aroundSink what tests put between the commit queue and the log
+   */
+  static StoreParts open(
+      StoreSettings settings,
+      StoreResources resources,
+      ExpiryRules rules,
+      UnaryOperator<BatchSink> aroundSink) {
+    try {
+      StoreParts parts = new StoreParts(settings, resources, rules, aroundSink);
+      parts.hints.load();
+      parts.guard.check();
+      parts.writer.start();
+      return parts;
+    } catch (StoreException e) {
+      resources.threads().close();
+      resources.table().close();
+      throw e;
+    }
+  }
+
+  /** Reads the metadata, and increments and returns the number of times the store was opened. */
+  private long prepare() {
+    int format = MetaRows.checkFormat(table);
+    MetaRows.readCounts(table, counts);
+    MetaRows.readSettled(table, settled);
+    MetaRows.takeLeaves(table, leaves);
+    long opens = MetaRows.countOpen(table);
+    table.flush();
+    if (format == MetaRows.FIRST_FORMAT) {
+      MetaRows.estimateBytes(table, counts);
+    }
+    return opens;
+  }
+
+  /** The counts come last in a generation, so after a crash there may be rows without them. */
+  private boolean isTableEmpty() {
+    return counts.all().stream().allMatch(database -> database.rows() == 0)
+        && table.walkOnce(Family.ROWS, rows -> !new RowWalk(rows, unreadable).seek(new byte[0]))
+        && unreadable.isWhole(0, Slots.COUNT - 1);
+  }
+
+  private void replayed(BatchOperation.OfMeta operation) {
+    if (operation instanceof BatchOperation.MapDatabases mapped) {
+      databases.use(mapped.map());
+    } else if (operation instanceof BatchOperation.SettleSlots settling) {
+      settling.slots().stream().forEach(slot -> settled.set(slot, settling.upTo()));
+    }
+    meta.add(operation);
+  }
+
+  private long lookUps() {
+    return lookup.hits() + lookup.misses();
+  }
+
+  private boolean isBehind() {
+    return open.isFull() || writer.isBehind();
+  }
+
+  /** The log has a batch. */
+  @Override
+  public void written(OpenBatch.Taken batch, boolean forced) {
+    for (BatchOperation operation : batch.operations()) {
+      if (operation instanceof RowChange change) {
+        throttle.grown(change.key(), change.treeGrowthBytes());
+      } else if (operation instanceof BatchOperation.RemoveEverything removal) {
+        removal.logged();
+      } else if (operation instanceof BatchOperation.OfMeta ofMeta) {
+        meta.add(ofMeta);
+        if (operation instanceof BatchOperation.MapDatabases mapped) {
+          loggedMap = mapped.map();
+        }
+      }
+    }
+    batch.counts().forEach(loggedCounts::set);
+    syncer.written(forced);
+    writer.logged(batch.operations().size());
+  }
+
+  /** Rolls back lost changes, the last one first. */
+  @Override
+  public void lost(List<OpenBatch.Taken> batches) {
+    int[] all = StripedLocks.allStripes();
+    locks.lockExclusively();
+    locks.beginChange(all);
+    try {
+      for (int i = batches.size() - 1; i >= 0; i--) {
+        List<BatchOperation> operations = batches.get(i).operations();
+        for (int j = operations.size() - 1; j >= 0; j--) {
+          undo(operations.get(j));
+        }
+      }
+      databases.use(loggedMap);
+      loggedCounts.all().forEach(counts::set);
+      slotCounts.begin(counts);
+      leaves.forgetAll();
+    } finally {
+      locks.endChange(all);
+      locks.unlockExclusively();
+    }
+    hints.lost();
+  }
+
+  private void undo(BatchOperation operation) {
+    if (operation instanceof RowChange change) {
+      memory.undo(change);
+    } else if (operation instanceof BatchOperation.RemoveEverything removal) {
+      removal.undo();
+    } else if (operation instanceof BatchOperation.SettleSlots settling) {
+      // a value that is too low costs only time
+      settling.slots().stream().forEach(slot -> settled.set(slot, 0));
+    }
+  }
+
+  /** Resumes the parked changes, or fails them. */
+  @Override
+  public void madeRoom() {
+    StoreException cause = commits.failure();
+    if (cause == null) {
+      backpressure.release();
+    } else {
+      backpressure.fail(cause);
+    }
+  }
+
+  /** Forces the log to disk, unless the disk has failed. */
+  void sync() {
+    if (commits.failure() == null) {
+      syncer.sync(commits::failed);
+    }
+  }
+
+  /**
+   * Ends the threads, writes what is left into the table, or into the log if the disk does not take
+   * that, and closes the files.
+   */
+  @Override
+  public void close() {
+    table.cancelCompaction();
+    threads.close();
+    backpressure.fail(StoreException.closed());
+    writer.close();
+    open.refuseMore();
+    commits.close();
+    leaveLeaves();
+    sync();
+    log.close();
+    table.close();
+  }
+
+  /** Saves the Merkle leaves; those that are not saved are recomputed after the next start. */
+  private void leaveLeaves() {
+    try {
+      MetaRows.leaveLeaves(table, leaves);
+      table.flush();
+    } catch (StoreException e) {
+      LOG.warn("the leaves of slots are not kept for the next start: {}", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * The store of a node, {@link dev.rondo.storage.engine.DiskStore}, put together from the layers of
+ * this module. It is given its clock, threads, log and table ({@code StoreResources}).
+ *
+ * <p><b>The life of a row.</b> A change takes its key's lock and finds the row ({@code rows}): in
+ * memory, or else in the table, on a thread of the store. The {@code RowChange} joins the open
+ * batch ({@code commit}), and is applied to the row in memory ({@code memory}), where every reader
+ * finds it. When an event loop commits, the batch goes to the log, and the replies leave.
+ *
+ * <p>The row stays in memory at least until its generation has ended and the table has it ({@code
+ * writeback}). Then the log's files up to there are deleted. A touch changes only the row's head,
+ * in memory and in the table. When memory is short, the body of a written row is evicted first, and
+ * its head later. After a crash, the remaining log restores the changed rows.
+ *
+ * <p>When its time has passed, the sweeper purges the row ({@code expiry}). That is a change like
+ * any other. Large collections are trees of {@code pages}, and {@code hints} are the writes that
+ * other nodes miss.
+ *
+ * <p><b>Lock order:</b> the table writer's lock, the commit lock, key locks in ascending order, the
+ * lock of a target's hints, the lock of the open batch, the latches of the memory. No thread waits
+ * for a commit while it holds a key lock.
+ *
+ * <p>In this module it may use {@code change}, {@code commit}, {@code counts}, {@code entry},
+ * {@code expiry}, {@code files}, {@code hints}, {@code key}, {@code log}, {@code memory}, {@code
+ * pages}, {@code rows}, {@code store}, {@code table}, {@code threads}, {@code tree} and {@code
+ * writeback}.
+ */
+@NullMarked
+package dev.rondo.storage.engine;
+
+import org.jspecify.annotations.NullMarked;

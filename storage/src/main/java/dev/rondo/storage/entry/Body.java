@@ -1,0 +1,86 @@
+package dev.rondo.storage.entry;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a row's head says about its <i>body</i>: contents that are stored apart, so that a touch or
+ * the change of a small field does not write them again.
+ *
+ * @param id distinguishes the bodies that one key has had; {@link #NO_ID} until the row is stored
+ * @param isLarge whether the table has it in parts
+ * @param patch the elements that were put or removed since the body was made, see {@link Patch};
+ *     must not be changed
+ */
+@SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the bytes
+public record Body(long id, boolean isLarge, byte[] patch) {
+  public static final long NO_ID = 0;
+
+  /** The size of the parts of a large body. */
+  public static final int PART_BYTES = 256 << 10;
+
+  /** Rows up to this size have no body: a second look-up would cost more than their bytes. */
+  static final int MAX_WHOLE_ROW_BYTES = 256;
+
+  /** A heavier entry cannot be that short, and need not be measured. */
+  private static final long MAX_WHOLE_WEIGHT_BYTES = 8 << 10;
+
+  /** Each touch writes the patch again. */
+  private static final int MAX_PATCH_BYTES = 512;
+
+  private static final Body NEW = new Body(NO_ID, false, Patch.NONE);
+  private static final Body NEW_LARGE = new Body(NO_ID, true, Patch.NONE);
+
+  /** The new body of a loaded entry; null if it needs none, because it is short or a tree. */
+  public static @Nullable Body of(Entry entry) {
+    if (entry.elements() instanceof TreeElements || isShort(entry)) {
+      return null;
+    }
+    return entry.elements().weightBytes() > PART_BYTES ? NEW_LARGE : NEW;
+  }
+
+  /** Whether a loaded entry that is no tree is stored in one piece. */
+  public static boolean isShort(Entry entry) {
+    return entry.isTombstone()
+        || (entry.elements().weightBytes() <= MAX_WHOLE_WEIGHT_BYTES
+            && EntryCodec.sizeOfStored(StoredRow.of(entry)) <= MAX_WHOLE_ROW_BYTES);
+  }
+
+  /**
+   * This body after a change of its row; null if the row needs a new one.
+   *
+   * @param weightBefore of the contents, in bytes
+   */
+  public @Nullable Body after(EntryDelta delta, long weightBefore, long weightAfter) {
+    if (id == NO_ID) {
+      return null;
+    }
+    if (delta.changed().isEmpty()) {
+      return this;
+    }
+    // a large element that was removed must not stay on the disk
+    boolean hasShrunk = weightBefore - weightAfter > MAX_PATCH_BYTES;
+    byte[] longer =
+        hasShrunk
+            ? null
+            : Patch.with(patch, delta.changed(), Math.min(MAX_PATCH_BYTES, weightAfter / 4));
+    return longer == null ? null : new Body(id, isLarge, longer);
+  }
+
+  public Body withId(long newId) {
+    return new Body(newId, isLarge, patch);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Body body
+        && body.id == id
+        && body.isLarge == isLarge
+        && Arrays.equals(body.patch, patch);
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(id) * 31 + Arrays.hashCode(patch);
+  }
+}

@@ -1,0 +1,30 @@
+package dev.rondo.storage.expiry;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+
+/**
+ * Extensions of a store by its node.
+ *
+ * @param purge decides about purging expired rows
+ * @param expired is notified of expired keys
+ */
+public record ExpiryRules(PurgePolicy purge, ExpiryListener expired) {
+  /** A single store: purges all expired rows, and notifies no listener. */
+  public static final ExpiryRules NONE = new ExpiryRules((key, entry) -> true, (key, entry) -> {});
+
+  /**
+   * Decides whether an expired row may be removed with its vector clock. Otherwise it becomes a
+   * tombstone of the same version, as in a cluster.
+   */
+  public interface PurgePolicy {
+    /** Called under the key's lock, on the store's timer thread; must be quick. */
+    boolean mayPurge(Key key, Entry expired);
+  }
+
+  /** Is notified once of each key that has expired and was removed. */
+  public interface ExpiryListener {
+    /** Called on the store's timer thread, without locks, after the removal was committed. */
+    void expired(Key key, Entry entry);
+  }
+}

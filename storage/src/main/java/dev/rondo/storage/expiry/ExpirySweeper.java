@@ -1,0 +1,293 @@
+package dev.rondo.storage.expiry;
+
+import dev.rondo.storage.change.PhysicalDatabases;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.memory.RowMemory;
+import dev.rondo.storage.pages.TreePages;
+import dev.rondo.storage.rows.RowLookup;
+import dev.rondo.storage.rows.RowLookup.Loaded;
+import dev.rondo.storage.rows.RowPublisher;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.table.Damage;
+import dev.rondo.storage.table.ExpiryIndex;
+import dev.rondo.storage.table.Family;
+import dev.rondo.storage.table.Table;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes expired entries: first among the changed rows, from their own index in memory, then in
+ * the table, by scanning the due part of its expiry index in batches.
+ *
+ * <p>Each row is checked again under its lock. An expired row is purged if the policy allows it,
+ * and otherwise becomes a tombstone of the same version. A row with a later expiry is indexed
+ * again. If the row is gone, its stale index row is removed.
+ *
+ * <p>A tick ends when nothing is due, or after a number of rows that grows with the backlog. The
+ * next scan resumes there, to skip RocksDB's deletion markers of purged rows. Periodically it
+ * restarts from the beginning, so that no row is missed for ever.
+ */
+public final class ExpirySweeper {
+  /** Rows a batch: as many as are committed together. */
+  static final int BATCH_ROWS = 512;
+
+  private static final int MIN_TICK_ROWS = 8 * BATCH_ROWS;
+  private static final int MAX_TICK_ROWS = 256 * BATCH_ROWS;
+  private static final long MAX_TICK_MILLIS = 250;
+  private static final long RESTART_MILLIS = 60_000;
+
+  /** How far ahead the sweeper looks for the next due row; it need not scan again before then. */
+  private static final long LOOK_AHEAD_MILLIS = 1000;
+
+  private static final byte[] BEGINNING = new byte[0];
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExpirySweeper.class);
+
+  private final RowMemory memory;
+  private final Table table;
+  private final RowLookup lookup;
+  private final RowPublisher publisher;
+  private final StripedLocks locks;
+  private final PhysicalDatabases databases;
+  private final TreePages pages;
+  private final CommitQueue commits;
+  private final ExpiryHorizon horizon;
+  private final InstantSource clock;
+  private final ExpiryRules rules;
+
+  private final LongAdder purgedRows = new LongAdder();
+  private byte[] position = BEGINNING;
+  private long restartAtMillis;
+
+  /** Up to this time nothing is due in the table's index, unless the horizon says so. */
+  private long quietUntilMillis;
+
+  private int tickRows = MIN_TICK_ROWS;
+  private volatile boolean paused;
+
+  /** A removed key with its expired entry. */
+  private record Expired(Key key, Entry entry) {}
+
+  public ExpirySweeper(
+      RowMemory memory,
+      Table table,
+      RowLookup lookup,
+      RowPublisher publisher,
+      StripedLocks locks,
+      PhysicalDatabases databases,
+      TreePages pages,
+      CommitQueue commits,
+      ExpiryHorizon horizon,
+      InstantSource clock,
+      ExpiryRules rules) {
+    this.memory = memory;
+    this.table = table;
+    this.lookup = lookup;
+    this.publisher = publisher;
+    this.locks = locks;
+    this.databases = databases;
+    this.pages = pages;
+    this.commits = commits;
+    this.horizon = horizon;
+    this.clock = clock;
+    this.rules = rules;
+  }
+
+  /** Stops and resumes the sweeping. */
+  public void pause(boolean stop) {
+    paused = stop;
+  }
+
+  /** How many rows were removed since start. */
+  public long purgedRows() {
+    return purgedRows.sum();
+  }
+
+  /** Sweeps unless it is paused; called some times a second. */
+  public void tick() {
+    if (!paused) {
+      sweep();
+    }
+  }
+
+  /** Sweeps once. */
+  public synchronized void sweep() {
+    if (commits.failure() != null) {
+      return;
+    }
+    long now = clock.millis();
+    sweepChanged(now);
+    if (isQuiet(now)) {
+      return;
+    }
+    quietUntilMillis = 0;
+    long behind = horizon.scanUntil(now + LOOK_AHEAD_MILLIS);
+    if (now >= restartAtMillis || restartAtMillis - now > RESTART_MILLIS) {
+      position = BEGINNING;
+      restartAtMillis = now + RESTART_MILLIS;
+    } else if (position.length > 0 && behind <= ExpiryIndex.millis(position)) {
+      position = ExpiryIndex.before(behind);
+    }
+    int rows = 0;
+    boolean more = true;
+    while (more && rows < tickRows && clock.millis() - now < MAX_TICK_MILLIS) {
+      List<byte[]> due = due(now);
+      sweep(due, now);
+      rows += due.size();
+      more = due.size() == BATCH_ROWS;
+    }
+    tickRows = more ? Math.min(2 * tickRows, MAX_TICK_ROWS) : MIN_TICK_ROWS;
+  }
+
+  private boolean isQuiet(long now) {
+    return now <= quietUntilMillis
+        && quietUntilMillis - now <= LOOK_AHEAD_MILLIS // else the clock was set back
+        && !horizon.isAnyBehind();
+  }
+
+  /** Rows whose places in the index are not in the table. */
+  private void sweepChanged(long now) {
+    List<RowMemory.Due> due;
+    do {
+      due = memory.takeDue(now, BATCH_ROWS);
+      List<Expired> expired = new ArrayList<>();
+      for (RowMemory.Due place : due) {
+        Expired purged = sweepRow(place.key(), place.millis(), now);
+        if (purged != null) {
+          expired.add(purged);
+        }
+      }
+      announce(expired);
+    } while (due.size() >= BATCH_ROWS && clock.millis() - now < MAX_TICK_MILLIS);
+  }
+
+  /** The next index rows that are due; expired means that the time has passed. */
+  private List<byte[]> due(long now) {
+    byte[] end = ExpiryIndex.before(now + LOOK_AHEAD_MILLIS);
+    return table.walkUntil(Family.EXPIRY, end, rows -> collect(rows, now));
+  }
+
+  private List<byte[]> collect(Table.Cursor rows, long now) {
+    List<byte[]> due = new ArrayList<>();
+    rows.seek(position);
+    if (rows.isValid() && Arrays.equals(rows.key(), position)) {
+      rows.next();
+    }
+    while (rows.isValid() && due.size() < BATCH_ROWS && ExpiryIndex.millis(rows.key()) < now) {
+      due.add(rows.key());
+      rows.next();
+    }
+    if (due.isEmpty()) {
+      planNextScan(rows, now);
+    }
+    return due;
+  }
+
+  /** Nothing is due before the iterator's position: records when and where to scan next. */
+  private void planNextScan(Table.Cursor rows, long now) {
+    long end = now + LOOK_AHEAD_MILLIS;
+    if (!rows.isValid() && Damage.stops(rows)) {
+      // the expired rows there stay on the disk, invisible to clients
+      long from = position.length == 0 ? 0 : ExpiryIndex.millis(position) + 1;
+      long to = new Damage(rows, ExpiryIndex::before, end).passOver(from);
+      position = ExpiryIndex.before(to);
+      LOG.error("a file is damaged: rows that expired from {} to {} stay on the disk", from, to);
+    } else {
+      quietUntilMillis = rows.isValid() ? ExpiryIndex.millis(rows.key()) : end;
+      // only deletion markers precede this position, so they need not be scanned again
+      position = ExpiryIndex.before(now);
+    }
+  }
+
+  private void sweep(List<byte[]> due, long now) {
+    List<Expired> expired = new ArrayList<>();
+    for (byte[] indexRow : due) {
+      Expired purged = sweepRow(ExpiryIndex.key(indexRow), ExpiryIndex.millis(indexRow), now);
+      if (purged != null) {
+        expired.add(purged);
+      }
+      position = indexRow;
+    }
+    announce(expired);
+  }
+
+  private void announce(List<Expired> expired) {
+    commits.commitAndWait();
+    purgedRows.add(expired.size());
+    for (Expired purged : expired) {
+      rules.expired().expired(purged.key(), purged.entry());
+    }
+  }
+
+  private @Nullable Expired sweepRow(Key physical, long indexedAt, long now) {
+    if (databases.current().isDropped(physical.database())) {
+      return null;
+    }
+    Loaded loaded = find(physical, now);
+    int stripe = StripedLocks.stripeOf(physical);
+    locks.lock(stripe);
+    try {
+      if (loaded.stripeVersion() != locks.version(stripe)) {
+        loaded = find(physical, now);
+      }
+      return sweepLocked(physical, loaded.row(), indexedAt, now);
+    } finally {
+      locks.unlock(stripe);
+    }
+  }
+
+  /** A row's version is enough, unless the row has to be written again with its contents. */
+  private Loaded find(Key physical, long now) {
+    Loaded loaded = lookup.find(physical, false);
+    Entry version = loaded.row().entry();
+    // the listener counts the fields that a hash ends with
+    boolean needsElements =
+        version.isExpired(now) ? version.endsWithFields() : loaded.row().body() == null;
+    return loaded.row().serves(needsElements) ? loaded : lookup.find(physical, true);
+  }
+
+  private @Nullable Expired sweepLocked(Key physical, StoredRow row, long indexedAt, long now) {
+    int logical = databases.current().logical(physical.database());
+    if (logical < 0) {
+      return null;
+    }
+    if (row.isUnreadable()) {
+      return null;
+    }
+    if (row.isAbsent() || row.indexedExpiryMillis() != indexedAt) {
+      removeTrace(physical, indexedAt);
+      return null;
+    }
+    if (!row.entry().isExpired(now)) {
+      publisher.publish(RowChange.reindex(physical, row));
+      return null;
+    }
+    Key key = physical.inDatabase(logical);
+    publisher.publish(
+        rules.purge().mayPurge(key, row.entry())
+            ? RowChange.purge(physical, row)
+            : RowChange.put(physical, row, row.entry().asTombstone(), pages::newCollection));
+    return new Expired(key, row.entry());
+  }
+
+  /**
+   * Removes a stale index row. If its row has changed, it is removed when that change reaches the
+   * table.
+   */
+  private void removeTrace(Key physical, long indexedAt) {
+    if (!memory.isChanged(physical)) {
+      table.delete(Family.EXPIRY, ExpiryIndex.encode(indexedAt, RowKey.encode(physical)));
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.rondo.storage.log;
+
+import java.util.function.Consumer;
+
+/**
+ * The log that makes changes durable: a sequence of frames, in files. A position counts the bytes
+ * from its first one ever. Thread-safe; failures are {@link StoreException}s.
+ */
+public interface Log extends AutoCloseable {
+  /** A log as a process finds it at its start. */
+  interface Source {
+    /** Passes on all complete frames in order, and continues the log behind them. */
+    Log open(LogReader.Receiver replay);
+  }
+
+  /** Appends a frame, all of it or nothing. After a failure, later frames may succeed. */
+  void append(Frame frame);
+
+  /**
+   * As the other method, for a frame that may be too large for the memory.
+   *
+   * @param contents builds the contents, always the same ones; called several times
+   */
+  void append(Consumer<Frame> contents);
+
+  /** Fails as appending would, and leaves nothing behind. */
+  void probe();
+
+  /**
+   * Ends the current file and begins another one.
+   *
+   * @return where it begins: everything before this position is in earlier files
+   */
+  long roll();
+
+  /** Waits until everything appended before this call is on the disk. */
+  void force();
+
+  /** Up to which position everything is on the disk. */
+  long forcedUpTo();
+
+  /** Where the next frame goes. */
+  long end();
+
+  /** Deletes the files that end at or before a position, the earliest first. */
+  void removeBefore(long position);
+
+  /** Closes the files; what was not forced stays with the system. */
+  @Override
+  void close();
+}

@@ -1,0 +1,116 @@
+package dev.rondo.storage.memory;
+
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** A copy of a row as it was when its generation ended, for the table's writer. Not thread-safe. */
+public final class ChangedRow {
+  private final int name;
+  private final byte[] rowKey;
+  private final byte[] value;
+  private final boolean hasNewContents;
+  private final boolean changesIndex;
+  private final byte @Nullable [] body;
+  private final @Nullable Elements elements;
+  private ReplacedRow replaced;
+  private boolean isLookedUp;
+  private @Nullable ReplacedTrees trees;
+  private @Nullable Key key;
+  private @Nullable StoredRow row;
+
+  /** Under the row's latch. */
+  ChangedRow(int name, Head head, Generation generation) {
+    Contents contents = generation.rows.contents;
+    this.name = name;
+    this.rowKey = head.copyRowKey();
+    this.value = head.copyValue();
+    this.hasNewContents = head.is(Head.NEW_CONTENTS);
+    this.changesIndex = head.changesIndex();
+    this.replaced = head.replaced(StoredRow.NOT_INDEXED);
+    long handle = hasNewContents ? head.contents() : Contents.NONE;
+    this.body = contents.copyUnwritten(handle);
+    this.elements = Contents.isObject(handle) ? contents.elements(handle) : null;
+    this.trees = generation.trees.isEmpty() ? null : generation.trees.get(key());
+  }
+
+  int name() {
+    return name;
+  }
+
+  public byte[] rowKey() {
+    return rowKey;
+  }
+
+  /** The physical key. */
+  public Key key() {
+    if (key == null) {
+      key = RowKey.decode(ByteBuffer.wrap(rowKey));
+    }
+    return key;
+  }
+
+  public boolean isRemoved() {
+    return value.length == 0;
+  }
+
+  /** What the table gets of a short row or of a head. */
+  public byte[] value() {
+    return value;
+  }
+
+  /** Whether the table's body, if it has one, is not this row's any more. */
+  public boolean hasNewContents() {
+    return hasNewContents;
+  }
+
+  /** The bytes of a new body, unless it is kept as {@link #elements}. */
+  public byte @Nullable [] body() {
+    return body;
+  }
+
+  /** A tree or a new body that is kept as objects; null for other contents. */
+  public @Nullable Elements elements() {
+    return elements;
+  }
+
+  /** The row, which is loaded if there are {@link #elements}. */
+  public StoredRow row() {
+    if (row == null) {
+      StoredRow head =
+          isRemoved() ? StoredRow.ABSENT : EntryCodec.decodeVersion(ByteBuffer.wrap(value));
+      row = elements == null ? head : head.with(elements);
+    }
+    return row;
+  }
+
+  /** The table's row. Its time in the expiry index is known only if that {@link #changesIndex}. */
+  public ReplacedRow replaced() {
+    return replaced;
+  }
+
+  /** Whether the row's time in the expiry index is another one than in the table. */
+  public boolean changesIndex() {
+    return changesIndex || isLookedUp;
+  }
+
+  /** The table's trees; null if neither it nor this row has one. */
+  public @Nullable ReplacedTrees trees() {
+    return trees;
+  }
+
+  /** Notes the version of the table's row, which was {@linkplain ReplacedRow#isUnknown unknown}. */
+  public void replaces(StoredRow inTable) {
+    replaced = ReplacedRow.of(inTable);
+    isLookedUp = true;
+    if (trees != null) {
+      trees.replaces(inTable);
+    } else if (inTable.entry().elements().collection() != 0) {
+      trees = new ReplacedTrees(inTable);
+    }
+  }
+}

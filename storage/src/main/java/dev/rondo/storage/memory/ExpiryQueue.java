@@ -1,0 +1,57 @@
+package dev.rondo.storage.memory;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The expiry index of rows that are not in the table yet. A short session expires here, and never
+ * reaches the table. A binary heap in arrays of numbers, which the collector need not visit.
+ * Thread-safe.
+ */
+final class ExpiryQueue {
+  private long[] millis = new long[16];
+  private int[] names = new int[16];
+  private int size;
+
+  /** A row's name with its time in the index, in milliseconds since 1970. */
+  record Place(long millis, int name) {}
+
+  synchronized void add(long atMillis, int name) {
+    if (size == millis.length) {
+      millis = Arrays.copyOf(millis, 2 * size);
+      names = Arrays.copyOf(names, 2 * size);
+    }
+    int hole = size++;
+    while (hole > 0 && millis[(hole - 1) / 2] > atMillis) {
+      hole = fill(hole, (hole - 1) / 2);
+    }
+    millis[hole] = atMillis;
+    names[hole] = name;
+  }
+
+  /** Removes and returns the earliest place before a time; null if there is none. */
+  synchronized @Nullable Place take(long beforeMillis) {
+    if (size == 0 || millis[0] >= beforeMillis) {
+      return null;
+    }
+    Place first = new Place(millis[0], names[0]);
+    int hole = 0;
+    size--;
+    for (int child = 1; child < size; child = 2 * hole + 1) {
+      int earlier = child + 1 < size && millis[child + 1] < millis[child] ? child + 1 : child;
+      if (millis[earlier] >= millis[size]) {
+        break;
+      }
+      hole = fill(hole, earlier);
+    }
+    var unused = fill(hole, size);
+    return first;
+  }
+
+  /** Moves a place into a hole, and returns the new hole. */
+  private int fill(int hole, int from) {
+    millis[hole] = millis[from];
+    names[hole] = names[from];
+    return from;
+  }
+}

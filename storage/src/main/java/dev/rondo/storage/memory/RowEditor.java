@@ -1,0 +1,243 @@
+package dev.rondo.storage.memory;
+
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies changes to the rows in memory, and undoes them. A head changes in place, unless the
+ * table's writer still needs its old state. The caller holds the key's lock.
+ */
+final class RowEditor {
+  private final Watermark written;
+
+  RowEditor(Watermark written) {
+    this.written = written;
+  }
+
+  /**
+   * @param knowsTable false if the change was made without looking up the table's row
+   */
+  void apply(RowChange change, Generation generation, boolean knowsTable, int nowSecond) {
+    RowTable rows = generation.rows;
+    Key key = change.key();
+    int name = rows.nameOf(key);
+    RowIndex index = rows.indexOf(name);
+    boolean keepsBody = hasStoredBody(change.after());
+    Head.Value value = valueOf(change.after(), generation.number);
+    boolean isFirst;
+    int slot;
+    synchronized (index) {
+      int place = rows.find(index, name, key);
+      Head old = place == RowIndex.NOWHERE ? null : rows.head(index, place);
+      long contents = old == null ? Contents.NONE : old.contents();
+      change.shown(
+          generation.number,
+          old == null || written.has(old.generation()),
+          keepsBody ? null : rows.contents.copyUnwritten(contents));
+
+      ReplacedRow replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
+      isFirst = old == null || old.generation() != generation.number;
+      long weightBefore = 0;
+      long bodyBefore = 0;
+      if (old != null && !isFirst) {
+        replaced = old.replaced(change.before().indexedExpiryMillis());
+        weightBefore = weigh(rows, old);
+        bodyBefore = weighBody(rows, old);
+      } else if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
+        contents = supersede(rows, old, keepsBody, name);
+        place = RowIndex.NOWHERE;
+      }
+
+      Head head = cellFor(rows, index, place, name, key, value.headBytes(key, replaced), old);
+      write(
+          head,
+          value,
+          replaced,
+          generation.number,
+          contentsOf(rows, contents, value, keepsBody, name),
+          0);
+      head.lastUse(nowSecond);
+      slot = head.slot();
+      generation.addWeight(weigh(rows, head) - weightBefore);
+      generation.addBodyBytes(weighBody(rows, head) - bodyBefore);
+    }
+    if (isFirst) {
+      generation.names.add(ScanPage.cursorAt(slot, key.hash()), name);
+    }
+    if (change.addsIndexRow()) {
+      generation.expiries.add(change.after().indexedExpiryMillis(), name);
+    }
+    noteTrees(change, generation, isFirst);
+  }
+
+  private static boolean hasStoredBody(StoredRow row) {
+    Body body = row.body();
+    return body != null && body.id() != Body.NO_ID;
+  }
+
+  /** Gives a new body its id. */
+  private Head.Value valueOf(StoredRow row, int generation) {
+    Body body = row.body();
+    if (body == null) {
+      return Head.Value.of(row, !(row.entry().elements() instanceof TreeElements));
+    }
+    return Head.Value.of(
+        body.id() != Body.NO_ID
+            ? row
+            : new StoredRow(
+                row.entry(), row.indexedExpiryMillis(), body.withId(written.bodyId(generation))),
+        false);
+  }
+
+  /** Leaves a head to the table's writer, and returns the contents that the row goes on with. */
+  private static long supersede(RowTable rows, Head old, boolean keepsBody, int name) {
+    old.set(Head.SUPERSEDED);
+    long contents = old.contents();
+    if (old.is(Head.NEW_CONTENTS)) {
+      return keepsBody ? rows.contents.duplicate(contents, name) : Contents.NONE;
+    }
+    old.contents(Contents.NONE);
+    return contents;
+  }
+
+  /**
+   * A cell in the index with the row's key: the one at a place if it fits.
+   *
+   * @param place {@link RowIndex#NOWHERE} if no cell may be replaced
+   */
+  private static Head cellFor(
+      RowTable rows, RowIndex index, int place, int name, Key key, int bytes, @Nullable Head old) {
+    if (old != null && place != RowIndex.NOWHERE && old.fits(bytes)) {
+      return old;
+    }
+    Head head = rows.allocate(name, key, bytes, old);
+    if (place == RowIndex.NOWHERE) {
+      index.add(name, head.address);
+    } else {
+      rows.heads.free(index.address(place));
+      index.set(place, head.address);
+    }
+    return head;
+  }
+
+  private static long contentsOf(
+      RowTable rows, long before, Head.Value value, boolean keepsBody, int name) {
+    if (value.kind() == Head.WHOLE || value.kind() == Head.REMOVED) {
+      rows.contents.free(before);
+      return Contents.NONE;
+    }
+    return keepsBody
+        ? rows.contents.update(before, value.row(), name)
+        : rows.contents.replace(before, value.row(), name);
+  }
+
+  private void write(
+      Head head, Head.Value value, ReplacedRow replaced, int generation, long contents, int flags) {
+    Body body = value.row().body();
+    boolean isNew = body == null || body.id() == written.bodyId(generation);
+    head.write(value, replaced, generation, contents, flags | (isNew ? Head.NEW_CONTENTS : 0));
+  }
+
+  /** The memory of a changed row that cannot be evicted. */
+  private static long weigh(RowTable rows, Head head) {
+    return head.capacity()
+        + (head.is(Head.NEW_CONTENTS) ? rows.contents.weightBytes(head.contents()) : 0);
+  }
+
+  private static long weighBody(RowTable rows, Head head) {
+    return head.is(Head.NEW_CONTENTS) && Contents.isUnwritten(head.contents())
+        ? rows.contents.weightBytes(head.contents())
+        : 0;
+  }
+
+  private static void noteTrees(RowChange change, Generation generation, boolean isFirst) {
+    Elements after = change.after().entry().elements();
+    if (after.collection() == 0 && change.before().entry().elements().collection() == 0) {
+      if (change.kind() == RowChange.Kind.MOVE) {
+        generation.moved(change.move());
+      }
+      return;
+    }
+    // an earlier change of this generation that noted nothing has replaced no tree
+    ReplacedTrees trees =
+        generation.trees.computeIfAbsent(
+            change.key(), key -> new ReplacedTrees(isFirst ? change.before() : StoredRow.ABSENT));
+    if (after instanceof TreeElements tree) {
+      // The tree shares its pages with the generation that is being written. Counted twice, one
+      // busy collection would stop all writers. Half stay counted, because a change copies pages.
+      if (isFirst && !change.wasWritten() && change.kind() == RowChange.Kind.DELTA) {
+        trees.sharedBytes = change.before().entry().elements().memoryBytes() / 2;
+        generation.addWeight(-trees.sharedBytes);
+      }
+      generation.weighedTree(tree.memoryBytes() - trees.sharedBytes);
+      if (change.kind() == RowChange.Kind.ATTACH) {
+        trees.attached(tree);
+      }
+    }
+    if (change.kind() == RowChange.Kind.MOVE) {
+      generation.moved(change.move());
+    }
+  }
+
+  /**
+   * Undoes a change that the log does not have; for the last change first. If its generation has
+   * ended since, the key may have a head in both generations.
+   */
+  void undo(RowChange change, RowTable rows) {
+    Key key = change.key();
+    int name = rows.nameOf(key);
+    rows.visit(
+        name,
+        (head, index, place) -> {
+          if (!head.isOf(key) || head.generation() < change.generation()) {
+            return true;
+          }
+          if (change.wasWritten()) {
+            index.isComplete &= change.before().isAbsent();
+            return false;
+          }
+          restore(change, rows, index, place, name, head);
+          return true;
+        });
+  }
+
+  /** The row stays a changed one, because the table may not have its earlier state. */
+  private void restore(
+      RowChange change, RowTable rows, RowIndex index, int place, int name, Head head) {
+    StoredRow before = change.before();
+    int generation = head.generation();
+    int superseded = head.is(Head.SUPERSEDED) ? Head.SUPERSEDED : 0;
+    Head.Value value = valueOf(before, generation);
+    // a later head has described the lost state as the table's row
+    ReplacedRow replaced =
+        generation == change.generation()
+            ? head.replaced(change.after().indexedExpiryMillis())
+            : ReplacedRow.UNKNOWN;
+    long contents =
+        hasStoredBody(before) && !hasStoredBody(change.after())
+            ? restoreBody(change, rows, head.contents(), name)
+            : contentsOf(rows, head.contents(), value, hasStoredBody(before), name);
+    int bytes = value.headBytes(change.key(), replaced);
+    Head cell = cellFor(rows, index, place, name, change.key(), bytes, head);
+    write(cell, value, replaced, generation, contents, superseded);
+  }
+
+  private static long restoreBody(RowChange change, RowTable rows, long present, int name) {
+    rows.contents.free(present);
+    byte[] body = change.replacedBody();
+    if (body != null) {
+      return rows.contents.addUnwritten(body, name);
+    }
+    Entry entry = change.before().entry();
+    return entry.isLoaded()
+        ? rows.contents.replaceByObject(Contents.NONE, entry.elements(), name)
+        : Contents.NONE;
+  }
+}

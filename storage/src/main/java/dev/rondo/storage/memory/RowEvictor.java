@@ -1,0 +1,177 @@
+package dev.rondo.storage.memory;
+
+import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.entry.Body;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps a {@link RowTable} within its budget, on the threads that add rows. It first fills free
+ * cells to empty whole pages, and otherwise evicts what the table on the disk has, by the CLOCK
+ * algorithm: a hand passes the cells, and evicts those that were not used since its last turn.
+ *
+ * <p>Contents go before heads, while these take at most two thirds of the memory: a head is enough
+ * for a touch. Thread-safe; one thread evicts at a time, and the others do not wait for it.
+ */
+final class RowEvictor {
+  /** The cells that the hand passes in a step: some ten microseconds. */
+  private static final int STEP_CELLS = 128;
+
+  private static final int STEP_OBJECTS = 8;
+
+  /** Emptying a page of heads takes as long as so many steps. */
+  private static final int STEPS_OF_PAGE = 8;
+
+  /** Without need, pages are emptied only if more than this part of them is free. */
+  private static final int MAX_FREE_SHARE = 4;
+
+  private final RowTable rows;
+  private final Contents contents;
+  private final Budget budget;
+  private final Watermark written;
+  private final ReentrantLock lock = new ReentrantLock(true);
+  private long draws;
+  private boolean isClosed;
+
+  RowEvictor(RowTable rows, Budget budget, Watermark written) {
+    this.rows = rows;
+    this.contents = rows.contents;
+    this.budget = budget;
+    this.written = written;
+  }
+
+  /** Frees memory until the rows fit the budget, or the work of so many steps is done. */
+  void makeRoom(int maxSteps) {
+    for (int left = maxSteps; left > 0 && budget.isExceeded(); ) {
+      if (locked(this::compact)) {
+        left -= STEPS_OF_PAGE;
+      } else {
+        left = locked(this::evict) ? left - 1 : 0;
+      }
+    }
+  }
+
+  /** Gives back the pages that evictions, removals and the collector have emptied in part. */
+  void tidy(int maxSteps) {
+    for (CellPage lost : contents.cached.takeLost()) {
+      lock.lock(); // waits, because nothing else frees these cells
+      try {
+        if (!isClosed) {
+          contents.cached.drain(lost, this::relocate);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+    for (Cells pool : List.of(rows.heads, contents.cached)) {
+      for (int i = 0;
+          i < maxSteps
+              && pool.freeBytes() > pool.weightBytes() / MAX_FREE_SHARE
+              && locked(() -> pool.compact(this::relocate));
+          i++) {}
+    }
+  }
+
+  /** Runs a step unless another thread does; returns whether to go on. */
+  private boolean locked(BooleanSupplier step) {
+    if (!lock.tryLock()) {
+      return false;
+    }
+    try {
+      return !isClosed && step.getAsBoolean();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean compact() {
+    return (!budget.keepsTooMuch() && contents.cached.compact(this::relocate))
+        || rows.heads.compact(this::relocate)
+        || contents.unwritten.compact(this::relocate);
+  }
+
+  /** Advances one of the hands; each kind loses in proportion to its memory. */
+  private boolean evict() {
+    long cached = budget.keepsTooMuch() ? 0 : contents.cached.weightBytes();
+    long objects = Contents.OBJECT_FACTOR * contents.objectBytes();
+    long heads = mayEvictHeads(cached, objects) ? rows.heads.weightBytes() : 0;
+    long all = cached + objects + heads;
+    if (all == 0) {
+      return false;
+    }
+    long draw = Math.floorMod(SplitMix.mix(++draws), all);
+    if (draw < cached) {
+      contents.cached.advanceHand(STEP_CELLS, name -> rows.visit(name, this::ageContents));
+    } else if (draw < cached + objects) {
+      contents.advanceObjectHand(STEP_OBJECTS, name -> rows.visit(name, this::ageContents));
+    } else {
+      rows.heads.advanceHand(STEP_CELLS, name -> rows.visit(name, this::ageRow));
+    }
+    return true;
+  }
+
+  /** Whether heads take more than their share, or there are few contents that could go instead. */
+  private boolean mayEvictHeads(long cachedBytes, long objectBytes) {
+    long heads = rows.heads.weightBytes();
+    return heads > budget.maxBytes() / 3 * 2 || (cachedBytes == 0 && objectBytes < 2 * heads);
+  }
+
+  private boolean ageContents(Head head, RowIndex index, int place) {
+    if (!head.ageContents()) {
+      evictContents(head);
+    }
+    return true;
+  }
+
+  /** Drops a row's contents, if the table on the disk has them; under the latch. */
+  void evictContents(Head head) {
+    long handle = head.contents();
+    if (Contents.isCached(handle) || (Contents.isObject(handle) && areContentsWritten(head))) {
+      contents.free(handle);
+      head.contents(Contents.NONE);
+    }
+  }
+
+  private boolean areContentsWritten(Head head) {
+    if (written.has(head.generation())) {
+      return true;
+    }
+    Body body = head.row().body();
+    return body != null && written.has(body);
+  }
+
+  private boolean ageRow(Head head, RowIndex index, int place) {
+    if (head.age() || !written.has(head.generation())) {
+      return true;
+    }
+    index.isComplete &= head.is(Head.REMOVED);
+    return false;
+  }
+
+  private void relocate(int name) {
+    rows.visit(
+        name,
+        (head, index, place) -> {
+          head.contents(contents.relocate(head.contents(), name));
+          if (rows.heads.page(head.address).isDraining) {
+            index.set(place, rows.heads.copy(head.address, head.capacity(), name, rows.heads));
+            rows.heads.free(head.address);
+          }
+          return true;
+        });
+  }
+
+  /** Waits for the step under way, and closes the rows. */
+  void close() {
+    lock.lock();
+    try {
+      if (!isClosed) {
+        isClosed = true;
+        rows.close();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.rondo.storage.memory;
+
+/**
+ * A part of the index of a {@link RowTable}: from the names of rows to the addresses of their
+ * heads, by linear probing in an array of numbers. Several rows may have one name. Each part grows
+ * by itself, so that growing takes only microseconds.
+ *
+ * <p>This object's monitor is the <i>latch</i> of its rows: it guards the index and their cells. It
+ * is held for one copy of a row, never while waiting.
+ */
+final class RowIndex {
+  /** The place of no row. */
+  static final int NOWHERE = -1;
+
+  private static final int MIN_CAPACITY = 8;
+  private static final long ADDRESS_MASK = (1L << Cells.ADDRESS_BITS) - 1;
+
+  /** Shared by all empty parts; never written. */
+  private static final long[] EMPTY = new long[1];
+
+  private final Budget budget;
+
+  /** The lower bits of a name, and an address; 0 for none. The upper bits select the part. */
+  private long[] entries = EMPTY;
+
+  private int size;
+
+  /** Whether every row of the table whose name belongs here is in memory. */
+  boolean isComplete;
+
+  RowIndex(Budget budget, boolean isComplete) {
+    this.budget = budget;
+    this.isComplete = isComplete;
+  }
+
+  /** The place of the first row with a name, or {@link #NOWHERE}. */
+  int first(int name) {
+    return from(name & (entries.length - 1), name);
+  }
+
+  /** The place of the next row with the same name, or {@link #NOWHERE}. */
+  int next(int place, int name) {
+    return from((place + 1) & (entries.length - 1), name);
+  }
+
+  /** As {@link #next}, but beginning with the place itself, whose row was removed. */
+  int from(int start, int name) {
+    long[] all = entries;
+    long wanted = (long) name << Cells.ADDRESS_BITS;
+    for (int place = start; all[place] != 0; place = (place + 1) & (all.length - 1)) {
+      if ((all[place] & ~ADDRESS_MASK) == wanted) {
+        return place;
+      }
+    }
+    return NOWHERE;
+  }
+
+  long address(int place) {
+    return entries[place] & ADDRESS_MASK;
+  }
+
+  void set(int place, long address) {
+    entries[place] = (entries[place] & ~ADDRESS_MASK) | address;
+  }
+
+  /** Adds a row; others may change their places. */
+  void add(int name, long address) {
+    if (4L * (size + 1) > 3L * entries.length) {
+      resize(Math.max(MIN_CAPACITY, 2 * entries.length));
+    }
+    insert((long) name << Cells.ADDRESS_BITS | address);
+    size++;
+  }
+
+  private void insert(long entry) {
+    int place = home(entry);
+    while (entries[place] != 0) {
+      place = (place + 1) & (entries.length - 1);
+    }
+    entries[place] = entry;
+  }
+
+  private int home(long entry) {
+    return (int) (entry >>> Cells.ADDRESS_BITS) & (entries.length - 1);
+  }
+
+  /** Removes a row; later ones move up, so that no search ends early (Knuth, algorithm 6.4 R). */
+  void remove(int place) {
+    int mask = entries.length - 1;
+    int hole = place;
+    for (int next = (place + 1) & mask; entries[next] != 0; next = (next + 1) & mask) {
+      if (((next - home(entries[next])) & mask) >= ((next - hole) & mask)) {
+        entries[hole] = entries[next];
+        hole = next;
+      }
+    }
+    entries[hole] = 0;
+    size--;
+  }
+
+  /** Gives memory back after many removals; rows may change their places. */
+  void shrink() {
+    if (entries.length > MIN_CAPACITY && size < entries.length / 8) {
+      resize(entries.length / 2);
+    }
+  }
+
+  private void resize(int capacity) {
+    long[] old = entries;
+    entries = new long[capacity];
+    for (long entry : old) {
+      if (entry != 0) {
+        insert(entry);
+      }
+    }
+    budget.add((long) Long.BYTES * (capacity - old.length), false);
+  }
+
+  /** Forgets all rows. */
+  void clear() {
+    budget.add((long) Long.BYTES * (EMPTY.length - entries.length), false);
+    entries = EMPTY;
+    size = 0;
+    isComplete = false;
+  }
+}

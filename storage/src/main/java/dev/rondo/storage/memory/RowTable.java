@@ -1,0 +1,205 @@
+package dev.rondo.storage.memory;
+
+import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows in memory, by physical key: finds them, and hands out copies. No reader sees a cell
+ * outside its latch, so cells may change, move and be used again at any other time.
+ *
+ * <p>A row's <i>name</i> is a hash of its key with a secret seed, because clients choose the keys.
+ * Lists of rows have names, which stay valid when a row moves.
+ */
+final class RowTable {
+  /** The bits of a name; it is never negative. */
+  static final int NAME_BITS = 31;
+
+  private static final int MAX_PARTS = 1024;
+  private static final int PAGE_BYTES_PER_PART = 128;
+
+  /** Room for what the first touch adds to a head, so that it need not move then. */
+  private static final int SPARE_BYTES = 8;
+
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  final Cells heads;
+  final Contents contents;
+
+  private final long seed;
+  private final RowIndex[] parts;
+  private final int partShift;
+
+  /** Work on a row, under its latch. */
+  interface Visitor {
+    /** Returns false if the row is to be removed. */
+    boolean keeps(Head head, RowIndex index, int place);
+  }
+
+  /**
+   * @param isComplete whether the table on the disk has no rows
+   */
+  RowTable(Budget budget, long seed, boolean isComplete) {
+    this.seed = seed;
+    this.heads = new Cells(budget, false);
+    this.contents = new Contents(budget);
+    int count = Integer.highestOneBit(2 * budget.pageBytes() / PAGE_BYTES_PER_PART);
+    this.parts = new RowIndex[Math.min(MAX_PARTS, count)];
+    this.partShift = NAME_BITS - Integer.numberOfTrailingZeros(parts.length);
+    Arrays.setAll(parts, i -> new RowIndex(budget, isComplete));
+  }
+
+  int nameOf(Key key) {
+    byte[] bytes = key.bytes();
+    long hash = seed + ((long) bytes.length << Byte.SIZE | key.database());
+    long last = 0;
+    if (bytes.length >= Long.BYTES) {
+      for (int at = 0; at < bytes.length - Long.BYTES; at += Long.BYTES) {
+        hash = SplitMix.mix(hash) ^ (long) WORDS.get(bytes, at);
+      }
+      last = (long) WORDS.get(bytes, bytes.length - Long.BYTES);
+    } else {
+      for (byte each : bytes) {
+        last = last << Byte.SIZE | (each & 0xFF);
+      }
+    }
+    return (int) (SplitMix.mix(SplitMix.mix(hash) ^ last) >>> (Long.SIZE - NAME_BITS));
+  }
+
+  /** The part of the index with a name; its monitor is the latch of these rows. */
+  RowIndex indexOf(int name) {
+    return parts[name >>> partShift];
+  }
+
+  Head head(RowIndex index, int place) {
+    return new Head(heads, index.address(place));
+  }
+
+  /** The place of a key's present state, or {@link RowIndex#NOWHERE}; under the latch. */
+  int find(RowIndex index, int name, Key key) {
+    int place = index.first(name);
+    while (place != RowIndex.NOWHERE) {
+      Head head = head(index, place);
+      if (head.isOf(key) && !head.is(Head.SUPERSEDED)) {
+        break;
+      }
+      place = index.next(place, name);
+    }
+    return place;
+  }
+
+  /**
+   * A copy of a row; null if the table on the disk has to be asked.
+   *
+   * @param needsElements whether the contents are wanted; they are missing if they are not here
+   * @param useSecond when the contents count as used, in seconds since 1970; 0 if they do not
+   */
+  @Nullable StoredRow get(Key key, boolean needsElements, int useSecond) {
+    int name = nameOf(key);
+    RowIndex index = indexOf(name);
+    synchronized (index) {
+      int place = find(index, name, key);
+      if (place == RowIndex.NOWHERE) {
+        return index.isComplete ? StoredRow.ABSENT : null;
+      }
+      Head head = head(index, place);
+      head.use(useSecond != 0);
+      if (useSecond != 0) {
+        head.lastUse(useSecond);
+      }
+      return contents.load(head.contents(), head.row(), needsElements);
+    }
+  }
+
+  /**
+   * Keeps a row that was read from the table, and has not changed since.
+   *
+   * @param body see {@link Contents#cache}
+   */
+  void cache(Key key, StoredRow row, byte @Nullable [] body, int nowSecond) {
+    int name = nameOf(key);
+    RowIndex index = indexOf(name);
+    Entry entry = row.entry();
+    synchronized (index) {
+      int place = find(index, name, key);
+      Head head;
+      if (place != RowIndex.NOWHERE) {
+        head = head(index, place);
+      } else {
+        boolean isWhole =
+            row.body() == null
+                && entry.isLoaded()
+                && entry.elements().collection() == 0
+                && Body.isShort(entry);
+        Head.Value value = Head.Value.of(row, isWhole);
+        ReplacedRow itself = ReplacedRow.of(row);
+        head = allocate(name, key, value.headBytes(key, itself), null);
+        head.write(value, itself, 0, Contents.NONE, 0);
+        head.lastUse(nowSecond);
+        index.add(name, head.address);
+      }
+      if (entry.isLoaded() && !head.is(Head.WHOLE) && head.contents() == Contents.NONE) {
+        head.contents(contents.cache(row, body, name));
+        head.use(true);
+        head.lastUse(nowSecond);
+      }
+    }
+  }
+
+  /** A new head that is not in the index yet; see {@link Head#begin}. */
+  Head allocate(int name, Key key, int headBytes, @Nullable Head earlier) {
+    Head head = new Head(heads, heads.allocate(headBytes + SPARE_BYTES, name));
+    head.begin(key, earlier);
+    return head;
+  }
+
+  /** Visits all rows with a name, superseded ones included. */
+  void visit(int name, Visitor visitor) {
+    RowIndex index = indexOf(name);
+    synchronized (index) {
+      int place = index.first(name);
+      while (place != RowIndex.NOWHERE) {
+        Head head = head(index, place);
+        if (visitor.keeps(head, index, place)) {
+          place = index.next(place, name);
+        } else {
+          contents.free(head.contents());
+          heads.free(head.address);
+          index.remove(place);
+          place = index.from(place, name);
+        }
+      }
+      index.shrink();
+    }
+  }
+
+  /** Applies a function to a key's present state under its latch; null if it is not here. */
+  <T> @Nullable T with(Key key, Function<Head, T> work) {
+    int name = nameOf(key);
+    RowIndex index = indexOf(name);
+    synchronized (index) {
+      int place = find(index, name, key);
+      return place == RowIndex.NOWHERE ? null : work.apply(head(index, place));
+    }
+  }
+
+  /** Gives all memory back. A later look-up finds nothing, and nothing may be added. */
+  void close() {
+    for (RowIndex index : parts) {
+      synchronized (index) {
+        index.clear();
+      }
+    }
+    heads.close();
+    contents.close();
+  }
+}

@@ -1,0 +1,220 @@
+package dev.rondo.storage.rows;
+
+import dev.rondo.storage.counts.SlotCounts;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.ScanPage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads pages of rows in the order of slots and hashes. Only versions are decoded. A scan of one
+ * database skips the slots in which it has only deleted rows.
+ */
+public final class PageScanner {
+  /** After skipping so many rows, a page ends even if it is not full. */
+  public static final int MAX_PASSED_ROWS = 10_000;
+
+  private final RowScanner scanner;
+  private final SlotCounts slots;
+
+  public PageScanner(RowScanner scanner, SlotCounts slots) {
+    this.scanner = scanner;
+    this.slots = slots;
+  }
+
+  /**
+   * The rows that a scan returns.
+   *
+   * @param databaseOf the database number in the returned keys for a physical database; negative to
+   *     skip its rows
+   * @param firstSlot the first slot, 0 to 16383
+   * @param lastSlot the last one, included
+   * @param onlyOnce whether the rows will not be read again soon, so that they are not cached
+   * @param onlyId the physical database, of which tombstones are not needed; {@link #SEVERAL}
+   */
+  record Range(
+      IntUnaryOperator databaseOf, int firstSlot, int lastSlot, boolean onlyOnce, int onlyId) {
+    static final int SEVERAL = -1;
+
+    Range {
+      if (firstSlot < 0 || lastSlot >= Slots.COUNT || firstSlot > lastSlot) {
+        throw new IllegalArgumentException("no slots " + firstSlot + " to " + lastSlot);
+      }
+    }
+
+    /** Rows of several databases, with tombstones. */
+    Range(IntUnaryOperator databaseOf, int firstSlot, int lastSlot, boolean onlyOnce) {
+      this(databaseOf, firstSlot, lastSlot, onlyOnce, SEVERAL);
+    }
+
+    /** All rows of one physical database; tombstones may be missing. */
+    static Range ofDatabase(int logical, int id) {
+      return new Range(other -> other == id ? logical : -1, 0, Slots.COUNT - 1, false, id);
+    }
+
+    private boolean wants(int id) {
+      return databaseOf.applyAsInt(id) >= 0;
+    }
+
+    /** The place from which to continue. */
+    private long from(long cursor) {
+      return Math.max(cursor, ScanPage.cursorAt(firstSlot, 0));
+    }
+
+    /** The place after the last that is wanted. */
+    private long end() {
+      return ScanPage.cursorAt(lastSlot + 1, 0);
+    }
+  }
+
+  /** The changes of a transaction that are not visible to others yet, by physical key. */
+  interface Overlay {
+    void forEach(BiConsumer<Key, StoredRow> changed);
+  }
+
+  /**
+   * Reads a page.
+   *
+   * @param more changes that replace the visible rows
+   */
+  ScanPage scan(Range range, long cursor, int maxRows, Overlay more) {
+    long from = range.from(cursor);
+    NavigableMap<byte[], StoredRow> changed = new TreeMap<>(Arrays::compareUnsigned);
+    BiConsumer<Key, StoredRow> add =
+        (key, row) -> {
+          long position = ScanPage.cursorAt(key.slot(), key.hash());
+          if (range.wants(key.database()) && position >= from && position < range.end()) {
+            changed.put(RowKey.encode(key), row);
+          }
+        };
+    more.forEach(add);
+    Page page = new Page(range, maxRows);
+    boolean readsAll = range.onlyId() == Range.SEVERAL || !changed.isEmpty();
+    boolean all =
+        readsAll ? read(new Run(from, range.end()), changed, page) : readUsedSlots(from, page);
+    return new ScanPage(all ? ScanPage.END : page.lastPosition + 1, page.rows);
+  }
+
+  /** A part of the table to read, as positions; the end is not included. */
+  private record Run(long from, long end) {}
+
+  private boolean readUsedSlots(long from, Page page) {
+    SlotCounts.OfDatabase database = slots.of(page.range.onlyId());
+    if (database == null) {
+      return true;
+    }
+    long next = from;
+    int slot = database.firstUsed(ScanPage.slotOf(from));
+    while (slot < Slots.COUNT) {
+      int end = database.endOfRun(slot);
+      Run run = new Run(Math.max(next, ScanPage.cursorAt(slot, 0)), ScanPage.cursorAt(end, 0));
+      if (!read(run, new TreeMap<>(Arrays::compareUnsigned), page)) {
+        break;
+      }
+      next = run.end();
+      slot = database.firstUsed(end);
+    }
+    boolean all = slot == Slots.COUNT;
+    // slots that were read from the beginning to the end
+    int first = ScanPage.slotOf(from + 0xFFFF_FFFFL);
+    database.read(first, all ? Slots.COUNT : ScanPage.slotOf(page.lastPosition), page.rows);
+    return all;
+  }
+
+  /** Adds a run's rows to the page; true when all have been added. */
+  private boolean read(Run run, NavigableMap<byte[], StoredRow> changed, Page page) {
+    int lastSlot = ScanPage.slotOf(run.end() - 1);
+    return scanner.scan(lastSlot, page.range.onlyOnce(), rows -> merge(rows, run, changed, page));
+  }
+
+  /** Fills the page from both sources; true when both are at their end. */
+  private static boolean merge(
+      MergedRows rows, Run run, NavigableMap<byte[], StoredRow> changed, Page page) {
+    Range range = page.range;
+    for (boolean more = rows.seek(RowKey.firstAt(run.from())); more; more = rows.next()) {
+      byte[] rowKey = rows.rowKey();
+      long position = rows.position();
+      if (position >= run.end()) {
+        break;
+      }
+      if (!addChangedBefore(rowKey, changed, page)) {
+        return false;
+      }
+      if (!page.hasRoomAt(position)) {
+        return false;
+      }
+      Key key = range.wants(RowKey.database(rowKey)) ? rows.key() : null;
+      if (key == null) {
+        page.pass(position);
+      } else if (changed.containsKey(rowKey)) {
+        page.add(position, key, changed.pollFirstEntry().getValue());
+      } else {
+        page.add(position, key, rows.version(key));
+      }
+    }
+    return addChangedBefore(null, changed, page);
+  }
+
+  /** Adds the changed rows before a row, or all; false when the page was full before. */
+  private static boolean addChangedBefore(
+      byte @Nullable [] rowKey, NavigableMap<byte[], StoredRow> changed, Page page) {
+    while (!changed.isEmpty()) {
+      Map.Entry<byte[], StoredRow> first = changed.firstEntry();
+      if (rowKey != null && Arrays.compareUnsigned(first.getKey(), rowKey) >= 0) {
+        return true;
+      }
+      long position = RowKey.position(first.getKey());
+      if (!page.hasRoomAt(position)) {
+        return false;
+      }
+      page.add(position, RowKey.decode(ByteBuffer.wrap(first.getKey())), first.getValue());
+      changed.pollFirstEntry();
+    }
+    return true;
+  }
+
+  /** A page being filled. */
+  private static final class Page {
+    private final Range range;
+    private final int maxRows;
+    private final List<ScanPage.Row> rows = new ArrayList<>();
+    private long lastPosition = -1;
+    private int passed;
+
+    Page(Range range, int maxRows) {
+      this.range = range;
+      this.maxRows = maxRows;
+    }
+
+    /** Whether a row at a position may be added: rows with equal positions are never separated. */
+    boolean hasRoomAt(long position) {
+      return position == lastPosition || (rows.size() < maxRows && passed < MAX_PASSED_ROWS);
+    }
+
+    void pass(long position) {
+      lastPosition = position;
+      passed++;
+    }
+
+    void add(long position, Key key, StoredRow row) {
+      if (row.isAbsent()) {
+        pass(position);
+        return;
+      }
+      lastPosition = position;
+      int database = range.databaseOf().applyAsInt(key.database());
+      rows.add(new ScanPage.Row(key.inDatabase(database), row.entry().unloaded()));
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package dev.rondo.storage.rows;
+
+import dev.rondo.storage.change.PhysicalDatabases;
+import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.memory.RowMemory;
+import dev.rondo.storage.table.TableRows;
+import dev.rondo.storage.table.UnreadableRows;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds rows: in memory, or else in the table. Keys are physical here.
+ *
+ * <p>What is found without the key's lock is a row as it was at some moment during the call, unless
+ * a change was being made visible: see {@link StripedLocks#isChanging}.
+ */
+public final class RowLookup {
+  private final RowMemory memory;
+  private final TableRows table;
+  private final StripedLocks locks;
+  private final PhysicalDatabases databases;
+  private final UnreadableRows unreadable;
+  private final MemorySearches searches = new MemorySearches();
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+  private final LongAdder diskReads = new LongAdder();
+
+  public RowLookup(
+      RowMemory memory,
+      TableRows table,
+      StripedLocks locks,
+      PhysicalDatabases databases,
+      UnreadableRows unreadable) {
+    this.memory = memory;
+    this.table = table;
+    this.locks = locks;
+    this.databases = databases;
+    this.unreadable = unreadable;
+  }
+
+  /**
+   * A row with the version of its stripe from before it was read.
+   *
+   * @param key the physical key that was read; if its database got another id before the version
+   *     was taken, this row is stale
+   */
+  public record Loaded(Key key, StoredRow row, long stripeVersion) {}
+
+  private long version(Key physical) {
+    return locks.version(StripedLocks.stripeOf(physical));
+  }
+
+  /**
+   * The row if it is in memory; {@link StoredRow#ABSENT} if it does not exist; null if the disk
+   * must be read, or the row is unreadable.
+   */
+  @Nullable StoredRow inMemory(Key physical, boolean needsElements) {
+    long version = version(physical);
+    StoredRow known = memory.get(physical, needsElements);
+    if (known != null && known.serves(needsElements)) {
+      hits.increment();
+      return known;
+    }
+    if ((known != null && known.body() != null) || !searches.isWorthwhile()) {
+      return null;
+    }
+    StoredRow found = table.rowInMemory(physical, needsElements);
+    searches.ended(found != null);
+    if (found == null || found.isUnreadable()) {
+      return null;
+    }
+    keep(physical, found, null, version);
+    if (!found.serves(needsElements)) {
+      return null;
+    }
+    misses.increment();
+    return found;
+  }
+
+  /**
+   * The row, from the disk if need be; {@link StoredRow#UNREADABLE} when it cannot be read. Not for
+   * event loops.
+   */
+  Loaded load(Key physical, boolean needsElements) {
+    long version = version(physical);
+    StoredRow known = memory.get(physical, needsElements);
+    if (known != null && known.serves(needsElements)) {
+      hits.increment();
+      return new Loaded(physical, known, version);
+    }
+    diskReads.increment();
+    misses.increment();
+    StoredRow row =
+        read(physical, known, needsElements, (read, body) -> keep(physical, read, body, version));
+    return new Loaded(physical, row, version);
+  }
+
+  /** As {@link #load}, for background work: the row is not cached, and nothing counts as used. */
+  public Loaded find(Key physical, boolean needsElements) {
+    long version = version(physical);
+    StoredRow known = needsElements ? memory.peek(physical) : memory.get(physical, false);
+    boolean serves = known != null && known.serves(needsElements);
+    return new Loaded(
+        physical,
+        known != null && serves ? known : read(physical, known, needsElements, (row, body) -> {}),
+        version);
+  }
+
+  /** Receives what was read from the table. */
+  private interface Keeper {
+    void keep(StoredRow row, byte @Nullable [] body);
+  }
+
+  /**
+   * Reads what the memory is missing of a row. A head names its body, so a read that overlaps the
+   * table's writer notices that, and starts again.
+   */
+  private StoredRow read(
+      Key physical, @Nullable StoredRow inMemory, boolean needsElements, Keeper keeper) {
+    long missingBody = Body.NO_ID;
+    for (StoredRow known = inMemory; ; known = memory.peek(physical)) {
+      if (known != null && known.serves(needsElements)) {
+        return known;
+      }
+      StoredRow head =
+          known != null && known.body() != null ? known : table.row(physical, needsElements);
+      Body body = head.body();
+      if (body == null || !needsElements) {
+        keeper.keep(head, null);
+        return head;
+      }
+      if (body.id() == missingBody) {
+        unreadable.found(physical, null);
+        return StoredRow.UNREADABLE;
+      }
+      TableRows.Whole whole = table.withBody(physical, head);
+      if (whole != null) {
+        keeper.keep(whole.row(), whole.body());
+        return whole.row();
+      }
+      missingBody = body.id();
+    }
+  }
+
+  /**
+   * What is still known of a row that may be unreadable: its version, its place in the expiry
+   * index, and its tree or body, so that replacing it leaves no orphans.
+   */
+  StoredRow remains(Key physical, StoredRow row) {
+    return row.isUnreadable() ? find(physical, false).row() : row;
+  }
+
+  /**
+   * Caches what was read, unless the row may have changed since, or its database was dropped: its
+   * id will be given to another.
+   */
+  private void keep(Key physical, StoredRow row, byte @Nullable [] body, long version) {
+    int stripe = StripedLocks.stripeOf(physical);
+    if (!row.isAbsent() && !row.isUnreadable() && locks.tryLock(stripe)) {
+      try {
+        if (locks.version(stripe) == version
+            && databases.current().logical(physical.database()) >= 0) {
+          memory.cache(physical, row, body);
+        }
+      } finally {
+        locks.unlock(stripe);
+      }
+    }
+  }
+
+  /** Reads answered from the rows in memory, since start. */
+  public long hits() {
+    return hits.sum();
+  }
+
+  /** The misses that RocksDB could not answer from its memory either. */
+  public long diskReads() {
+    return diskReads.sum();
+  }
+
+  /** Reads that went to RocksDB, since start. */
+  public long misses() {
+    return misses.sum();
+  }
+}

@@ -1,0 +1,453 @@
+package dev.rondo.storage.rows;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.PhysicalDatabases;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.pages.TreePages;
+import dev.rondo.storage.rows.PageScanner.Range;
+import dev.rondo.storage.rows.RowLookup.Loaded;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreTransaction;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Operations on rows, each in two forms: {@code InMemory} runs on any thread and returns null if
+ * the disk would have to be read; {@code Anywhere} may wait for the disk. No lock is held while a
+ * row is read from the disk. A row that was read is used under the lock only if its stripe has not
+ * changed since. The disk is read under locks only for a few pages of a collection, after many
+ * failed attempts, and in exclusive transactions.
+ */
+public final class RowOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(RowOperations.class);
+
+  private static final int MAX_RACES = 8;
+
+  /** A change of a large collection that uses more pages takes too long for an event loop. */
+  private static final int MAX_PAGES_AT_ONCE = 64;
+
+  /** Enough pages for one element. Reading them before the lock would apply its change twice. */
+  private static final int MAX_READS_UNDER_LOCK = 12;
+
+  private final StripedLocks locks;
+  private final PhysicalDatabases databases;
+  private final RowLookup lookup;
+  private final RowPublisher publisher;
+  private final RowCounts counts;
+  private final DiskGuard guard;
+  private final PageScanner scanner;
+  private final TreePages pages;
+
+  public RowOperations(
+      StripedLocks locks,
+      PhysicalDatabases databases,
+      RowLookup lookup,
+      RowPublisher publisher,
+      RowCounts counts,
+      DiskGuard guard,
+      PageScanner scanner,
+      TreePages pages) {
+    this.pages = pages;
+    this.locks = locks;
+    this.databases = databases;
+    this.lookup = lookup;
+    this.publisher = publisher;
+    this.counts = counts;
+    this.guard = guard;
+    this.scanner = scanner;
+  }
+
+  /** Whether everything is locked, perhaps for long. */
+  public boolean isHeldExclusively() {
+    return locks.isHeldExclusively();
+  }
+
+  public @Nullable Result<@Nullable Entry> readInMemory(Key key, boolean needsElements) {
+    int stripe = StripedLocks.stripeOf(key);
+    if (StripedLocks.isChanging(locks.version(stripe))) {
+      return readLocked(key, stripe, needsElements);
+    }
+    while (true) {
+      DatabaseMap map = databases.current();
+      Key physical = key.inDatabase(map.physical(key.database()));
+      StoredRow row = lookup.inMemory(physical, needsElements);
+      // ids of emptied databases are used again: with an old map the result may be another row
+      if (map == databases.current()) {
+        return inMemory(row);
+      }
+    }
+  }
+
+  /** The row, unless using it may need pages from the disk. */
+  private static @Nullable Result<@Nullable Entry> inMemory(@Nullable StoredRow row) {
+    return row == null || TreePages.needsPages(row) ? null : Result.entry(row);
+  }
+
+  /** Waits until all changes under way are visible. */
+  private @Nullable Result<@Nullable Entry> readLocked(Key key, int stripe, boolean needsElements) {
+    locks.lock(stripe);
+    try {
+      return inMemory(lookup.inMemory(databases.physical(key), needsElements));
+    } finally {
+      locks.unlock(stripe);
+    }
+  }
+
+  public StoreTransaction.Held readAnywhere(Key key, boolean needsElements) {
+    while (true) {
+      DatabaseMap map = databases.current();
+      Key physical = key.inDatabase(map.physical(key.database()));
+      Loaded loaded = lookup.load(physical, needsElements);
+      if (loaded.row().isUnreadable()) {
+        throw StoreException.unreadable(key);
+      }
+      StoreTransaction.Held held = pages.hold(physical, loaded.row());
+      if (map == databases.current()
+          && !StripedLocks.isChanging(loaded.stripeVersion())
+          && (!TreePages.needsPages(loaded.row()) || isUnchanged(loaded))) {
+        return held;
+      }
+      held.close();
+    }
+  }
+
+  /**
+   * Passes on an entry with its contents, unless the row is absent, unreadable or being changed.
+   * The key does not count as used, and its row is not cached.
+   */
+  void peek(Key key, Consumer<Entry> reader) {
+    Loaded loaded = lookup.find(databases.physical(key), true);
+    if (loaded.row().isUnreadable() || StripedLocks.isChanging(loaded.stripeVersion())) {
+      return;
+    }
+    try (StoreTransaction.Held held = pages.hold(loaded.key(), loaded.row())) {
+      Entry entry = held.entry();
+      if (entry != null && isUnchanged(loaded)) {
+        reader.accept(entry);
+      }
+    }
+  }
+
+  private boolean isUnchanged(Loaded loaded) {
+    return loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(loaded.key()));
+  }
+
+  public <T extends @Nullable Object> @Nullable Result<T> mutateInMemory(
+      Key key, Mutation<T> mutation) {
+    try {
+      return mutate(key, mutation, null, Disk.HARDLY);
+    } catch (ContentsNeeded again) {
+      return null;
+    }
+  }
+
+  public <T extends @Nullable Object> T mutateAnywhere(Key key, Mutation<T> mutation) {
+    try {
+      return mutateLoaded(key, mutation);
+    } catch (ContentsNeeded again) {
+      return mutateLoaded(key, withElements(mutation));
+    }
+  }
+
+  /** A row without a body cannot keep its contents unless they were read. */
+  private static final class ContentsNeeded extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    ContentsNeeded() {
+      super("the contents are not loaded", null, false, false);
+    }
+  }
+
+  private static <T extends @Nullable Object> Mutation<T> withElements(Mutation<T> mutation) {
+    return new Mutation<>() {
+      @Override
+      public Outcome<T> apply(@Nullable Entry stored) {
+        return mutation.apply(stored);
+      }
+
+      @Override
+      public boolean needsVersion() {
+        return mutation.needsVersion();
+      }
+    };
+  }
+
+  private <T extends @Nullable Object> T mutateLoaded(Key key, Mutation<T> mutation) {
+    for (int races = 0; ; races++) {
+      Loaded loaded = lookup.load(databases.physical(key), mutation.needsElements());
+      Result<T> result = null;
+      if (usesPages(loaded.row(), mutation.needsElements())) {
+        result = mutate(key, mutation, loaded, Disk.HARDLY);
+        if (result == null) {
+          readPages(loaded, mutation);
+        }
+      }
+      if (result == null) {
+        result = mutate(key, mutation, loaded, races < MAX_RACES ? Disk.FOR_PAGES : Disk.FOR_ALL);
+      }
+      if (result != null) {
+        return result.value();
+      }
+    }
+  }
+
+  /**
+   * Reads the pages of a large collection that a mutation will need, by trying it without the lock.
+   * The result is ignored.
+   */
+  private void readPages(Loaded loaded, Mutation<?> mutation) {
+    try (StoreTransaction.Held held = pages.hold(loaded.key(), loaded.row())) {
+      if (isUnchanged(loaded)) {
+        var unused = mutation.apply(held.entry());
+      }
+    } catch (RuntimeException refused) {
+      // if it fails again under the lock, that failure is returned
+      LOG.trace("a mutation of a large collection", refused);
+    }
+  }
+
+  /** Why the disk may be read while a lock is held. */
+  private enum Disk {
+    /** Never on an event loop; on other threads for a few pages. */
+    HARDLY,
+    /** For pages of a large collection that have just been removed from the cache. */
+    FOR_PAGES,
+    FOR_ALL
+  }
+
+  private <T extends @Nullable Object> @Nullable Result<T> mutate(
+      Key key, Mutation<T> mutation, @Nullable Loaded loaded, Disk disk) {
+    int stripe = StripedLocks.stripeOf(key);
+    if (loaded != null) {
+      locks.lock(stripe);
+    } else if (!locks.lockSoon(stripe)) {
+      return null;
+    }
+    try {
+      Key physical = databases.physical(key);
+      StoredRow before =
+          rowUnderLock(physical, mutation.needsElements(), loaded, disk == Disk.FOR_ALL);
+      boolean usesPages = before != null && usesPages(before, mutation.needsElements());
+      if (before == null) {
+        return null;
+      }
+      if (before.isUnreadable() && mutation.needsVersion()) {
+        throw StoreException.unreadable(key);
+      }
+      Mutation.Outcome<T> outcome =
+          usesPages && disk == Disk.HARDLY
+              ? pages.applyWithin(
+                  physical,
+                  before,
+                  mutation,
+                  loaded == null ? MAX_PAGES_AT_ONCE : Integer.MAX_VALUE,
+                  loaded == null ? 0 : MAX_READS_UNDER_LOCK)
+              : mutation.apply(before.entryOrNull());
+      if (outcome == null) {
+        return null;
+      }
+      Entry after = outcome.entry();
+      if (after != null
+          && !after.isLoaded()
+          && before.body() == null
+          && !mutation.needsElements()) {
+        throw new ContentsNeeded();
+      }
+      RowChange change = pages.change(physical, lookup.remains(physical, before), outcome);
+      if (change != null) {
+        guard.admit(change);
+        pages.publishing(change);
+        publisher.publish(change);
+      }
+      return new Result<>(outcome.result());
+    } finally {
+      locks.unlock(stripe);
+    }
+  }
+
+  private static boolean usesPages(StoredRow row, boolean needsElements) {
+    return needsElements && TreePages.needsPages(row);
+  }
+
+  /**
+   * The present row: the one that was read before if it is still valid, else from memory, else
+   * null.
+   */
+  private @Nullable StoredRow rowUnderLock(
+      Key physical, boolean needsElements, @Nullable Loaded loaded, boolean diskUnderLock) {
+    if (loaded != null
+        && loaded.key().equals(physical)
+        && loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(physical))) {
+      return loaded.row();
+    }
+    return diskUnderLock
+        ? lookup.load(physical, needsElements).row()
+        : lookup.inMemory(physical, needsElements);
+  }
+
+  public <T extends @Nullable Object> @Nullable Result<T> transactInMemory(
+      Set<Key> named, StoreTransaction<T> work) {
+    return transact(named, work, Map.of(), false);
+  }
+
+  public <T extends @Nullable Object> T transactAnywhere(Set<Key> named, StoreTransaction<T> work) {
+    for (int races = 0; ; races++) {
+      Map<Key, Loaded> loaded = new HashMap<>();
+      for (Key key : named) {
+        loaded.put(key, lookup.load(databases.physical(key), true));
+      }
+      Result<T> result = transact(named, work, loaded, races >= MAX_RACES);
+      if (result != null) {
+        return result.value();
+      }
+    }
+  }
+
+  private <T extends @Nullable Object> @Nullable Result<T> transact(
+      Set<Key> named, StoreTransaction<T> work, Map<Key, Loaded> loaded, boolean diskUnderLock) {
+    int[] stripes = StripedLocks.stripesOf(named);
+    if (!loaded.isEmpty()) {
+      locks.lock(stripes);
+    } else if (!locks.lockSoon(stripes)) {
+      return null;
+    }
+
+    try {
+      Map<Key, StoredRow> base = new HashMap<>();
+      for (Key key : named) {
+        Key physical = databases.physical(key);
+        StoredRow row = rowUnderLock(physical, true, loaded.get(key), diskUnderLock);
+        if (row == null || (loaded.isEmpty() && TreePages.needsPages(row))) {
+          return null;
+        }
+        base.put(physical, row);
+      }
+      Transaction transaction = new Transaction(new Named(base), databases.current(), false);
+      T result = work.run(transaction);
+      publisher.publish(stripes, transaction.operations());
+      return new Result<>(result);
+    } finally {
+      locks.unlock(stripes);
+    }
+  }
+
+  public <T extends @Nullable Object> T transactExclusively(StoreTransaction<T> work) {
+    locks.lockExclusively();
+    try {
+      Transaction transaction = new Transaction(new Anywhere(), databases.current(), true);
+      T result = work.run(transaction);
+      publisher.publish(StripedLocks.allStripes(), transaction.operations());
+      return result;
+    } finally {
+      locks.unlockExclusively();
+    }
+  }
+
+  public ScanPage scan(int database, long cursor, int maxRows) {
+    while (true) {
+      DatabaseMap map = databases.current();
+      Range range = Range.ofDatabase(database, map.physical(database));
+      ScanPage page = scanner.scan(range, cursor, maxRows, changed -> {});
+      if (map == databases.current()) {
+        return page;
+      }
+    }
+  }
+
+  public ScanPage scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows) {
+    while (true) {
+      DatabaseMap map = databases.current();
+      Range range = new Range(map::logical, firstSlot, lastSlot, true);
+      ScanPage page = scanner.scan(range, cursor, maxRows, changed -> {});
+      if (map == databases.current()) {
+        return page;
+      }
+    }
+  }
+
+  public long flushedUpTo(int database) {
+    return databases.current().flushedUpTo(database);
+  }
+
+  public long size(int database) {
+    return counts.live(databases.current().physical(database));
+  }
+
+  public long sizeWithExpiry(int database) {
+    return counts.expiring(databases.current().physical(database));
+  }
+
+  public long bytes(int database) {
+    return Math.max(0, counts.bytes(databases.current().physical(database)));
+  }
+
+  /** A transaction's view of everything; all stripes are locked. */
+  private class Anywhere implements Transaction.Base {
+    @Override
+    public StoredRow row(Key physical) {
+      return lookup.load(physical, true).row();
+    }
+
+    @Override
+    public StoredRow remains(Key physical, StoredRow row) {
+      return lookup.remains(physical, row);
+    }
+
+    @Override
+    public long rows(int id) {
+      return counts.rows(id);
+    }
+
+    @Override
+    public long live(int id) {
+      return counts.live(id);
+    }
+
+    @Override
+    public TreePages pages() {
+      return pages;
+    }
+
+    @Override
+    public void admit(RowChange change) {
+      guard.admit(change);
+    }
+
+    @Override
+    public ScanPage scan(
+        int logical, int id, long cursor, int maxRows, PageScanner.Overlay changed) {
+      return scanner.scan(Range.ofDatabase(logical, id), cursor, maxRows, changed);
+    }
+  }
+
+  /** The view of a transaction that named its keys. */
+  private final class Named extends Anywhere {
+    private final Map<Key, StoredRow> rows;
+
+    Named(Map<Key, StoredRow> rows) {
+      this.rows = rows;
+    }
+
+    @Override
+    public StoredRow row(Key physical) {
+      StoredRow row = rows.get(physical);
+      if (row == null) {
+        throw new IllegalArgumentException("the transaction did not name the key " + physical);
+      }
+      return row;
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.rondo.storage.rows;
+
+import dev.rondo.storage.change.PhysicalDatabases;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.rows.PageScanner.Range;
+import dev.rondo.storage.rows.RowLookup.Loaded;
+import dev.rondo.storage.store.ScanPage;
+
+/**
+ * Deletes all rows of some slots, in limited steps. Each row is purged under its own lock, so that
+ * its pages, its place in the expiry index, the cache and the counters change with it. Works on
+ * physical keys, which stay the same when databases are swapped meanwhile.
+ */
+public final class SlotDropper {
+  /** Rows in a step, which are committed together. */
+  public static final int STEP_ROWS = 1024;
+
+  private final PageScanner scanner;
+  private final RowLookup lookup;
+  private final RowPublisher publisher;
+  private final StripedLocks locks;
+  private final PhysicalDatabases databases;
+
+  /**
+   * The result of a step.
+   *
+   * @param nextCursor where to continue, {@link ScanPage#END} at the end
+   * @param dropped the number of deleted rows
+   */
+  public record Step(long nextCursor, long dropped) {}
+
+  public SlotDropper(
+      PageScanner scanner,
+      RowLookup lookup,
+      RowPublisher publisher,
+      StripedLocks locks,
+      PhysicalDatabases databases) {
+    this.scanner = scanner;
+    this.lookup = lookup;
+    this.publisher = publisher;
+    this.locks = locks;
+    this.databases = databases;
+  }
+
+  /** Drops the next rows; for a thread that may wait for the disk. */
+  public Step step(int firstSlot, int lastSlot, long cursor) {
+    Range range = new Range(id -> isInUse(id) ? id : -1, firstSlot, lastSlot, true);
+    ScanPage page = scanner.scan(range, cursor, STEP_ROWS, changed -> {});
+    long dropped = 0;
+    for (ScanPage.Row row : page.rows()) {
+      dropped += drop(row.key()) ? 1 : 0;
+    }
+    return new Step(page.nextCursor(), dropped);
+  }
+
+  /** Rows of flushed databases are deleted in the background. */
+  private boolean isInUse(int id) {
+    return databases.current().logical(id) >= 0;
+  }
+
+  private boolean drop(Key physical) {
+    Loaded loaded = lookup.find(physical, false);
+    int stripe = StripedLocks.stripeOf(physical);
+    locks.lock(stripe);
+    try {
+      if (loaded.stripeVersion() != locks.version(stripe)) {
+        loaded = lookup.find(physical, false);
+      }
+      StoredRow row = loaded.row();
+      if (row.isAbsent() || !isInUse(physical.database())) {
+        return false;
+      }
+      publisher.publish(RowChange.purge(physical, row));
+      return true;
+    } finally {
+      locks.unlock(stripe);
+    }
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * Reads, changes, transactions and scans of rows, wherever these are: in memory or in the table.
+ * {@link dev.rondo.storage.rows.RowOperations} takes the locks, {@code RowLookup} finds a row, and
+ * {@code RowPublisher} makes a change visible.
+ *
+ * <p>In this module it may use {@code change}, {@code commit}, {@code counts}, {@code entry},
+ * {@code key}, {@code memory}, {@code pages}, {@code store} and {@code table}.
+ */
+@NullMarked
+package dev.rondo.storage.rows;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package dev.rondo.storage.table;
+
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.BatchOperation.OfMeta;
+import dev.rondo.storage.counts.SettledSlots;
+import dev.rondo.storage.store.HintCodec;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Keeps hints, the map of databases and settled slots in the log's order until RocksDB has them,
+ * too. Writing something twice, as after a crash, is harmless.
+ *
+ * <p>Hints may be in RocksDB before the log is on the disk, so that they can be read at any time.
+ * The others may not: otherwise a crash of the machine could lose writes, but keep the record that
+ * all of them exist.
+ */
+public final class MetaChanges {
+  private static final byte[] NOTHING = new byte[0];
+
+  private final Table table;
+  private final Queue<OfMeta> hints = new ConcurrentLinkedQueue<>();
+  private final Queue<OfMeta> others = new ConcurrentLinkedQueue<>();
+
+  public MetaChanges(Table table) {
+    this.table = table;
+  }
+
+  /** The log has an operation; called in the log's order. */
+  public void add(OfMeta operation) {
+    boolean isOther =
+        operation instanceof BatchOperation.MapDatabases
+            || operation instanceof BatchOperation.SettleSlots;
+    (isOther ? others : hints).add(operation);
+  }
+
+  /** Writes the hints to RocksDB, before they are read. Not on event loops. */
+  public synchronized void writeHints() {
+    write(hints);
+  }
+
+  /** Writes everything to RocksDB; to be called when the log is on the disk. */
+  public synchronized void write() {
+    write(hints);
+    write(others);
+  }
+
+  private void write(Queue<OfMeta> waiting) {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    List<OfMeta> taken = List.copyOf(waiting);
+    table.write(batch -> taken.forEach(operation -> add(operation, batch)));
+    taken.forEach(written -> waiting.remove());
+  }
+
+  private void add(OfMeta operation, Table.Batch into) {
+    if (operation instanceof BatchOperation.MapDatabases mapped) {
+      into.put(Family.META, MetaRows.DATABASES, mapped.map().encode());
+    } else if (operation instanceof BatchOperation.SettleSlots settled) {
+      byte[] upTo = SettledSlots.encode(settled.upTo());
+      for (int slot : settled.slots().stream().toArray()) {
+        into.put(Family.META, MetaRows.settledKey(slot), upTo);
+      }
+    } else if (operation instanceof BatchOperation.AddHint hint) {
+      byte[] value = HintCodec.encode(hint.key(), hint.row());
+      into.put(Family.HINTS, HintCodec.encodeKey(hint.target(), hint.sequence()), value);
+    } else if (operation instanceof BatchOperation.RemoveHints removed) {
+      byte[] end = HintCodec.encodeKey(removed.target(), removed.last() + 1);
+      into.deleteRange(Family.HINTS, HintCodec.encodeKey(removed.target(), removed.first()), end);
+    } else if (operation instanceof BatchOperation.MarkOverflow mark) {
+      if (mark.overflown()) {
+        into.put(Family.META, MetaRows.overflownKey(mark.target()), NOTHING);
+      } else {
+        into.delete(Family.META, MetaRows.overflownKey(mark.target()));
+      }
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package dev.rondo.storage.table;
+
+import dev.rondo.storage.StoreException;
+import org.rocksdb.RocksDB;
+
+/** RocksDB's native library. Its jar unpacks it to the temporary directory. */
+final class NativeLibrary {
+  private NativeLibrary() {}
+
+  /** Loads it, unless that was done already. */
+  static void load() {
+    try {
+      RocksDB.loadLibrary();
+    } catch (UnsatisfiedLinkError e) {
+      throw StoreException.io(
+          "RocksDB cannot be loaded: "
+              + e.getMessage()
+              + ". It needs the standard C++ library (Debian: libstdc++6), and a temporary"
+              + " directory from which libraries may be loaded (-Djava.io.tmpdir=DIR in"
+              + " RONDO_JAVA_OPTS names another one).",
+          e);
+    }
+  }
+}

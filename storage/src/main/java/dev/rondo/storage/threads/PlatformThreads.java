@@ -1,0 +1,141 @@
+package dev.rondo.storage.threads;
+
+import dev.rondo.storage.StoreException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The threads of a store: some that may wait for the disk, and a few for regular work, so that long
+ * operations do not delay it.
+ */
+public final class PlatformThreads implements StoreThreads {
+  private static final Logger LOG = LoggerFactory.getLogger(PlatformThreads.class);
+
+  /** When more operations wait for a thread, new ones fail. */
+  static final int MAX_WAITING = 65_536;
+
+  private static final long CLOSE_SECONDS = 60;
+
+  /** For the purger, the sweeper, the reclaimer, and the forcing of the log each second. */
+  private static final int TIMER_THREADS = 4;
+
+  private final ThreadPoolExecutor workers;
+  private final ScheduledThreadPoolExecutor scheduler;
+
+  public PlatformThreads(int workerCount) {
+    AtomicInteger number = new AtomicInteger();
+    ThreadFactory named = task -> new Thread(task, "rondo-store-" + number.incrementAndGet());
+    workers =
+        new ThreadPoolExecutor(
+            workerCount,
+            workerCount,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_WAITING),
+            named);
+    scheduler =
+        new ScheduledThreadPoolExecutor(
+            TIMER_THREADS, task -> new Thread(task, "rondo-store-timer"));
+    scheduler.setRemoveOnCancelPolicy(true);
+  }
+
+  @Override
+  public void execute(Task task) {
+    try {
+      workers.execute(() -> runLogged("operation", task::run));
+    } catch (RejectedExecutionException e) {
+      task.fail(
+          workers.isShutdown()
+              ? StoreException.closed()
+              : StoreException.overloaded("too many operations wait for the disk"));
+    }
+  }
+
+  @Override
+  public void executeAfter(long millis, Task task) {
+    // not on the timers, which may all wait for the disk, and drop their tasks when they close
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> execute(task));
+  }
+
+  @Override
+  public void every(long periodMillis, String what, Runnable work) {
+    // failures are logged by runLogged, so the future is not needed
+    var unused =
+        scheduler.scheduleWithFixedDelay(
+            () -> runLogged(what, work), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+  }
+
+  private static void runLogged(String what, Runnable work) {
+    try {
+      work.run();
+    } catch (StoreException e) {
+      LOG.warn("{} failed", what, e);
+    } catch (RuntimeException | Error e) {
+      LOG.error("{} failed unexpectedly", what, e);
+    }
+  }
+
+  @Override
+  public Serial serial(String name) {
+    ScheduledThreadPoolExecutor thread =
+        new ScheduledThreadPoolExecutor(
+            1, task -> new Thread(task, name), new ThreadPoolExecutor.DiscardPolicy());
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return new Serial() {
+      @Override
+      public void executeAfter(long millis, Runnable task) {
+        var unused = thread.schedule(() -> runLogged(name, task), millis, TimeUnit.MILLISECONDS);
+      }
+
+      @Override
+      public void close() {
+        thread.shutdown();
+        awaitEnd(thread);
+      }
+    };
+  }
+
+  /** Waits until a thread has ended, even if the calling one is interrupted meanwhile. */
+  private static void awaitEnd(ExecutorService thread) {
+    boolean interrupted = false;
+    while (!thread.isTerminated()) {
+      try {
+        var unused = thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdown(); // an interrupt would close a file that a task is writing
+    workers.shutdown();
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (!scheduler.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
+          || !workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        LOG.error("operations are still under way after {} seconds", CLOSE_SECONDS);
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+      LOG.warn("interrupted while waiting for operations to end");
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package dev.rondo.storage.threads;
+
+import dev.rondo.storage.StoreException;
+
+/** Runs the work of a store that must not happen on its callers' threads. */
+public interface StoreThreads extends AutoCloseable {
+  /** An operation, with a method for the case that it cannot run. */
+  interface Task {
+    void run();
+
+    void fail(StoreException reason);
+  }
+
+  /** One thread for one job; it outlives {@link StoreThreads#close}. */
+  interface Serial extends AutoCloseable {
+    /** Runs a task after a pause, which may be 0; not after {@link #close}. */
+    void executeAfter(long millis, Runnable task);
+
+    /** Drops the tasks that still pause, and waits for the others. */
+    @Override
+    void close();
+  }
+
+  /** Runs a task on a thread that may wait for the disk. */
+  void execute(Task task);
+
+  /** As {@link #execute}, after a pause. */
+  void executeAfter(long millis, Task task);
+
+  /** Runs a task regularly, with a pause between two runs; a failure does not end it. */
+  void every(long periodMillis, String what, Runnable work);
+
+  /** A new thread. */
+  Serial serial(String name);
+
+  /** Accepts no new work, and waits for the work under way. */
+  @Override
+  void close();
+}

@@ -1,0 +1,95 @@
+package dev.rondo.storage.writeback;
+
+import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.memory.RowMemory;
+import dev.rondo.storage.table.Table;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Returns the disk space of removed rows on an idle node. Otherwise only new writes do that: they
+ * make the store delete old files of the log, and make RocksDB compact its files. For one thread at
+ * a time.
+ */
+public final class SpaceReclaimer {
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+
+  public static final long TICK_MILLIS = 30_000;
+
+  /** A node with no more changes between two ticks is idle. */
+  private static final long IDLE_ROWS = 3_000;
+
+  /** Less is not worth a compaction. */
+  private static final long MIN_BYTES = 8 << 20;
+
+  private final TableWriter writer;
+  private final Table table;
+  private final RowMemory memory;
+  private final CommitQueue commits;
+  private final DiskGuard guard;
+  private final RowCounts counts;
+  private long changesAtTick;
+  private Usage afterLast = new Usage(0, 0, 0, 0);
+
+  /**
+   * @param diskBytes of table files and log
+   * @param liveBytes of the keys and values that clients see
+   * @param rows in the table, with tombstones
+   * @param changes of rows, since the start
+   */
+  private record Usage(long diskBytes, long liveBytes, long rows, long changes) {}
+
+  public SpaceReclaimer(
+      TableWriter writer,
+      Table table,
+      RowMemory memory,
+      CommitQueue commits,
+      DiskGuard guard,
+      RowCounts counts) {
+    this.writer = writer;
+    this.table = table;
+    this.memory = memory;
+    this.commits = commits;
+    this.guard = guard;
+    this.counts = counts;
+  }
+
+  public void tick() {
+    Usage now = usage();
+    boolean isIdle = now.changes() - changesAtTick <= IDLE_ROWS;
+    changesAtTick = now.changes();
+    boolean hasRoom = guard.freeBytes() > now.liveBytes();
+    boolean isHealthy = commits.failure() == null && !writer.isFailing();
+    if (isIdle && hasRoom && isHealthy && isMostlyGarbage(now)) {
+      writer.writeAll();
+      table.compact();
+      afterLast = usage();
+      LOG.info(
+          "compacted the data on disk from {} to {} MB",
+          now.diskBytes() >> 20,
+          afterLast.diskBytes() >> 20);
+    }
+  }
+
+  /**
+   * Tombstones and hints look like garbage. So after a compaction, much has to change before the
+   * next one.
+   */
+  private boolean isMostlyGarbage(Usage now) {
+    return now.diskBytes() > MIN_BYTES + 2 * now.liveBytes()
+        && (now.diskBytes() > MIN_BYTES + 2 * afterLast.diskBytes()
+            || now.liveBytes() < afterLast.liveBytes() / 2
+            || now.changes() - afterLast.changes() > afterLast.rows() / 2);
+  }
+
+  private Usage usage() {
+    Table.Figures figures = table.figures();
+    return new Usage(
+        figures.diskBytes() + memory.current().replayCost(),
+        counts.all().stream().mapToLong(database -> Math.max(0, database.bytes())).sum(),
+        figures.rows(),
+        commits.committedRows());
+  }
+}

@@ -1,0 +1,58 @@
+package dev.rondo.storage.writeback;
+
+import dev.rondo.storage.memory.Generation;
+import dev.rondo.storage.memory.RowMemory;
+
+/**
+ * Decides when changed rows are written to the table, and when changes have to wait for that.
+ *
+ * @param maxBytes memory for changed rows; beyond it, changes wait
+ */
+public record TableLimits(long maxBytes) {
+  /** After a crash the log of two generations is read again: each takes a second or so. */
+  private static final long MAX_REPLAY_COST = 256L << 20;
+
+  /** Applying a record takes about as long as reading so many bytes of the log. */
+  private static final long RECORD_COST = 256;
+
+  /** A new session is seldom replaced soon, so holding more of them saves no writes. */
+  private static final long MAX_BODY_BYTES = 64 << 20;
+
+  private static final long MIN_BYTES = 1 << 20;
+
+  /** The limits of a store that keeps so much memory for rows. */
+  public static TableLimits of(long keptBytes) {
+    return new TableLimits(Math.max(MIN_BYTES, keptBytes / 3));
+  }
+
+  /** The work of reading a part of the log after a crash, in bytes. */
+  public static long replayCost(long logBytes, int records) {
+    return logBytes + RECORD_COST * records;
+  }
+
+  /**
+   * Whether a generation is to be ended. A growing collection ends it early, because its pages also
+   * take room in the next one while they are written.
+   */
+  boolean isDue(Generation generation) {
+    return generation.weightBytes() >= maxBytes / 2
+        || generation.bodyBytes() >= MAX_BODY_BYTES
+        || generation.heaviestTreeBytes() >= maxBytes / 5
+        || generation.replayCost() >= MAX_REPLAY_COST;
+  }
+
+  /** Whether changes have to wait for the table, because a start would take too long otherwise. */
+  static boolean isLogFull(RowMemory rows) {
+    return rows.ended() != null && rows.current().replayCost() >= MAX_REPLAY_COST;
+  }
+
+  /** Whether changes have to wait for memory. */
+  boolean isFull(RowMemory rows) {
+    return rows.changedBytes() >= maxBytes;
+  }
+
+  /** About how many bytes may be added before changes have to wait for memory or for the table. */
+  public long roomBytes(RowMemory rows) {
+    return Math.min(maxBytes - rows.changedBytes(), MAX_REPLAY_COST - rows.current().replayCost());
+  }
+}

@@ -1,0 +1,231 @@
+package dev.rondo.storage.writeback;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.commit.Backpressure;
+import dev.rondo.storage.log.Log;
+import dev.rondo.storage.memory.RowMemory;
+import dev.rondo.storage.threads.StoreThreads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes changed rows into the table on a thread of its own, generation after generation, and
+ * deletes the files of the log that have their changes.
+ *
+ * <p>A generation that cannot be written is retried until it succeeds. Its rows stay in memory and
+ * its changes in the log meanwhile, and changes wait when the memory for them is full.
+ */
+public final class TableWriter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
+
+  private static final long RETRY_MILLIS = 1000;
+
+  /** The attempts to write a generation when the store closes; the log has it in any case. */
+  private static final int MAX_TRIES_AT_CLOSE = 3;
+
+  private final GenerationWriter generations;
+  private final RowMemory memory;
+  private final Log log;
+  private final TableLimits limits;
+  private final Backpressure backpressure;
+  private final GrowthThrottle throttle;
+  private final StoreThreads.Serial thread;
+
+  /** Held while a generation is written, or what is in the table is copied or deleted. */
+  private final ReentrantLock tableLock = new ReentrantLock();
+
+  /** Whether the thread runs, or will. */
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+  private long countedLogEnd;
+  private volatile boolean closing;
+  private volatile boolean failing;
+  private volatile boolean isAsked;
+
+  public TableWriter(
+      GenerationWriter generations,
+      RowMemory memory,
+      Log log,
+      TableLimits limits,
+      Backpressure backpressure,
+      GrowthThrottle throttle,
+      StoreThreads threads) {
+    this.generations = generations;
+    this.memory = memory;
+    this.log = log;
+    this.countedLogEnd = log.end();
+    this.limits = limits;
+    this.backpressure = backpressure;
+    this.throttle = throttle;
+    this.thread = threads.serial("rondo-table");
+  }
+
+  /** Writes the rows that came from the log, so that it is not read again at the next start. */
+  public void start() {
+    if (!memory.current().isEmpty()) {
+      isAsked = true;
+      schedule(RETRY_MILLIS); // the rest of the start needs the processors
+    }
+  }
+
+  /** The log has more records; cheap, called after each commit by one thread at a time. */
+  public void logged(int records) {
+    long logEnd = log.end();
+    memory.current().addReplayCost(TableLimits.replayCost(logEnd - countedLogEnd, records));
+    countedLogEnd = logEnd;
+    if (!isScheduled.get() && limits.isDue(memory.current())) {
+      schedule(0);
+    }
+  }
+
+  private void schedule(long afterMillis) {
+    if (!closing && isScheduled.compareAndSet(false, true)) {
+      thread.executeAfter(afterMillis, this::run);
+    }
+  }
+
+  /** Writes a generation soon, which shows whether the table can be written. */
+  public void writeSoon() {
+    isAsked = true;
+    schedule(0);
+  }
+
+  /** Whether the last attempt to write a generation has failed. */
+  public boolean isFailing() {
+    return failing;
+  }
+
+  /**
+   * Whether changes have to wait. A long log does not stop the deletions that a full disk needs.
+   */
+  public boolean isBehind() {
+    return limits.isFull(memory) || (!failing && TableLimits.isLogFull(memory));
+  }
+
+  private boolean isDue() {
+    return memory.ended() != null || isAsked || limits.isDue(memory.current());
+  }
+
+  private void run() {
+    tableLock.lock();
+    try {
+      if (isDue()) {
+        writeGeneration();
+      }
+      isAsked = false;
+      failing = false;
+    } catch (StoreException e) {
+      noteFailure(e);
+    } catch (RuntimeException | Error e) {
+      LOG.error("changed rows could not be written into the table; trying again", e);
+      failing = true;
+    } finally {
+      tableLock.unlock();
+    }
+    isScheduled.set(false);
+    if (failing || isDue()) {
+      schedule(failing ? RETRY_MILLIS : 0);
+    }
+  }
+
+  /** One line for each time the disk begins to fail, not one for each attempt. */
+  private void noteFailure(StoreException e) {
+    if (failing) {
+      LOG.debug("changed rows still cannot be written into the table", e);
+    } else {
+      LOG.error(
+          "changed rows cannot be written into the table; they stay in memory and log. Unless the"
+              + " disk is only full, check it and restart this node",
+          e);
+    }
+    failing = true;
+    backpressure.tableFailed(e);
+    backpressure.release();
+  }
+
+  /** Writes everything that was applied before this call; not for event loops. */
+  public void writeAll() {
+    writeAllThen(() -> {});
+  }
+
+  /** As {@link #writeAll}, and then runs a task before the table changes again. */
+  public void writeAllThen(Runnable task) {
+    tableLock.lock();
+    try {
+      if (memory.ended() != null) {
+        writeGeneration();
+      }
+      writeGeneration();
+      task.run();
+    } catch (StoreException e) {
+      if (memory.ended() != null) {
+        schedule(0); // tries again, and reports it
+      }
+      throw e;
+    } finally {
+      tableLock.unlock();
+    }
+  }
+
+  /** Writes all removals of everything that were applied before this call; not for event loops. */
+  public void writeRemovals() {
+    tableLock.lock();
+    try {
+      if (memory.replacesTable()) {
+        writeAll();
+      }
+    } finally {
+      tableLock.unlock();
+    }
+  }
+
+  /** Does something with the table of which the log need not know, between two generations. */
+  public <T> T change(Function<TableBatch, T> work) {
+    tableLock.lock();
+    try {
+      return generations.change(work);
+    } finally {
+      tableLock.unlock();
+    }
+  }
+
+  private void writeGeneration() {
+    throttle.begin();
+    try {
+      long position = generations.write();
+      backpressure.release(); // deleting files may take a second
+      log.removeBefore(position);
+    } finally {
+      throttle.end();
+    }
+    backpressure.tableWritten();
+  }
+
+  /** Writes the remaining rows if possible. No change may be appended any more. */
+  @Override
+  public void close() {
+    closing = true;
+    thread.close();
+    writeLast();
+    generations.close();
+  }
+
+  private void writeLast() {
+    List<StoreException> failures = new ArrayList<>();
+    while (failures.size() < MAX_TRIES_AT_CLOSE) {
+      try {
+        writeAll();
+        return;
+      } catch (StoreException e) {
+        failures.add(e);
+      }
+    }
+    LOG.warn(
+        "the last changes are in the log alone, and are read from it next time", failures.get(0));
+  }
+}

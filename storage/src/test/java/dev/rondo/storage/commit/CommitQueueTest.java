@@ -1,0 +1,246 @@
+package dev.rondo.storage.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.commit.ControlledSink.Written;
+import dev.rondo.storage.counts.MerkleLeaves;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.counts.SlotCounts;
+import dev.rondo.storage.engine.TestStore;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.threads.PlatformThreads;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class CommitQueueTest implements CommitQueue.Outcomes {
+  private final OpenBatch open =
+      new OpenBatch(new RowCounts(), new SlotCounts(), new MerkleLeaves());
+  private final ControlledSink sink = new ControlledSink();
+  private final CommitQueue queue =
+      new CommitQueue(open, sink, Fsync.NO, this, new PlatformThreads(1));
+  private final AtomicInteger writtenRows = new AtomicInteger();
+  private final List<List<OpenBatch.Taken>> lost = Collections.synchronizedList(new ArrayList<>());
+
+  @AfterEach
+  void close() {
+    queue.close();
+  }
+
+  @Override
+  public void written(OpenBatch.Taken batch, boolean forced) {
+    writtenRows.addAndGet(batch.operations().size());
+  }
+
+  @Override
+  public void lost(List<OpenBatch.Taken> batches) {
+    lost.add(batches);
+  }
+
+  @Override
+  public void madeRoom() {}
+
+  private void append(int valueBytes) {
+    Entry entry =
+        new Entry(
+            DataType.STRING,
+            VectorClock.EMPTY.increment(1),
+            Entry.NO_EXPIRY,
+            0,
+            SingleElement.of(new Dot(1, 1, 1), new byte[valueBytes]));
+    open.append(RowChange.put(TestStore.key("k"), StoredRow.ABSENT, entry, () -> 1));
+  }
+
+  /** A listener that keeps what it received. */
+  private static final class Told extends CompletableFuture<String> {
+    void committed(@Nullable StoreException failure) {
+      complete(failure == null ? "done" : "failed");
+    }
+  }
+
+  private Told pending() {
+    Told told = new Told();
+    assertThat(queue.commit(told::committed)).isEqualTo(Commit.PENDING);
+    return told;
+  }
+
+  private void done() {
+    assertThat(queue.commit(failure -> {})).isEqualTo(Commit.DONE);
+  }
+
+  @Test
+  void writesNothingWhenNothingIsOpen() {
+    done();
+    assertThat(sink.written).isEmpty();
+  }
+
+  @Test
+  void writesOnTheCallersThread() {
+    append(10);
+    append(10);
+    done();
+    assertThat(sink.written).containsExactly(new Written(2, Thread.currentThread().getName()));
+    assertThat(writtenRows).hasValue(2);
+  }
+
+  @Test
+  void commitWaitsForBatchBeingWritten() {
+    CountDownLatch gate = sink.hold();
+    append(2 << 20);
+    Told writer = pending();
+    await().until(() -> sink.held);
+    // a reader may have seen the row that is being written
+    Told reader = pending();
+    assertThat(reader).isNotDone();
+    gate.countDown();
+    assertThat(reader.join()).isEqualTo("done");
+    assertThat(writer.join()).isEqualTo("done");
+  }
+
+  @Test
+  void commitsAreInlineAgainAfterALargeBatch() {
+    append(2 << 20);
+    pending().join();
+    await().until(queue::isIdle);
+    append(10);
+    done();
+  }
+
+  @Test
+  void aLargeBatchGoesToTheCommitThread() {
+    append(2 << 20);
+    assertThat(pending().join()).isEqualTo("done");
+    assertThat(sink.written).containsExactly(new Written(1, "rondo-commit"));
+  }
+
+  @Test
+  void alwaysForcesOnTheCommitThread() {
+    queue.setFsync(Fsync.ALWAYS);
+    append(10);
+    assertThat(pending().join()).isEqualTo("done");
+    assertThat(sink.written).containsExactly(new Written(1, "rondo-commit"));
+    assertThat(sink.syncs).hasValue(1);
+    await().until(queue::isIdle);
+    queue.setFsync(Fsync.EVERYSEC);
+    append(10);
+    done();
+  }
+
+  @Test
+  void listenersAreNotifiedInOrder() {
+    queue.setFsync(Fsync.ALWAYS);
+    List<Integer> order = Collections.synchronizedList(new ArrayList<>());
+    CountDownLatch gate = sink.hold();
+    for (int i = 0; i < 100; i++) {
+      int number = i;
+      append(1);
+      queue.commit(failure -> order.add(number));
+    }
+    gate.countDown();
+    await().until(() -> order.size() == 100);
+    assertThat(order).isSorted();
+    assertThat(writtenRows).hasValue(100);
+    // what piles up behind the first batch is one batch
+    assertThat(sink.written.size()).isLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void requestOfAnotherThreadWritesWithoutListeners() {
+    append(10);
+    queue.commitSoon();
+    await().until(() -> writtenRows.get() == 1);
+  }
+
+  @Test
+  void closingWritesWhatIsOpen() {
+    append(10);
+    queue.close();
+    assertThat(writtenRows).hasValue(1);
+  }
+
+  @Test
+  void aFailureReachesTheWriterAndEveryThreadOnce() throws InterruptedException {
+    append(10);
+    sink.failing = true;
+    assertThatThrownBy(() -> queue.commit(failure -> {}))
+        .isInstanceOfSatisfying(
+            StoreException.class, e -> assertThat(e.kind()).isEqualTo(StoreException.Kind.IO));
+    assertThat(lost).hasSize(1);
+    done();
+    CompletableFuture<List<String>> other = new CompletableFuture<>();
+    Thread thread =
+        new Thread(
+            () -> {
+              List<String> outcomes = new ArrayList<>();
+              for (int i = 0; i < 2; i++) {
+                try {
+                  outcomes.add(queue.commit(failure -> {}).toString());
+                } catch (StoreException e) {
+                  outcomes.add("failed");
+                }
+              }
+              other.complete(outcomes);
+            });
+    thread.start();
+    thread.join();
+    assertThat(other.join()).containsExactly("failed", "DONE");
+    assertThatThrownBy(() -> append(10)).isInstanceOf(StoreException.class);
+    assertThat(writtenRows).hasValue(0);
+  }
+
+  @Test
+  void changesAreAcceptedAgainWhenTheLogCanBeWritten() {
+    append(10);
+    sink.failing = true;
+    assertThatThrownBy(() -> queue.commit(failure -> {})).isInstanceOf(StoreException.class);
+    queue.tryAgain();
+    assertThatThrownBy(() -> append(10)).isInstanceOf(StoreException.class);
+    sink.failing = false;
+    queue.tryAgain();
+    append(10);
+    done();
+    assertThat(writtenRows).hasValue(1);
+    assertThat(queue.failure()).isNull();
+  }
+
+  @Test
+  void aLogThatCannotBeForcedIsNotTrustedAgain() {
+    queue.failed(StoreException.io("cannot be forced", new IOException("no such luck")));
+    queue.tryAgain();
+    assertThatThrownBy(() -> append(10)).isInstanceOf(StoreException.class);
+  }
+
+  @Test
+  void aFailureOnTheCommitThreadReachesTheListeners() {
+    queue.setFsync(Fsync.ALWAYS);
+    CountDownLatch gate = sink.hold();
+    append(10);
+    Told first = pending();
+    append(10);
+    Told second = pending();
+    sink.failing = true;
+    gate.countDown();
+    assertThat(first.join()).isEqualTo("failed");
+    assertThat(second.join()).isEqualTo("failed");
+    assertThat(lost).hasSize(1);
+    assertThat(queue.failure()).isNotNull();
+  }
+}

@@ -1,0 +1,296 @@
+package dev.rondo.storage.commit;
+
+import static dev.rondo.storage.engine.TestStore.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.change.TreeMove;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.engine.TestStore;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.UnloadedElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.table.DraftMarks;
+import dev.rondo.storage.tree.PageSource;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The records of the log, byte by byte: storage/FORMAT.md. */
+class LogCodecTest {
+  private static final Key KEY = key(3, "k");
+  private static final SingleElement VALUE = SingleElement.of(new Dot(1, 1, 5), new byte[] {'v'});
+  private static final Entry FIRST = string(1, Entry.NO_EXPIRY, 0);
+
+  private static Entry string(int counter, long expireAtMillis, long expirySet) {
+    VectorClock clock = VectorClock.EMPTY.advance(1, counter);
+    return new Entry(DataType.STRING, clock, expireAtMillis, expirySet, VALUE);
+  }
+
+  /** The records of an operation, and what they are read as. */
+  private static String written(BatchOperation operation) {
+    Frame frame = new Frame();
+    frame.clear();
+    LogCodec.encode(operation, frame);
+    ByteBuffer bytes = frame.room(0).duplicate().flip().position(16);
+    byte[] contents = new byte[bytes.remaining()];
+    bytes.get(contents);
+    return HexFormat.of().formatHex(contents) + " " + read(contents);
+  }
+
+  private static List<String> read(byte[] contents) {
+    List<String> read = new ArrayList<>();
+    LogCodec.decode(
+        ByteBuffer.wrap(contents),
+        new LogCodec.Receiver() {
+          @Override
+          public void put(Key key, Entry entry) {
+            read.add("put " + key + " " + TestStore.text(entry) + " " + entry.clock());
+          }
+
+          @Override
+          public void change(Key key, EntryDelta delta) {
+            read.add("change " + key + " " + delta.seen() + " " + delta.expireAtMillis());
+          }
+
+          @Override
+          public void patch(Key key, EntryDelta delta, UnloadedElements after) {
+            read.add("patch " + key + " " + delta.changed().size() + " " + after);
+          }
+
+          @Override
+          public void attach(Key key, ByteBuffer row) {
+            read.add(
+                "attach "
+                    + key
+                    + " "
+                    + EntryCodec.decodeVersion(row).entry().elements().collection());
+          }
+
+          @Override
+          public void move(TreeMove move) {
+            read.add(
+                "move %d %s %s %d"
+                    .formatted(move.number(), move.source(), move.target(), move.createdMillis()));
+          }
+
+          @Override
+          public void remove(Key key) {
+            read.add("remove " + key);
+          }
+
+          @Override
+          public void removeEverything() {
+            read.add("remove everything");
+          }
+
+          @Override
+          public void counts(RowCounts.Of counts) {
+            read.add(counts.toString());
+          }
+
+          @Override
+          public void meta(BatchOperation.OfMeta operation) {
+            read.add(
+                operation instanceof BatchOperation.MapDatabases mapped
+                    ? "databases " + mapped.map().databases()
+                    : operation instanceof BatchOperation.AddHint hint
+                        ? "hint " + hint.target() + " " + hint.sequence() + " " + hint.key()
+                        : operation.toString());
+          }
+        });
+    return read;
+  }
+
+  @Test
+  void patchDescribesTheContentsAfterIt() {
+    SortedMap<byte[], SingleElement> changed = new TreeMap<>(Arrays::compareUnsigned);
+    changed.put(new byte[] {'f'}, SingleElement.of(new Dot(1, 2, 2), new byte[] {0}));
+    VectorClock next = FIRST.clock().increment(1);
+    EntryDelta delta = new EntryDelta(DataType.HASH, FIRST.clock(), next, 1000, 7, changed);
+    UnloadedElements after = new UnloadedElements(2, Entry.NO_EXPIRY, 0, 2000);
+    StoredRow before = new StoredRow(FIRST.with(after), 1000, new Body(1, false, new byte[0]));
+
+    RowChange change = RowChange.keepingBody(KEY, before, delta.applyTo(FIRST, after), delta);
+
+    assertThat(written(Objects.requireNonNull(change)))
+        .isEqualTo(
+            "0d03016b"
+                + "00000037"
+                + "8105"
+                + "01000000000000000101"
+                + "01000000000000000102"
+                + "00000000000003e8"
+                + "0000000000000007"
+                + "01"
+                + "01660d01000000000000000102000100"
+                + "0000000000000002"
+                + "00"
+                + "d00f"
+                + " [patch 3/k 1 "
+                + after
+                + "]");
+  }
+
+  @Test
+  void movedTree() {
+    EntryDelta version = Objects.requireNonNull(EntryDelta.between(FIRST, string(2, 1000, 7)));
+    assertThat(
+            written(
+                RowChange.move(
+                    new TreeMove(9, key(2, "s"), KEY, version, 4), StoredRow.ABSENT, FIRST)))
+        .isEqualTo(
+            "0c03016b"
+                + "00000027"
+                + "8101"
+                + "01000000000000000101"
+                + "01000000000000000102"
+                + "00000000000003e8"
+                + "0000000000000007"
+                + "00"
+                + "020000000173"
+                + "0000000000000009"
+                + "0000000000000004"
+                + " [move 9 2/s 3/k 4]");
+  }
+
+  @Test
+  void aWholeEntry() {
+    RowChange change = RowChange.put(KEY, StoredRow.ABSENT, FIRST, () -> 1);
+    assertThat(written(change))
+        .isEqualTo(
+            "01"
+                + "03"
+                + "016b"
+                + "0000001f"
+                + "030100"
+                + "00"
+                + "59"
+                + "01"
+                + "000000000000000101"
+                + "0000000000000005"
+                + "01"
+                + "00"
+                + "01"
+                + "00"
+                + "01"
+                + "00"
+                + "0176"
+                + " [put 3/k v D([1,1])]");
+  }
+
+  @Test
+  void aChangedExpiry() {
+    RowChange change = RowChange.put(KEY, StoredRow.of(FIRST), string(2, 1000, 7), () -> 1);
+    assertThat(written(change))
+        .isEqualTo(
+            "02"
+                + "03"
+                + "016b"
+                + "00000027"
+                + "8101"
+                + "01"
+                + "000000000000000101"
+                + "01"
+                + "000000000000000102"
+                + "00000000000003e8"
+                + "0000000000000007"
+                + "00"
+                + " [change 3/k D([1,1]) 1000]");
+  }
+
+  @Test
+  void anAttachedDraft() {
+    String version = "040200" + "0000000000000009" + "00" + "ca01" + "01000000000000000101";
+    String root = "0107" + "000000000000000a" + "00" + "1122334455667788" + "010105000002";
+    String row = version + "0000000000000005" + root;
+    Entry entry =
+        EntryCodec.decodeStored(
+                ByteBuffer.wrap(HexFormat.of().parseHex(row)), id -> PageSource.NONE)
+            .entry();
+    assertThat(written(RowChange.attach(KEY, StoredRow.ABSENT, entry)))
+        .isEqualTo("0b03016b" + "00000039" + row + " [attach 3/k 9]");
+    assertThat(HexFormat.of().formatHex(DraftMarks.key(key(3, ""), 9)))
+        .isEqualTo("6472616674" + "0000" + "00000000" + "03" + "0000000000000009");
+  }
+
+  @Test
+  void aPurgedRow() {
+    assertThat(written(RowChange.purge(KEY, StoredRow.of(FIRST))))
+        .isEqualTo("0303016b [remove 3/k]");
+    assertThat(written(RowChange.reindex(KEY, StoredRow.of(FIRST))))
+        .as("the sweeper will find it again")
+        .isEqualTo(" []");
+    assertThat(written(new BatchOperation.RemoveEverything())).isEqualTo("05 [remove everything]");
+  }
+
+  @Test
+  void countsOfADatabase() {
+    Frame frame = new Frame();
+    frame.clear();
+    LogCodec.encode(new RowCounts.Of(200, 3, 2, 1, 9), frame);
+    assertThat(HexFormat.of().formatHex(frame.room(0).array(), 16, 50))
+        .isEqualTo(
+            "04c8"
+                + "0000000000000003"
+                + "0000000000000002"
+                + "0000000000000001"
+                + "0000000000000009");
+  }
+
+  @Test
+  void malformedRows() {
+    BitSet slots = new BitSet();
+    slots.set(9);
+    assertThat(written(new BatchOperation.SettleSlots(slots, 77)))
+        .isEqualTo("07000000020002000000000000004d [SettleSlots[slots={9}, upTo=77]]");
+    assertThat(written(new BatchOperation.AddHint(5, 6, KEY, null)))
+        .isEqualTo(
+            "08"
+                + "00000004"
+                + "0103016b"
+                + "0000000000000005"
+                + "0000000000000006"
+                + " [hint 5 6 3/k]");
+    assertThat(written(new BatchOperation.RemoveHints(5, 6, 7)))
+        .isEqualTo(
+            "09"
+                + "0000000000000005"
+                + "0000000000000006"
+                + "0000000000000007"
+                + " [RemoveHints[target=5, first=6, last=7]]");
+    assertThat(written(new BatchOperation.MarkOverflow(5, true)))
+        .isEqualTo("0a01" + "0000000000000005" + " [MarkOverflow[target=5, overflown=true]]");
+    assertThat(written(new BatchOperation.MapDatabases(DatabaseMap.initial(2))))
+        .startsWith("06" + "00000034" + "02020001")
+        .endsWith(" [databases 2]");
+  }
+
+  @Test
+  void refusesMalformedRecords() {
+    assertThatThrownBy(() -> read(new byte[] {77})).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> read(new byte[] {1, 0, 1})).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> read(new byte[] {2, 0, 0, 127, 0, 0, 0}))
+        .isInstanceOf(StoreException.class);
+  }
+}

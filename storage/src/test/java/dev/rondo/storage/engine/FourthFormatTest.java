@@ -1,0 +1,97 @@
+package dev.rondo.storage.engine;
+
+import static dev.rondo.storage.engine.TestStore.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.table.Family;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Directories that commit 4be53934 has written (on-disk format 4): a checkpoint, and the same node
+ * after more changes and {@code kill -9}. Their sessions have no heads.
+ */
+class FourthFormatTest {
+  private static final long FAR_AWAY_MILLIS = 4_102_444_800_000L;
+  private static final String DATA = "d".repeat(2000);
+  private static final int KEYS = 7;
+
+  @TempDir Path directory;
+
+  private Path unpack(String name) throws IOException {
+    PackedDirectory.unpack("/format4/" + name + ".zip", directory.resolve("data"));
+    return directory.resolve("data");
+  }
+
+  private static long expiry(TestStore store, String key) {
+    return Objects.requireNonNull(store.read(key(key))).expireAtMillis();
+  }
+
+  private static void assertWhole(TestStore store) {
+    assertThat(store.get("touched")).isEqualTo(DATA);
+    assertThat(expiry(store, "touched")).isEqualTo(FAR_AWAY_MILLIS + 1);
+    assertThat(store.fields(key("hash"))).isEqualTo(Map.of("data", DATA, "seen", "2"));
+    assertThat(store.get("untouched")).isEqualTo(DATA);
+    assertThat(store.get("large")).isEqualTo("l".repeat(300_000));
+    assertThat(store.get("short")).isEqualTo("s");
+    assertThat(store.get("onlyinlog")).isEqualTo(DATA);
+    assertThat(store.get("deleted")).isNull();
+    assertThat(store.fields(key("tree"))).hasSize(601).containsEntry("more", "1");
+    assertThat(store.store.size(0)).isEqualTo(KEYS).isEqualTo(store.scan(0, 3).size());
+  }
+
+  @Test
+  void killedNodeOpensWithTheChangesInItsLog() throws IOException {
+    Path data = unpack("node");
+    try (TestStore store = TestStore.open(data)) {
+      assertWhole(store);
+    }
+    try (TestStore store = TestStore.open(data)) {
+      assertWhole(store);
+      assertThat(store.store.unreadable()).isEmpty();
+    }
+  }
+
+  @Test
+  void firstTouchGivesARowItsHead() throws IOException {
+    Path data = unpack("node");
+    try (TestStore store = TestStore.open(data)) {
+      store.writeTable();
+      int bodies = store.table().rows(Family.BODIES);
+      for (String key : List.of("untouched", "large", "tree")) {
+        store.mutate(key(key), store.touching(FAR_AWAY_MILLIS + 5));
+      }
+      store.writeTable();
+      store.evict();
+
+      assertThat(store.table().rows(Family.BODIES)).isEqualTo(bodies + 2);
+      assertThat(expiry(store, "untouched")).isEqualTo(FAR_AWAY_MILLIS + 5);
+      assertWhole(store);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node, 2", "checkpoint, 1"})
+  void isReadWithoutBeingChanged(String name, String seen) throws IOException {
+    Path data = unpack(name);
+    Map<Key, Map<String, String>> rows = new HashMap<>();
+    try (CheckpointReader reader =
+        CheckpointReader.open(data, Files.createDirectory(directory.resolve("logs")))) {
+      while (reader.next()) {
+        rows.put(reader.key(), TestStore.fieldsOf(reader.entry()));
+      }
+      assertThat(reader.unreadable()).isZero();
+    }
+    assertThat(rows).hasSize(KEYS).containsEntry(key("hash"), Map.of("data", DATA, "seen", seen));
+  }
+}

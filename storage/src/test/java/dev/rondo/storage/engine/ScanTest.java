@@ -1,0 +1,238 @@
+package dev.rondo.storage.engine;
+
+import static dev.rondo.storage.engine.TestStore.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.rows.PageScanner;
+import dev.rondo.storage.rows.SlotCounter;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.table.Family;
+import dev.rondo.storage.table.Table;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ScanTest {
+  @TempDir Path directory;
+  private TestStore store;
+
+  @BeforeEach
+  void open() {
+    store = TestStore.open(directory);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private static List<Key> keys(List<ScanPage.Row> rows) {
+    return rows.stream().map(ScanPage.Row::key).toList();
+  }
+
+  private static long position(Key key) {
+    return ScanPage.cursorAt(key.slot(), key.hash());
+  }
+
+  @Test
+  void anEmptyDatabaseHasOneEmptyPage() {
+    ScanPage page = store.page(0, ScanPage.END, 10);
+    assertThat(page.rows()).isEmpty();
+    assertThat(page.nextCursor()).isEqualTo(ScanPage.END);
+  }
+
+  @Test
+  void answersEveryRowOnceInTheOrderOfTheRing() {
+    for (int i = 0; i < 500; i++) {
+      store.set("k" + i, "v");
+      store.set(key(1, "other" + i), "v");
+      if (i == 250) {
+        store.commit();
+      }
+    }
+    for (int pageRows : new int[] {1, 7, 100, 1000}) {
+      List<Key> keys = keys(store.scan(0, pageRows));
+      assertThat(keys).hasSize(500).doesNotHaveDuplicates();
+      assertThat(keys.stream().map(ScanTest::position).toList()).isSorted();
+      assertThat(keys).allMatch(key -> key.database() == 0);
+    }
+    assertThat(store.scan(1, 10)).hasSize(500);
+    assertThat(store.scan(2, 10)).isEmpty();
+  }
+
+  @Test
+  void theVeryFirstPositionIsAnsweredOnce() {
+    // the empty key has slot 0 and hash 0
+    store.set("", "first");
+    store.set("k", "v");
+    assertThat(position(key(""))).isZero();
+    assertThat(keys(store.scan(0, 1))).containsExactly(key(""), key("k"));
+    store.commit();
+    assertThat(keys(store.scan(0, 1))).containsExactly(key(""), key("k"));
+  }
+
+  @Test
+  void rowsAreVersionsWithoutContents() {
+    store.set("k", "v");
+    store.set(key("dead"), "v", TestStore.START_MILLIS - 1);
+    store.set("deleted", "v");
+    store.mutate(key("deleted"), store.deleting());
+    for (int round = 0; round < 2; round++) {
+      List<ScanPage.Row> rows = store.scan(0, 10);
+      assertThat(keys(rows)).contains(key("k"), key("dead")); // the tombstone may be missing
+      assertThat(rows)
+          .allSatisfy(
+              row -> assertThat(row.entry().isLoaded()).isEqualTo(row.entry().isTombstone()));
+      store.commit();
+    }
+  }
+
+  @Test
+  void seesChangesThatAreNotWrittenYet() {
+    for (int i = 0; i < 20; i++) {
+      store.set("k" + i, "v");
+    }
+    store.commit();
+    store.mutate(key("k3"), TestStore.purging());
+    store.set("new", "v");
+    assertThat(keys(store.scan(0, 3))).hasSize(20).contains(key("new")).doesNotContain(key("k3"));
+  }
+
+  @Test
+  void aPageEndsAfterManyRowsOfOtherDatabases() {
+    // all in one slot, because scans skip slots without rows of their database
+    Key last = key("{t}");
+    for (int i = 0; i < PageScanner.MAX_PASSED_ROWS + 500; i++) {
+      store.set(key(1, "{t}" + i), "v");
+      last = position(key("{t}" + i)) > position(last) ? key("{t}" + i) : last;
+    }
+    store.set(last, "v");
+    store.commit();
+    ScanPage page = store.page(0, ScanPage.END, 10);
+    assertThat(page.rows()).isEmpty();
+    assertThat(page.nextCursor()).isNotEqualTo(ScanPage.END);
+    assertThat(keys(store.page(0, page.nextCursor(), 10).rows())).containsExactly(last);
+  }
+
+  @Test
+  void cursorsHoldAfterReopening() {
+    for (int i = 0; i < 100; i++) {
+      store.set("k" + i, "v");
+    }
+    ScanPage first = store.page(0, ScanPage.END, 40);
+    store.close();
+    store = TestStore.open(directory);
+    Set<Key> all = new HashSet<>(keys(first.rows()));
+    long cursor = first.nextCursor();
+    while (cursor != ScanPage.END) {
+      ScanPage page = store.page(0, cursor, 7);
+      all.addAll(keys(page.rows()));
+      cursor = page.nextCursor();
+    }
+    assertThat(all).hasSize(100);
+  }
+
+  @Test
+  void everyRowThatStaysIsSeenWhileOthersComeAndGo() throws InterruptedException {
+    Set<Key> stable = new HashSet<>();
+    for (int i = 0; i < 2000; i++) {
+      store.set("stable" + i, "v");
+      stable.add(key("stable" + i));
+    }
+    AtomicBoolean running = new AtomicBoolean(true);
+    Thread writer =
+        new Thread(
+            () -> {
+              for (int i = 0; running.get(); i++) {
+                store.set("stable" + i % 2000, "v" + i);
+                store.set("volatile" + i % 500, "v");
+                store.mutate(key("volatile" + (i + 250) % 500), TestStore.purging());
+                if (i % 10 == 0) {
+                  store.commit();
+                }
+              }
+            });
+    writer.start();
+    for (int round = 0; round < 30; round++) {
+      assertThat(new HashSet<>(keys(store.scan(0, 50)))).containsAll(stable);
+    }
+    running.set(false);
+    writer.join();
+  }
+
+  @Test
+  void slotsWithDeletedRowsOnlyAreSkipped() {
+    int rows = 3 * PageScanner.MAX_PASSED_ROWS;
+    for (int i = 0; i < rows; i++) {
+      store.set("k" + i, "v");
+    }
+    store.writeTable();
+    for (int i = 1; i < rows; i++) {
+      store.mutate(key("k" + i), i % 2 == 0 ? store.deleting() : TestStore.purging());
+    }
+    assertThat(keys(store.page(0, ScanPage.END, 10).rows())).contains(key("k0"));
+    store.writeTable();
+    assertThat(keys(store.page(0, ScanPage.END, 10).rows())).contains(key("k0"));
+  }
+
+  @Test
+  void slotsThatAScanFoundEmptyAreSkippedAfterARestart() {
+    for (int i = 0; i < 2000; i++) {
+      store.set("k" + i, "v");
+    }
+    for (int i = 1; i < 2000; i++) {
+      store.mutate(key("k" + i), store.deleting());
+    }
+    store.close();
+    store = TestStore.open(directory);
+    assertThat(store.scan(0, 10)).hasSize(2000);
+    SlotCounter counter = store.store.parts().slotCounter;
+    // a slot in which a page ends is counted after a later scan
+    for (int scan = 0; scan < 4; scan++) {
+      for (int step = 0; step < 20; step++) {
+        counter.tick();
+      }
+      store.scan(0, 10);
+    }
+    assertThat(store.scan(0, 10).size()).isLessThan(10);
+    store.set("k7", "v");
+    assertThat(keys(store.scan(0, 10))).contains(key("k0"), key("k7"));
+  }
+
+  @Test
+  void crowdedSlotIsScannedWhileItGrows() {
+    for (int round = 1; round <= 3; round++) {
+      for (int i = 0; i < 100; i++) {
+        store.set(TestStore.key("{one}" + round + ":" + i), "v");
+      }
+
+      assertThat(store.scan(0, 7))
+          .extracting(ScanPage.Row::key)
+          .hasSize(100 * round)
+          .isSortedAccordingTo(RowKey.ORDER);
+    }
+  }
+
+  @Test
+  void manyDeletionsBesideALiveKeyLeaveTheTable() {
+    List<Key> keys = IntStream.range(0, 12_000).mapToObj(i -> TestStore.key("{one}" + i)).toList();
+    keys.forEach(key -> store.set(key, "v"));
+    store.writeTable();
+    keys.stream().skip(1).forEach(key -> store.mutate(key, TestStore.purging()));
+    store.writeTable();
+
+    Table files = store.store.parts().table;
+    Awaitility.await().until(() -> files.rawBytes(Family.ROWS) < 1000);
+    assertThat(store.scan(0, 7)).extracting(ScanPage.Row::key).containsExactly(keys.get(0));
+  }
+}

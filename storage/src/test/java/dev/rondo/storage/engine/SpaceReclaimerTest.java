@@ -1,0 +1,55 @@
+package dev.rondo.storage.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.storage.writeback.SpaceReclaimer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SpaceReclaimerTest {
+  private static final int KEYS = 4_000;
+
+  @TempDir Path directory;
+
+  private long usedBytes() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files
+          .filter(file -> file.toString().matches(".*\\.(sst|blob|log)"))
+          .mapToLong(file -> file.toFile().length())
+          .sum();
+    }
+  }
+
+  @Test
+  void idleStoreReturnsTheSpaceOfExpiredKeys() throws IOException {
+    try (TestStore store = TestStore.open(directory)) {
+      Random random = new Random(1);
+      for (int i = 0; i < KEYS; i++) {
+        byte[] value = new byte[8 << 10];
+        random.nextBytes(value);
+        store.mutate(TestStore.key("k" + i), store.setting(value, TestStore.START_MILLIS + 1000));
+      }
+      store.set("kept", "v");
+      store.writeTable();
+      store.clock.advance(2000);
+      store.store.pauseExpiry(false);
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> store.store.statistics().expiredRows() == KEYS);
+      SpaceReclaimer reclaimer = store.store.parts().reclaimer;
+
+      reclaimer.tick();
+      assertThat(usedBytes()).as("while it is busy").isGreaterThan(30 << 20);
+      reclaimer.tick();
+      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> usedBytes() < 1 << 20);
+      assertThat(store.get("kept")).isEqualTo("v");
+    }
+  }
+}

@@ -1,0 +1,475 @@
+package dev.rondo.storage.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.ManualClock;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.commit.BatchSink;
+import dev.rondo.storage.commit.ControlledSink;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.memory.RowMemory;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Mutation.Outcome;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.Store.Commit;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.store.StoreSettings.Fsync;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.store.VersionHash;
+import dev.rondo.storage.table.Family;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.VectorClock;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store with a clock that stands, and its operations as plain calls that wait for the answer. It
+ * sweeps only on request, because a sweep commits.
+ */
+public final class TestStore implements AutoCloseable {
+  public static final long START_MILLIS = 1_700_000_000_000L;
+  private static final long MB = 1 << 20;
+
+  final ManualClock clock;
+  final DiskStore store;
+  private final HybridClock hybrid;
+
+  private TestStore(DiskStore store, ManualClock clock) {
+    this.store = store;
+    this.clock = clock;
+    this.hybrid = new HybridClock(clock);
+    store.pauseExpiry(true);
+  }
+
+  static StoreSettings settings(Path directory) {
+    return settings(directory, Fsync.NO, 16 * MB);
+  }
+
+  static StoreSettings settings(Path directory, Fsync fsync, long cacheBytes) {
+    return new StoreSettings(directory, 16, fsync, cacheBytes, 32 * MB, 0, 3);
+  }
+
+  static TestStore open(Path directory) {
+    return open(settings(directory), ExpiryRules.NONE);
+  }
+
+  static TestStore open(StoreSettings settings, ExpiryRules rules) {
+    return open(settings, rules, sink -> sink, table -> {});
+  }
+
+  /** A store whose batches go through a sink that a test commands. */
+  static TestStore open(StoreSettings settings, ControlledSink sink) {
+    return open(settings, ExpiryRules.NONE, sink::around, table -> {});
+  }
+
+  /**
+   * @param prepare receives the table before the log is replayed
+   */
+  static TestStore open(
+      StoreSettings settings,
+      ExpiryRules rules,
+      UnaryOperator<BatchSink> aroundSink,
+      Consumer<ControlledTable> prepare) {
+    ManualClock clock = new ManualClock(START_MILLIS);
+    StoreResources real = StoreResources.onDisk(settings, clock, new Random(7));
+    ControlledTable table = new ControlledTable(real.table());
+    prepare.accept(table);
+    StoreResources controlled =
+        new StoreResources(
+            real.actor(),
+            real.seed(),
+            clock,
+            table,
+            real.log(),
+            real.guard(),
+            real.quarantine(),
+            real.threads());
+    return new TestStore(DiskStore.open(settings, controlled, rules, aroundSink), clock);
+  }
+
+  ControlledTable table() {
+    return (ControlledTable) store.parts().table;
+  }
+
+  /** Writes the table as an attempt that fails after so many batches, if it has more. */
+  void writeTableInPart(int batches) {
+    table().failAfter(batches);
+    try {
+      writeTable();
+    } catch (StoreException expected) {
+      assertThat(expected).hasMessageContaining("the table fails");
+    }
+  }
+
+  /** A store whose rows are in table files and in no cache: every first read touches the disk. */
+  static TestStore reopenCold(TestStore warm, StoreSettings settings) throws IOException {
+    Path copy = Files.createTempDirectory("rondo-flush");
+    // a checkpoint brings everything from the write buffers into table files
+    warm.store.checkpoint(copy.resolve("copy"));
+    warm.close();
+    try (Stream<Path> files = Files.walk(copy)) {
+      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+    }
+    return open(settings, ExpiryRules.NONE);
+  }
+
+  public static Key key(int database, String name) {
+    return new Key(database, name.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static Key key(String name) {
+    return key(0, name);
+  }
+
+  /** The next version of a string, written by this store's actor. */
+  Entry next(@Nullable Entry stored, byte[] value, long expireAtMillis) {
+    VectorClock seen = stored == null ? VectorClock.EMPTY : stored.clock();
+    VectorClock advanced = seen.increment(store.actor());
+    long time = hybrid.next();
+    Dot dot = new Dot(store.actor(), advanced.counterOf(store.actor()), time);
+    return new Entry(DataType.STRING, advanced, expireAtMillis, time, SingleElement.of(dot, value));
+  }
+
+  Mutation<Boolean> setting(byte[] value, long expireAtMillis) {
+    return new Mutation<>() {
+      @Override
+      public Outcome<Boolean> apply(@Nullable Entry stored) {
+        return Outcome.put(true, next(stored, value, expireAtMillis));
+      }
+
+      @Override
+      public boolean needsElements() {
+        return false;
+      }
+    };
+  }
+
+  void set(Key key, String value) {
+    mutate(key, setting(bytes(value), Entry.NO_EXPIRY));
+  }
+
+  void set(Key key, String value, long expireAtMillis) {
+    mutate(key, setting(bytes(value), expireAtMillis));
+  }
+
+  void set(String name, String value) {
+    set(key(name), value);
+  }
+
+  /** Adds one to a counter and answers the sum. */
+  Mutation<Long> incrementing() {
+    return stored -> {
+      long before =
+          stored == null || stored.isTombstone()
+              ? 0
+              : Long.parseLong(new String(stored.stringValue(), StandardCharsets.UTF_8));
+      long after = before + 1;
+      return Mutation.Outcome.put(
+          after, next(stored, bytes(Long.toString(after)), Entry.NO_EXPIRY));
+    };
+  }
+
+  /** Deletes, leaving a tombstone. */
+  Mutation<Boolean> deleting() {
+    return stored -> {
+      if (stored == null || stored.isTombstone()) {
+        return Mutation.Outcome.keep(false);
+      }
+      Entry tombstone =
+          new Entry(
+              stored.type(),
+              stored.clock().increment(store.actor()),
+              stored.expireAtMillis(),
+              stored.expiryHybridTime(),
+              Elements.NONE);
+      return Mutation.Outcome.put(true, tombstone);
+    };
+  }
+
+  /** Changes only the expiry, without asking for the contents. */
+  Mutation<Boolean> touching(long expireAtMillis) {
+    return new Mutation<>() {
+      @Override
+      public Outcome<Boolean> apply(@Nullable Entry old) {
+        if (old == null || old.isTombstone()) {
+          return Outcome.keep(false);
+        }
+        VectorClock next = old.clock().increment(store.actor());
+        long time = hybrid.nextAfter(old.latestHybridTime());
+        return Outcome.put(
+            true,
+            new Entry(old.type(), next, expireAtMillis, time, old.createdMillis(), old.elements()));
+      }
+
+      @Override
+      public boolean needsElements() {
+        return false;
+      }
+    };
+  }
+
+  /** Sets fields of a hash, which replaces a value of another type; an empty text removes one. */
+  Mutation<Boolean> settingFields(Map<String, String> fields) {
+    ElementEdits edits = new ElementEdits();
+    fields.forEach(
+        (field, value) -> {
+          if (value.isEmpty()) {
+            edits.remove(bytes(field));
+          } else {
+            edits.put(bytes(field), HashFields.encode(bytes(value)));
+          }
+        });
+    return old -> {
+      VectorClock next = Entry.clockOf(old).increment(store.actor());
+      long time = hybrid.nextAfter(old == null ? 0 : old.latestHybridTime());
+      Dot dot = new Dot(store.actor(), next.counterOf(store.actor()), time);
+      Elements after =
+          old != null && old.type() == DataType.HASH
+              ? ((MapElements) old.elements()).edit(edits, dot)
+              : MapElements.of(edits, dot);
+      long expireAt = old == null ? Entry.NO_EXPIRY : old.expireAtMillis();
+      long expirySet = old == null ? 0 : old.expiryHybridTime();
+      return Mutation.Outcome.put(true, new Entry(DataType.HASH, next, expireAt, expirySet, after));
+    };
+  }
+
+  /** The fields of a hash; a string has one without a name, and a missing key none. */
+  Map<String, String> fields(Key key) {
+    return transact(List.of(key), rows -> fieldsOf(rows.read(key)));
+  }
+
+  static Map<String, String> fieldsOf(@Nullable Entry entry) {
+    if (entry == null || entry.isTombstone()) {
+      return Map.of();
+    }
+    if (!(entry.elements() instanceof MapElements hash)) {
+      return Map.of("", text(entry));
+    }
+    Map<String, String> fields = new TreeMap<>();
+    for (int i = 0; i < hash.size(); i++) {
+      fields.put(
+          new String(hash.key(i), StandardCharsets.UTF_8),
+          new String(HashFields.value(hash.value(i)), StandardCharsets.UTF_8));
+    }
+    return fields;
+  }
+
+  static Mutation<Boolean> purging() {
+    return stored -> Mutation.Outcome.purge(stored != null);
+  }
+
+  @Nullable Entry read(Key key) {
+    CompletableFuture<@Nullable Entry> answer = new CompletableFuture<>();
+    store.read(key, true, completing(answer));
+    return await(answer);
+  }
+
+  @Nullable String get(Key key) {
+    Entry entry = read(key);
+    return entry == null || entry.isTombstone() ? null : text(entry);
+  }
+
+  /** The string an entry holds; there must be an entry. */
+  public static String text(@Nullable Entry entry) {
+    return new String(Objects.requireNonNull(entry).stringValue(), StandardCharsets.UTF_8);
+  }
+
+  @Nullable String get(String name) {
+    return get(key(name));
+  }
+
+  <T extends @Nullable Object> T mutate(Key key, Mutation<T> mutation) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    store.mutate(key, mutation, completing(answer));
+    return await(answer);
+  }
+
+  <T extends @Nullable Object> T transact(List<Key> keys, StoreTransaction<T> work) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    store.transact(keys, work, completing(answer));
+    return await(answer);
+  }
+
+  <T extends @Nullable Object> T exclusively(StoreTransaction<T> work) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    store.transactExclusively(work, completing(answer));
+    return await(answer);
+  }
+
+  void flush(int... databases) {
+    exclusively(
+        rows -> {
+          for (int database : databases) {
+            rows.flush(database);
+          }
+          return true;
+        });
+  }
+
+  void flushAll() {
+    flush(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
+  }
+
+  ScanPage page(int database, long cursor, int maxRows) {
+    CompletableFuture<ScanPage> answer = new CompletableFuture<>();
+    store.scan(database, cursor, maxRows, completing(answer));
+    return await(answer);
+  }
+
+  /** All rows of a database, page by page. */
+  List<ScanPage.Row> scan(int database, int maxRows) {
+    List<ScanPage.Row> rows = new ArrayList<>();
+    long cursor = ScanPage.END;
+    do {
+      ScanPage page = page(database, cursor, maxRows);
+      rows.addAll(page.rows());
+      cursor = page.nextCursor();
+    } while (cursor != ScanPage.END);
+    return rows;
+  }
+
+  /** All rows of some slots, page by page. */
+  List<ScanPage.Row> scanSlots(int firstSlot, int lastSlot, int maxRows) {
+    List<ScanPage.Row> rows = new ArrayList<>();
+    long cursor = ScanPage.END;
+    do {
+      CompletableFuture<ScanPage> answer = new CompletableFuture<>();
+      store.scanSlots(firstSlot, lastSlot, cursor, maxRows, completing(answer));
+      ScanPage page = await(answer);
+      rows.addAll(page.rows());
+      cursor = page.nextCursor();
+    } while (cursor != ScanPage.END);
+    return rows;
+  }
+
+  /** The leaves of some slots, as the store keeps them. */
+  List<SlotLeaves> leaves(int firstSlot, int lastSlot) {
+    CompletableFuture<List<SlotLeaves>> answer = new CompletableFuture<>();
+    store.leaves(firstSlot, lastSlot, completing(answer));
+    return await(answer);
+  }
+
+  /** The leaves of a slot, counted from what a scan answers. */
+  SlotLeaves countedLeaves(int slot) {
+    long[] sums = new long[SlotLeaves.COUNT];
+    int tombstones = 0;
+    for (ScanPage.Row row : scanSlots(slot, slot, 1000)) {
+      sums[SlotLeaves.leafOf(row.key())] += VersionHash.of(row.key(), row.entry());
+      tombstones += row.entry().isTombstone() ? 1 : 0;
+    }
+    return new SlotLeaves(sums, tombstones);
+  }
+
+  /** Drops slots, and returns how many rows they had. */
+  long dropSlots(int firstSlot, int lastSlot) {
+    CompletableFuture<Long> answer = new CompletableFuture<>();
+    store.dropSlots(firstSlot, lastSlot, completing(answer));
+    return await(answer);
+  }
+
+  /** Brings everything that was applied into the table. */
+  void writeTable() {
+    store.parts().writer.writeAll();
+  }
+
+  /** Evicts all that the table has. */
+  void evict() {
+    RowMemory memory = store.parts().memory;
+    long before;
+    do {
+      before = memory.weightBytes();
+      memory.resize(new RowMemory.Limits(0, 0));
+    } while (memory.weightBytes() < before);
+    store.parts().shares.share(memory);
+  }
+
+  /** Sweeps once, although the sweeper is paused. */
+  void sweep() {
+    store.parts().sweeper.sweep();
+  }
+
+  void commit() {
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    Commit commit =
+        store.commit(
+            failure -> {
+              if (failure == null) {
+                end.complete(true);
+              } else {
+                end.completeExceptionally(failure);
+              }
+            });
+    if (commit == Commit.PENDING) {
+      await(end);
+    }
+  }
+
+  static <T extends @Nullable Object> Completion<T> completing(CompletableFuture<T> answer) {
+    return new Completion<>() {
+      @Override
+      public void success(T value) {
+        answer.complete(value);
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        answer.completeExceptionally(cause);
+      }
+    };
+  }
+
+  /** Waits, and throws what the operation failed with. */
+  static <T extends @Nullable Object> T await(CompletableFuture<T> answer) {
+    try {
+      return answer.orTimeout(60, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      throw e;
+    }
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+
+  /** How many pages the table has once all changes are written. */
+  int pages() {
+    writeTable();
+    return table().rows(Family.PAGES);
+  }
+}

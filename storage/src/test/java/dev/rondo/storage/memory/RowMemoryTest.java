@@ -1,0 +1,239 @@
+package dev.rondo.storage.memory;
+
+import static dev.rondo.storage.engine.TestStore.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.storage.ManualClock;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.BodyCodec;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RowMemoryTest {
+  private static final long MB = 1 << 20;
+  private static final RowMemory.Limits LIMITS = new RowMemory.Limits(8 * MB, 16 * MB);
+
+  private final ManualClock clock = new ManualClock(1_000_000);
+  private final RowMemory memory = new RowMemory(LIMITS, clock, 1, 42, false);
+
+  private static Entry string(int bytes) {
+    return new Entry(
+        DataType.STRING,
+        VectorClock.EMPTY.advance(1, 1),
+        Entry.NO_EXPIRY,
+        0,
+        SingleElement.of(new Dot(1, 1, 1), new byte[bytes]));
+  }
+
+  /** As if the row had been read from the table. */
+  private void cache(Key key, int bytes) {
+    Entry entry = string(bytes);
+    Body body = Body.of(entry);
+    memory.cache(
+        key,
+        new StoredRow(entry, StoredRow.NOT_INDEXED, body == null ? null : body.withId(7)),
+        body == null ? null : BodyCodec.encode(7, entry));
+  }
+
+  private void change(Key key, int bytes) {
+    memory.show(RowChange.put(key, StoredRow.ABSENT, string(bytes), () -> 1));
+  }
+
+  private boolean hasContents(Key key) {
+    StoredRow row = memory.peek(key);
+    return row != null && row.serves(true);
+  }
+
+  private static Stream<Key> keys(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> key(prefix + i));
+  }
+
+  @Test
+  void sessionTakesLittleMoreThanItsValue() {
+    RowMemory large = new RowMemory(new RowMemory.Limits(512 * MB, 1024 * MB), clock, 1, 42, true);
+
+    keys("session:000000", 20_000)
+        .forEach(key -> large.show(RowChange.put(key, StoredRow.ABSENT, string(2000), () -> 1)));
+
+    assertThat(large.heapBytes() / 20_000).isBetween(2100L, 2250L);
+  }
+
+  @Test
+  void evictsContentsBeforeHeadsAndStaysWithinItsLimit() {
+    keys("k", 20_000).forEach(key -> cache(key, 2000));
+
+    assertThat(memory.weightBytes()).isBetween(15 * MB, 17 * MB);
+    assertThat(keys("k", 20_000)).allMatch(key -> memory.get(key, false) != null);
+    assertThat(keys("k", 20_000).filter(this::hasContents).count()).isBetween(5000L, 8000L);
+  }
+
+  @Test
+  void evictsHeadsWhenTheyFillTheKeptMemory() {
+    keys("k", 200_000).forEach(key -> cache(key, 10));
+
+    assertThat(memory.weightBytes()).isBetween(7 * MB, 9 * MB);
+  }
+
+  @Test
+  void keepsARowInUseWhileOthersPassThrough() {
+    cache(key("hot"), 2000);
+    keys("k", 30_000)
+        .forEach(
+            key -> {
+              cache(key, 2000);
+              assertThat(Objects.requireNonNull(memory.get(key("hot"), true)).serves(true))
+                  .isTrue();
+            });
+  }
+
+  @Test
+  void neverEvictsWhatTheTableDoesNotHave() {
+    keys("k", 1000).forEach(key -> change(key, 2000));
+
+    memory.resize(new RowMemory.Limits(0, 0));
+
+    assertThat(keys("k", 1000)).allMatch(this::hasContents);
+  }
+
+  /** Sessions grow, and end in another order than they came. */
+  @Test
+  void usesThePagesOfOneSizeForAnother() {
+    keys("small", 15_000).forEach(key -> cache(key, 600));
+    List<Key> survivors = new ArrayList<>();
+    Random random = new Random(1);
+    keys("small", 15_000).forEach(key -> survive(key, random, survivors));
+
+    keys("large", 4500).forEach(key -> cache(key, 2400));
+
+    assertThat(survivors).allMatch(this::hasContents);
+    assertThat(keys("large", 4500)).allMatch(this::hasContents);
+  }
+
+  private void survive(Key key, Random random, List<Key> survivors) {
+    if (random.nextInt(10) == 0) {
+      survivors.add(key);
+    } else {
+      memory.forget(key);
+    }
+  }
+
+  @Test
+  void purgingARowOfTheTableLeavesALaterWriteOfItsKey() {
+    change(key("k"), 10);
+
+    memory.forget(key("k"));
+
+    assertThat(hasContents(key("k"))).isTrue();
+  }
+
+  @Test
+  void removalOfEverythingDoesNotShortenTheLog() {
+    memory.current().addReplayCost(1000);
+
+    memory.removeEverything().release();
+
+    assertThat(memory.current().replayCost()).isEqualTo(1000);
+  }
+
+  @Test
+  void givesItsMemoryBack() {
+    keys("k", 3000).forEach(key -> change(key, key.hash() & 4095));
+    cache(key("k".repeat(100_000)), 100_000);
+
+    memory.removeEverything().release();
+
+    assertThat(memory.weightBytes()).isZero();
+    assertThat(memory.get(key("k1"), true)).isEqualTo(StoredRow.ABSENT);
+  }
+
+  @Test
+  void tooLargeContentsLeaveOnlyTheirVersion() {
+    cache(key("large"), 1_000_000);
+
+    assertThat(memory.get(key("large"), true)).isNotNull().matches(row -> !row.serves(true));
+  }
+
+  @Test
+  void namesDependOnTheSeedAndSpreadSimilarKeys() {
+    RowTable one = new RowTable(new Budget(MB, MB), 1, true);
+    RowTable other = new RowTable(new Budget(MB, MB), 2, true);
+
+    assertThat(keys("session:", 10_000)).allMatch(key -> one.nameOf(key) != other.nameOf(key));
+    assertThat(
+            keys("session:", 100_000)
+                .collect(
+                    Collectors.groupingBy(
+                        key -> one.indexOf(one.nameOf(key)), Collectors.counting()))
+                .values())
+        .as("each part of the index grows by itself")
+        .hasSizeGreaterThan(100)
+        .allMatch(rows -> rows < 1000);
+  }
+
+  @Test
+  void scansSeeChangedRowsInTheOrderOfTheTable() {
+    List<Key> all = Stream.concat(keys("k", 3000), keys("{slot}", 3000)).toList();
+    all.subList(0, 4000).forEach(key -> change(key, 10));
+    memory.end();
+    all.subList(2000, 6000).forEach(key -> change(key, 20));
+    List<Key> expected = all.stream().sorted(RowKey.ORDER).skip(1234).toList();
+
+    List<Key> scanned =
+        memory.scan(
+            rows -> {
+              List<Key> keys = new ArrayList<>();
+              rows.seek(RowKey.encode(expected.get(0)), Slots.COUNT - 1);
+              for (ChangedRows.Row row = rows.peek(); row != null; row = rows.peek()) {
+                keys.add(RowKey.decode(ByteBuffer.wrap(row.rowKey())));
+                rows.advance();
+              }
+              return keys;
+            });
+
+    assertThat(scanned).isEqualTo(expected);
+  }
+
+  @Test
+  void handsOutDuePlacesInTheirOrder() {
+    ExpiryQueue queue = new ExpiryQueue();
+    new Random(1).longs(1000, 0, 500).forEach(millis -> queue.add(millis, (int) millis + 1));
+
+    List<ExpiryQueue.Place> due =
+        Stream.generate(() -> queue.take(400)).takeWhile(Objects::nonNull).toList();
+
+    assertThat(due).hasSize((int) new Random(1).longs(1000, 0, 500).filter(at -> at < 400).count());
+    assertThat(due).isSortedAccordingTo(Comparator.comparingLong(ExpiryQueue.Place::millis));
+    assertThat(due).allMatch(place -> place.name() == place.millis() + 1);
+  }
+
+  @Test
+  void reportsIdleTime() {
+    assertThat(memory.idleMillis(key("k"))).isEqualTo(-1);
+    cache(key("k"), 10);
+    clock.advance(5000);
+    assertThat(memory.idleMillis(key("k"))).isEqualTo(5000);
+    assertThat(memory.idleMillis(key("k"))).as("asking is no use").isEqualTo(5000);
+    var unused = memory.get(key("k"), false);
+    assertThat(memory.idleMillis(key("k"))).as("nor is a look at the version").isEqualTo(5000);
+    unused = memory.get(key("k"), true);
+    assertThat(memory.idleMillis(key("k"))).isZero();
+  }
+}
