@@ -1,6 +1,6 @@
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.rondo.server.command.LazyList;
+import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.rdb.RdbPayload;
 import dev.rondo.server.rdb.RestoredValue;
 import dev.rondo.server.rdb.RestoredValue.HashValue;

@@ -11,6 +11,7 @@ summary() { # what it is
 scenario_restart() {
   local test round client begun
   for test in $tests; do
+    fill "$rondo_port" "$test"
     for ((round = 1; round <= rounds; round++)); do
       load "$rondo_port" "$test" 16 1000000000 >/dev/null 2>&1 &
       client=$!
@@ -31,8 +32,8 @@ scenario_restart() {
 
 scenario_idle() {
   local round ticks seconds=10
-  for_each_key "$rondo_port" idle 200000 SET "$value EX 1800"
-  for_each_key "$rondo_port" idle 200000 DEL ""
+  for_each_key "$rondo_port" idle 200000 SET RANDOM EX 86400
+  for_each_key "$rondo_port" idle 200000 DEL
   settle "$rondo_port"
   for ((round = 1; round <= rounds; round++)); do
     ticks=$(processor_ticks "$rondo_port")
@@ -42,15 +43,29 @@ scenario_idle() {
 }
 
 scenario_cold() {
-  local round
-  for ((round = 1; round <= rounds; round++)); do measure rondo get 16; done >"$work/cold"
-  cut -d' ' -f4 "$work/cold" | summary "GET of $keys keys: requests per second"
-  cut -d' ' -f8 "$work/cold" | summary "GET of $keys keys: microseconds of processor time"
+  local test round n
+  for test in $tests; do
+    warm_up "$test"
+    load "$rondo_port" "$test" 16 $((keys / 4)) >/dev/null # brings the cache to its steady state
+    n=$(requests_of rondo "$test" 16 "$seconds")
+    for ((round = 1; round <= rounds; round++)); do measure rondo "$test" 16 "$n"; done >"$work/cold"
+    cut -d' ' -f4 "$work/cold" | summary "$test of $keys keys: requests per second"
+    cut -d' ' -f8 "$work/cold" | summary "$test of $keys keys: microseconds of processor time"
+  done
+}
+
+scenario_touches() {
+  local n
+  warm_up expire
+  n=$(requests="" requests_of rondo expire 16 60)
+  load "$rondo_port" expire 16 "$n" | cut -d' ' -f5 | summary "a minute of touches: slowest reply, ms"
 }
 
 scenario_pauses() {
   local round rate server seen seconds=8
-  read -r rate _ < <(load "$rondo_port" session 16 $((requests * 4)))
+  fill "$redis_port" session
+  warm_up session
+  read -r rate _ < <(load "$rondo_port" session 16 $((${requests:-100000} * 4)))
   rate=$((rate / 2))
   for ((round = 1; round <= rounds; round++)); do
     seen=$(wc -l <"$work/safepoints")
@@ -62,5 +77,16 @@ scenario_pauses() {
   for server in redis rondo; do
     cut -d' ' -f4 "$work/paced-$server" | summary "$server: 99.9 % of the replies within, ms"
     cut -d' ' -f5 "$work/paced-$server" | summary "$server: slowest reply, ms"
+  done
+}
+
+scenario_soak() {
+  local minute rate
+  redis-cli -p "$rondo_port" flushall >/dev/null
+  filled[$rondo_port]=""
+  printf '%6s %10s %10s %10s %10s\n' minute visits/s sessions 'memory MB' 'disk MB'
+  run_java SoakLoad "$rondo_port" "$keys" "$minutes" | while read -r minute rate; do
+    printf '%6d %10d %10d %10d %10d\n' "$minute" "$rate" "$(redis-cli -p "$rondo_port" dbsize)" \
+      "$(resident_megabytes "$rondo_port")" "$(du -sm "$work/rondo" 2>/dev/null | cut -f1)"
   done
 }
