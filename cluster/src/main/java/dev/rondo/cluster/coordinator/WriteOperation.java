@@ -18,8 +18,10 @@ import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -92,9 +94,13 @@ final class WriteOperation {
   /** The unreachable replicas for which a fallback node has it. */
   private final Map<NodeId, String> kept = new HashMap<>();
 
+  /** The replicas that have refused the lease for good. */
+  private final List<NodeId> refused = new ArrayList<>();
+
   private int outstanding;
   private boolean isConfirmed;
   private boolean finished;
+  private boolean hasSucceeded;
 
   /** Whether a node that has not answered yet may hold the slot's lease. */
   private boolean awaitsHolder;
@@ -204,7 +210,7 @@ final class WriteOperation {
       ended();
     } else if (result == Written.SUPERSEDED) {
       // Another node holds the lease, or the replica only voted for one that did not get it. In the
-      // first case the write ends without a hint: the new holder decides what becomes of it.
+      // first case a write that fails leaves no hint: the new holder decides what becomes of it.
       requests.later(REFUSED_MILLIS, () -> sendAgain(replica));
     } else {
       writeToFallback(replica);
@@ -250,6 +256,9 @@ final class WriteOperation {
       Destination to = new Destination(replica, null, held.number(), request.deadlineNanos());
       writer.write(to, request.key(), request.entry(), result -> answered(replica, result));
     } else {
+      synchronized (this) {
+        refused.add(replica);
+      }
       ended();
     }
   }
@@ -330,6 +339,7 @@ final class WriteOperation {
     boolean reached;
     boolean isNewlyConfirmed;
     boolean waits;
+    List<NodeId> missing;
     synchronized (this) {
       outstanding--;
       isLast = outstanding == 0;
@@ -343,6 +353,8 @@ final class WriteOperation {
       waits = reached && awaitsHolder;
       isDecided = !finished && (isLast || (reached && !awaitsHolder));
       finished |= isDecided;
+      hasSucceeded |= isDecided && reached;
+      missing = isLast && hasSucceeded && isConfirmed ? List.copyOf(refused) : List.of();
     }
     if (isNewlyConfirmed) {
       open.reached();
@@ -350,6 +362,7 @@ final class WriteOperation {
     } else if (isLast && !isConfirmed) {
       open.end();
     }
+    missing.forEach(this::writeToFallback); // the write has ended, so this keeps hints
     if (isLast) {
       delivery.end();
     }
@@ -388,10 +401,11 @@ final class WriteOperation {
     if (reached) {
       done.success(true);
     } else {
-      done.failure(
-          ClusterException.timeout(
-              "%d more replicas had to have the write; it may have been applied"
-                  .formatted(quorum.missing())));
+      String reason =
+          quorum.isReached()
+              ? "another node took over the write's slot"
+              : quorum.missing() + " more replicas had to have the write";
+      done.failure(ClusterException.timeout(reason + "; it may have been applied"));
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.compat.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
 import java.io.UncheckedIOException;
@@ -28,21 +30,22 @@ final class Equality {
       Awaitility.await(node + " has all")
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(100))
-          .until(() -> differences(node, expected) == 0);
+          .untilAsserted(() -> assertThat(differences(node, expected)).isEmpty());
     }
     return (System.nanoTime() - before) / 1_000_000;
   }
 
-  private static long differences(InetSocketAddress node, Map<String, String> expected) {
+  private static List<String> differences(InetSocketAddress node, Map<String, String> expected) {
     try (RawClient client = RawClient.connect(node)) {
       List<Map.Entry<String, String>> all = List.copyOf(expected.entrySet());
       List<Reply> replies =
           client.callAll(all.stream().map(each -> List.of("AT", "ONE", "GET", each.getKey())));
       return IntStream.range(0, all.size())
           .filter(i -> !replies.get(i).equals(Reply.bulk(all.get(i).getValue())))
-          .count();
+          .mapToObj(i -> all.get(i).getKey() + " is " + replies.get(i))
+          .toList();
     } catch (UncheckedIOException e) {
-      return expected.size();
+      return List.of(e.toString());
     }
   }
 }

@@ -10,7 +10,9 @@ import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.key.Key;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -148,6 +150,34 @@ final class LeaseSimulationTest {
           s.pass(3000);
           assertThat(late.isDone()).isFalse();
           assertThat(s.get(s.c)).isEqualTo("3");
+        });
+  }
+
+  @Test
+  void acknowledgedWriteReachesAReplicaThatRefusedItsLease() {
+    play(
+        3,
+        s -> {
+          List<Key> acknowledged = new ArrayList<>();
+          for (int i = 0; i < 600; i++) {
+            if (i % 150 == 0) {
+              s.b.crash();
+              s.b.start(); // it refuses the leases from before its start
+            }
+            String name = "{k}" + i;
+            s.a
+                .connect(Witness.NONE, s.level)
+                .send(
+                    List.of("SET " + name + " 2"),
+                    answer -> {
+                      if (answer.isDone()) {
+                        acknowledged.add(new Key(0, name.getBytes(StandardCharsets.UTF_8)));
+                      }
+                    });
+            s.pass(2);
+          }
+          s.pass(5000);
+          assertThat(acknowledged).isNotEmpty().allMatch(key -> s.b.applied(key) != null);
         });
   }
 
