@@ -69,7 +69,8 @@ final class JvmOptions {
     List<String> options = new ArrayList<>();
     options.add("-XX:+UseG1GC");
     options.add("-XX:MaxGCPauseMillis=" + PAUSE_MILLIS);
-    options.add("-XX:NewSize=" + plan.youngBytes() / 2 / MB + "m");
+    // a fixed size: requests under way survive each collection, so more collections are no shorter
+    options.add("-XX:NewSize=" + plan.youngBytes() / MB + "m");
     options.add("-XX:MaxNewSize=" + plan.youngBytes() / MB + "m");
     // what survives two collections is a page of rows, which is not worth copying again
     options.add("-XX:MaxTenuringThreshold=2");

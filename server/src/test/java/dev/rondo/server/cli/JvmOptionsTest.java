@@ -36,7 +36,7 @@ class JvmOptionsTest {
             "-XX:ReservedCodeCacheSize=64m",
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=10",
-            "-XX:NewSize=49m",
+            "-XX:NewSize=99m",
             "-XX:MaxNewSize=99m",
             "-XX:MaxTenuringThreshold=2",
             "-XX:G1ReservePercent=1",
