@@ -9,6 +9,7 @@ import dev.rondo.cluster.linearizability.Linearizability;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class History {
   private final Simulation simulation;
   private final Map<Long, Operation> operations = new HashMap<>();
   private final List<Operation> inOrder = new ArrayList<>();
-  private final Map<Key, List<Operation>> byKey = new TreeMap<>(SimDisk.ROW_ORDER);
+  private final Map<Key, List<Operation>> byKey = new TreeMap<>(RowKey.ORDER);
 
   /** The operations that changed a row. */
   private final Map<Key, List<Operation>> writes = new HashMap<>();
@@ -123,32 +124,41 @@ final class History {
   }
 
   /** Sees what a node does to its rows. */
-  SimStore.Watcher watcher(NodeId node) {
-    return new SimStore.Watcher() {
+  WatchedStore.Watcher watcher(NodeId node) {
+    return new WatchedStore.Watcher() {
       @Override
       public void begins() {
         applying = 0; // what was applied last may have changed nothing
       }
 
       @Override
-      public void put(Key key, @Nullable Entry before, Entry after) {
-        written(node, key, before, after);
+      public Runnable puts(Key key, @Nullable Entry before, Entry after) {
+        Operation operation = operations.get(applying);
+        Change.Effect itsEffect = effect;
+        applying = 0;
+        return operation == null
+            ? () -> {}
+            : () -> written(node, operation, itsEffect, key, before, after);
       }
     };
   }
 
-  private void written(NodeId node, Key key, @Nullable Entry before, Entry after) {
+  private void written(
+      NodeId node,
+      Operation operation,
+      Change.@Nullable Effect itsEffect,
+      Key key,
+      @Nullable Entry before,
+      Entry after) {
     long own = after.clock().counterOf(node.actor());
     boolean isNew = own > (before == null ? 0 : before.clock().counterOf(node.actor()));
-    Operation operation = operations.get(applying);
-    applying = 0;
-    if (operation == null || !isNew || !operation.command.key().equals(key)) {
+    if (!isNew || !operation.command.key().equals(key)) {
       return;
     }
     Dot dot = new Dot(node.actor(), own, 0);
     operation.wrote(dot, before);
     writes.computeIfAbsent(key, first -> new ArrayList<>()).add(operation);
-    collections.add(key, dot, before, after.clock(), effect);
+    collections.add(key, dot, before, after.clock(), itsEffect);
     if (!events.add(new Event(key, node.actor(), own))) {
       throw new AssertionError(
           "two writes of %s are event %d of node %s; the second is %s"
@@ -267,7 +277,7 @@ final class History {
    */
   void checkIsLinearizable() {
     Linearizability check = new Linearizability(EXPIRY_TOLERANCE);
-    Map<Key, List<Call>> calls = new TreeMap<>(SimDisk.ROW_ORDER);
+    Map<Key, List<Call>> calls = new TreeMap<>(RowKey.ORDER);
     for (Operation operation : inOrder) {
       if (operation.outcome() != Answer.Outcome.REFUSED) {
         calls

@@ -8,6 +8,7 @@ import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -51,7 +52,16 @@ final class LinearizabilitySimulationTest {
             Duration.ofMillis(40),
             level,
             "");
-    return Collections.nCopies(8, any);
+    Workload sessions =
+        new Workload(
+            List.of(Kind.GET, Kind.GET, Kind.SET_EX, Kind.PEXPIRE, Kind.PEXPIRE),
+            SimClient.keys("session", 6),
+            Duration.ofMillis(40),
+            level,
+            "");
+    List<Workload> all = new ArrayList<>(Collections.nCopies(8, any));
+    all.addAll(List.of(sessions, sessions));
+    return all;
   }
 
   private SimCluster formed(Simulation simulation) {

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -24,6 +26,9 @@ final class SimClient {
 
   /** Between the values of two commands, so that INCR does not make one out of the other. */
   private static final int INCREMENTS = 1000;
+
+  /** Makes a value so long that the store keeps it apart from its row's head. */
+  private static final String PADDING = ".".repeat(256);
 
   /**
    * A client's workload.
@@ -51,6 +56,9 @@ final class SimClient {
   /** The last value of each key that any of the clients saw, so that conditions often hold. */
   private final Map<Key, String> lastSeen;
 
+  /** The keys that any of the clients counts in; their values are numbers. */
+  private final Set<String> counters;
+
   private long commands;
   private SimMember at;
 
@@ -59,8 +67,10 @@ final class SimClient {
       int number,
       Workload workload,
       Duration duration,
-      Map<Key, String> lastSeen) {
+      Map<Key, String> lastSeen,
+      Set<String> counters) {
     this.cluster = cluster;
+    this.counters = counters;
     this.lastSeen = lastSeen;
     this.number = number;
     this.workload = workload;
@@ -77,8 +87,13 @@ final class SimClient {
   /** Runs one client per workload for some time. */
   static void start(SimCluster cluster, List<Workload> workloads, Duration duration) {
     Map<Key, String> lastSeen = new HashMap<>();
+    Set<String> counters =
+        workloads.stream()
+            .filter(workload -> workload.kinds().contains(Kind.INCR))
+            .flatMap(workload -> workload.keys().stream())
+            .collect(Collectors.toSet());
     for (Workload workload : workloads) {
-      new SimClient(cluster, ++cluster.clients, workload, duration, lastSeen).think();
+      new SimClient(cluster, ++cluster.clients, workload, duration, lastSeen, counters).think();
     }
   }
 
@@ -114,7 +129,8 @@ final class SimClient {
       return;
     }
     long id = number * MAX_COMMANDS + ++commands;
-    String value = Long.toString(id * INCREMENTS);
+    boolean isLong = random.nextBoolean() && !counters.contains(SimCommand.text(key.bytes()));
+    String value = id * INCREMENTS + (isLong ? PADDING : "");
     SimCommand command =
         new SimCommand(id, kind, key, value, workload.level(), lastSeen.getOrDefault(key, "none"));
     Operation operation =

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * What a simulated client asks for.
  *
  * @param id of the operation; unlike any other's
- * @param value what SET and SET NX store, and elements are given; a number, so that INCR can count
- *     on from it
+ * @param value what SET and SET NX store, and elements are given; a number where INCR counts on
+ *     from it
  * @param compared the value that a conditional write compares the key with
  */
 record SimCommand(long id, Kind kind, Key key, String value, Level level, String compared) {

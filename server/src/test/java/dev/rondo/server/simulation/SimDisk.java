@@ -2,139 +2,184 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.StateFile;
-import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.StoreLimits;
+import dev.rondo.storage.engine.StoreResources;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.Hint;
+import dev.rondo.storage.log.DiskReserve;
 import dev.rondo.storage.store.RowKey;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Comparator;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.table.Family;
+import dev.rondo.storage.writeback.TableLimits;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine's disk. Commits of the last second are only in the operating system's cache, as with
- * {@code appendfsync everysec}: they survive the process but not the machine. The ring is forced to
- * the disk at once.
+ * A machine's disk, with the log and the table of a store. The log is forced once a second, as with
+ * {@code appendfsync everysec}; the files of the ring at once.
+ *
+ * <p>The seed decides how little memory the machine's store has: so little that a few rows make a
+ * generation, are evicted and come back from the table, and that a few elements make a tree.
  */
 final class SimDisk {
-  private static final long SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long[] CHANGED_BYTES = {4 << 10, 16 << 10, 64 << 10};
 
-  /** The order of rows in a store: by slot, hash, database, key. */
-  static final Comparator<Key> ROW_ORDER =
-      (one, other) -> Arrays.compareUnsigned(RowKey.encode(one), RowKey.encode(other));
+  /** Memory comes in pages of 16 KB, one for each size of rows. */
+  private static final long[] CACHE_BYTES = {0, 0, 96 << 10, 256 << 10};
 
-  /** Rows, and hints by target and sequence. */
-  static final class Contents {
-    final NavigableMap<Key, Entry> rows = new TreeMap<>(ROW_ORDER);
-    final NavigableMap<Long, NavigableMap<Long, Hint>> hints = new TreeMap<>();
+  private static final int[] TREE_ELEMENTS = {4, 4, 8, TreeElements.MIN_ELEMENTS};
+  private static final byte[] GARBAGE = {-1};
 
-    /** Up to which event each slot is settled; 0 where nothing is. */
-    final long[] settled = new long[Slots.COUNT];
+  private final long actor;
+  private final RandomGenerator random;
+  private final BooleanSupplier needsDisk;
+  private final StoreSettings settings;
+  private final StoreLimits limits;
 
-    /** Up to which event everything was flushed. */
-    long flushedUpTo;
+  /** The keys of rows and hints that changed, by the position of the log's next frame then. */
+  private final NavigableMap<Long, Set<Key>> unforced = new TreeMap<>();
 
-    Contents copy() {
-      Contents copy = new Contents();
-      copy.rows.putAll(rows);
-      copy.flushedUpTo = flushedUpTo;
-      System.arraycopy(settled, 0, copy.settled, 0, settled.length);
-      hints.forEach((target, log) -> copy.hints.put(target, new TreeMap<>(log)));
-      return copy;
-    }
-  }
+  private final Set<Key> damaged = new HashSet<>();
+  private SimTable table;
+  private SimLog log = new SimLog();
 
-  /**
-   * A change of the contents.
-   *
-   * @param key whose row or hint it is; null when hints are removed
-   */
-  record Change(@Nullable Key key, Consumer<Contents> effect) {}
+  /** A store on a copy of the disk, as it was when the log ended at {@link #copiedAt}. */
+  private @Nullable StoreProbe copy;
 
-  private record Batch(long atNanos, List<Change> changes) {}
+  private long copiedAt;
 
-  private final LongSupplier nanoTime;
-  private final ArrayDeque<Batch> unsynced = new ArrayDeque<>();
-  private Contents synced = new Contents();
-  private Contents contents = new Contents();
-
-  /** The ring; forced to the disk at once. */
+  /** The ring. */
   StateFile ring = new KeptInMemory();
 
-  /** What was taken by a plan; forced to the disk at once. */
+  /** What was taken by a plan. */
   StateFile taken = new KeptInMemory();
 
   /** What is to be dropped yet. */
   StateFile leftovers = new KeptInMemory();
 
-  SimDisk(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  /**
+   * @param slowPercent how many of a hundred look-ups in the table wait for the disk
+   */
+  SimDisk(long actor, RandomGenerator random, int slowPercent) {
+    this.actor = actor;
+    this.random = random;
+    this.needsDisk = () -> random.nextInt(100) < slowPercent;
+    this.table = new SimTable(needsDisk);
+    long cacheBytes = CACHE_BYTES[random.nextInt(CACHE_BYTES.length)];
+    this.settings =
+        new StoreSettings(Path.of(""), 1, StoreSettings.Fsync.EVERYSEC, cacheBytes, 1, 0, 1);
+    this.limits =
+        new StoreLimits(
+            new TableLimits(CHANGED_BYTES[random.nextInt(CHANGED_BYTES.length)]),
+            TREE_ELEMENTS[random.nextInt(TREE_ELEMENTS.length)]);
   }
 
-  /** What a process finds that starts now. */
-  Contents open() {
-    return contents.copy();
+  /** Opens the store of a process that starts now. */
+  DiskStore open(InstantSource clock, SimThreads threads) {
+    return open(table, log, random.nextLong(), clock, threads);
   }
 
-  /** What is committed; must not be changed. */
-  Contents contents() {
-    return contents;
+  private DiskStore open(
+      SimTable itsTable, SimLog itsLog, long seed, InstantSource clock, SimThreads threads) {
+    DiskGuard neverFull = new DiskGuard(0, () -> Long.MAX_VALUE, new DiskReserve(Path.of(""), 0));
+    DiskStore store =
+        DiskStore.open(
+            settings,
+            new StoreResources(
+                actor, seed, clock, itsTable, itsLog, neverFull, (key, row) -> {}, threads, limits),
+            new ExpiryRules((key, entry) -> false, (key, entry) -> {}));
+    store.pauseExpiry(true);
+    threads.afterTask(() -> check(store));
+    return store;
   }
 
-  void commit(List<Change> changes) {
-    syncOld();
-    changes.forEach(change -> change.effect().accept(contents));
-    unsynced.add(new Batch(nanoTime.getAsLong(), List.copyOf(changes)));
-  }
-
-  private void syncOld() {
-    long now = nanoTime.getAsLong();
-    while (!unsynced.isEmpty() && now - unsynced.peek().atNanos() >= SYNC_NANOS) {
-      unsynced.remove().changes().forEach(change -> change.effect().accept(synced));
+  /** The store only logs what goes wrong on its own threads. */
+  private void check(DiskStore store) {
+    if (!store.statistics().writable()) {
+      throw new AssertionError("the log or the table cannot be written; the output says why");
+    }
+    if (!damaged.containsAll(store.unreadable())) {
+      throw new AssertionError("unreadable without damage: " + store.unreadable());
     }
   }
 
-  /** The machine lost its power. Answers the keys of which something is lost. */
+  /** What a process would find if the running one were killed now. */
+  StoreProbe committed() {
+    if (copy == null || copiedAt != log.end()) {
+      SimThreads idle = new SimThreads((millis, task) -> () -> {}, new SplittableRandom(0));
+      InstantSource clock = InstantSource.fixed(Instant.EPOCH);
+      DiskStore store = open(table.afterCrash(0, () -> false), log.copy(), 0, clock, idle);
+      copy = new StoreProbe(store, idle);
+      copiedAt = log.end();
+    }
+    return copy;
+  }
+
+  /** The next frame of the log has a row or a hint of a key. */
+  void willGet(Key key) {
+    unforced.headMap(log.forcedUpTo()).clear();
+    unforced.computeIfAbsent(log.end(), position -> new HashSet<>()).add(key);
+  }
+
+  /** Whether the table has rows of a family. */
+  boolean has(Family family) {
+    return table.walk(
+        family,
+        rows -> {
+          rows.seekToFirst();
+          return rows.isValid();
+        });
+  }
+
+  /** The process has ended. Answers the keys of which something is lost. */
+  Set<Key> loseProcess() {
+    table = table.afterCrash(random.nextInt(table.unflushedBatches() + 1), needsDisk);
+    return takeLost();
+  }
+
+  /** The machine has lost its power, too. Answers the keys of which something more is lost. */
   Set<Key> losePower() {
-    syncOld();
-    Set<Key> lost = keysOf(unsynced.stream().flatMap(batch -> batch.changes().stream()).toList());
-    unsynced.clear();
-    contents = synced.copy();
-    return lost;
+    log.losePower();
+    return takeLost();
+  }
+
+  private Set<Key> takeLost() {
+    Set<Key> keys = new HashSet<>();
+    unforced.tailMap(log.end()).values().forEach(keys::addAll);
+    unforced.tailMap(log.end()).clear();
+    copy = null;
+    return keys;
+  }
+
+  /** Overwrites a row of the table; its database must never have been flushed. */
+  void damage(Key key) {
+    damaged.add(key);
+    table.put(Family.ROWS, RowKey.encode(key), GARBAGE);
+    table.flush();
+    copy = null;
   }
 
   /** The disk was exchanged for an empty one. */
   void wipe() {
-    unsynced.clear();
-    synced = new Contents();
-    contents = new Contents();
+    table = new SimTable(needsDisk);
+    log = new SimLog();
+    unforced.clear();
+    damaged.clear();
+    copy = null;
     ring = new KeptInMemory();
     taken = new KeptInMemory();
     leftovers = new KeptInMemory();
-  }
-
-  static Set<Key> keysOf(List<Change> changes) {
-    Set<Key> keys = new HashSet<>();
-    for (Change change : changes) {
-      if (change.key() != null) {
-        keys.add(change.key());
-      }
-    }
-    return keys;
-  }
-
-  /** How many hints there are, by target. */
-  Map<Long, NavigableMap<Long, Hint>> hints() {
-    return contents.hints;
   }
 }

@@ -19,9 +19,9 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeLimits;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
 import java.util.HashSet;
@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A whole {@link Node} with its {@link SimFrontEnd}, on a simulated machine with a disk.
  *
- * <p>Replies and requests leave the process only after a commit; some are delayed a moment, as at
- * the end of a burst.
+ * <p>Replies leave the process only after a commit; some are delayed a moment, as at the end of a
+ * burst.
  */
 final class SimMember implements Inbox {
   /** One in so many answers waits for a burst to end. */
@@ -48,7 +48,7 @@ final class SimMember implements Inbox {
   /** How often one write may be waiting for its reply, in virtual nanoseconds. */
   private static final long REPLY_NANOS = 5_000_000_000L;
 
-  private static final int SWEEP_MILLIS = 200;
+  private static final int TICK_MILLIS = 200;
   private static final int SILENCE_MILLIS = 2200;
 
   /** So small that a dozen elements need several steps, and drafts. */
@@ -78,7 +78,8 @@ final class SimMember implements Inbox {
   private NodeAddress announced;
   private @Nullable Node node;
   private @Nullable SimFrontEnd frontEnd;
-  private @Nullable SimStore store;
+  private @Nullable WatchedStore store;
+  private @Nullable StoreProbe probe;
   private @Nullable ClusterClock clock;
 
   /** Until when, in virtual time, this process stood still. */
@@ -102,7 +103,7 @@ final class SimMember implements Inbox {
     this.slowPercent = slowPercent;
     this.dataCentre = dataCentre;
     this.random = simulation.newRandom();
-    this.disk = new SimDisk(simulation::nowNanos);
+    this.disk = new SimDisk(machine.id().actor(), simulation.newRandom(), slowPercent);
     this.announced = machine.address();
   }
 
@@ -122,53 +123,66 @@ final class SimMember implements Inbox {
     return node;
   }
 
-  private SimStore store() {
+  private WatchedStore store() {
     if (store == null) {
       throw new IllegalStateException("node " + id() + " does not run");
     }
     return store;
   }
 
+  private StoreProbe probe() {
+    return Objects.requireNonNull(probe, "the node does not run");
+  }
+
   /** What this node has of a key and cannot lose any more. */
   @Nullable Entry committed(Key key) {
-    return disk.contents().rows.get(key);
+    return disk.committed().row(key);
   }
 
   /** What this node has of a key. */
   @Nullable Entry applied(Key key) {
-    return store().row(key);
+    return probe().row(key);
   }
 
   /** Changes what this node has of a key, or removes it, without the node noticing. */
   void alter(Key key, @Nullable Entry entry) {
-    store().alter(key, entry);
+    probe().alter(key, entry);
   }
 
   /** Makes what this node has of a key unreadable; false when it has nothing, or that is so. */
   boolean damage(Key key) {
-    Entry stored = store().row(key);
+    Entry stored = applied(key);
     boolean isThere = stored != null && !stored.isUnreadable();
     if (isThere) {
-      store().alter(key, StoredRow.UNREADABLE.entry());
+      probe().store().unload(key);
+      disk.damage(key);
+      var unused = applied(key); // so the store knows of it
     }
     return isThere;
   }
 
   /** Does this node's part of FLUSHALL. */
   void flush(long upTo) {
-    store().flush(upTo);
+    probe().flush(upTo);
   }
 
-  /** All that this node has. */
+  /** How many reads of this run of the node have waited for the disk. */
+  long diskReads() {
+    return probe().store().diskReads();
+  }
+
+  /** The versions of all that this node has committed. */
   NavigableMap<Key, Entry> rows() {
-    return store().rows();
+    return disk.committed().rows();
   }
 
-  private void sweep(SimNode self, SimStore opened, ClusterClock time) {
+  /** As in service, expired keys are deleted as soon as the nodes agree on the time. */
+  private void beginExpiry(DiskStore opened, ClusterClock time) {
     if (time.isAgreed()) {
-      opened.sweep(time.millis());
+      opened.pauseExpiry(false);
+    } else {
+      var unused = machine.scheduler().schedule(TICK_MILLIS, () -> beginExpiry(opened, time));
     }
-    var unused = self.scheduler().schedule(SWEEP_MILLIS, () -> sweep(self, opened, time));
   }
 
   /** Whether a client would be sent here: the node runs, and is a member of its ring. */
@@ -192,15 +206,13 @@ final class SimMember implements Inbox {
   void start() {
     machine.start(
         self -> {
-          SimStore opened =
-              new SimStore(
-                  id().actor(),
-                  disk,
-                  self.scheduler(),
-                  simulation.newRandom(),
-                  slowPercent,
-                  history.watcher(id()));
           ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
+          SimThreads threads = new SimThreads(self.scheduler(), simulation.newRandom());
+          DiskStore real = disk.open(time, threads);
+          probe = new StoreProbe(real, threads);
+          WatchedStore opened =
+              new WatchedStore(
+                  probe, disk, simulation, self.scheduler(), slowPercent, history.watcher(id()));
           Replica replica =
               new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
           replica.encoding().rangeLimits(RANGES);
@@ -221,13 +233,13 @@ final class SimMember implements Inbox {
                       time,
                       simulation.newRandom(),
                       opened,
-                      opened,
+                      opened.hints(),
                       disk.ring,
                       disk.taken,
                       disk.leftovers));
           frontEnd = new SimFrontEnd(node, replica, self, time, witnesses);
           node.start();
-          sweep(self, opened, time);
+          beginExpiry(real, time);
           return this;
         });
   }
@@ -249,12 +261,12 @@ final class SimMember implements Inbox {
         0);
   }
 
-  /** Commits before a message leaves, and remembers the writes that are under way. */
-  private Transport transport(Transport network, SimStore opened) {
+  /** Begins a commit when a message leaves, and remembers the writes that are under way. */
+  private Transport transport(Transport network, WatchedStore opened) {
     return new Transport() {
       @Override
       public boolean send(NodeAddress to, ConnectionClass connectionClass, Message message) {
-        opened.commit();
+        opened.afterCommit(() -> {});
         if (message instanceof Message.Write write) {
           unanswered.put(write.id(), new Sent(write.key(), simulation.nowNanos()));
         }
@@ -317,7 +329,7 @@ final class SimMember implements Inbox {
   }
 
   private void forgetProcess() {
-    Set<Key> keys = new HashSet<>(store().uncommittedKeys());
+    Set<Key> keys = disk.loseProcess();
     for (Sent sent : unanswered.values()) {
       if (simulation.nowNanos() - sent.atNanos() < REPLY_NANOS) {
         keys.add(sent.key());
@@ -331,6 +343,7 @@ final class SimMember implements Inbox {
     node = null;
     frontEnd = null;
     store = null;
+    probe = null;
     clock = null;
   }
 
@@ -380,12 +393,8 @@ final class SimMember implements Inbox {
 
   /** Lets a reply leave the process. */
   void afterCommit(Runnable leaving) {
-    SimStore current = store();
-    Runnable commit =
-        () -> {
-          current.commit();
-          leaving.run();
-        };
+    WatchedStore current = store();
+    Runnable commit = () -> current.afterCommit(leaving);
     if (random.nextInt(BURST) == 0) {
       var unused = machine.scheduler().schedule(random.nextInt(2), commit);
     } else {

@@ -11,10 +11,6 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Shows to witnesses what handlers do with a node's keyspace, and changes nothing. */
@@ -41,7 +37,7 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
     Witness witness = witnesses.current();
     Update<T> witnessed =
-        passingOn(
+        Proxies.passingOn(
             Update.class,
             update,
             arguments -> {
@@ -60,7 +56,7 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
     Witness witness = witnesses.current();
     Transaction<T> witnessed =
-        passingOn(
+        Proxies.passingOn(
             Transaction.class,
             work,
             arguments -> work.run(witnessed((Transaction.View) arguments[0], witness)),
@@ -69,7 +65,7 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
   }
 
   private static Transaction.View witnessed(Transaction.View view, Witness witness) {
-    return passingOn(
+    return Proxies.passingOn(
         Transaction.View.class,
         view,
         arguments -> {
@@ -80,26 +76,6 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
         },
         "read",
         "lookUp");
-  }
-
-  /** An object that differs from the original in the named methods alone. */
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // it has the original's type
-  private static <I> I passingOn(
-      Class<?> type, I original, Function<Object[], @Nullable Object> instead, String... methods) {
-    List<String> replaced = List.of(methods);
-    return (I)
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (proxy, method, arguments) -> {
-              try {
-                return replaced.contains(method.getName())
-                    ? instead.apply(arguments)
-                    : method.invoke(original, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
   }
 
   @Override

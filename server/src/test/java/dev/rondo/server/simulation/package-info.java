@@ -1,17 +1,23 @@
 /**
  * Whole nodes in the deterministic simulator of {@code dev.rondo.cluster.simulation}. Clients send
- * commands, and the objects that run in service run them, from the dispatcher to the replica. Only
- * time, randomness, network and disk are simulated.
+ * commands, and the objects that run in service run them, from the dispatcher to the store. Only
+ * time, randomness, threads, network and disk are simulated.
  *
  * <pre>
  *   SimCluster   nodes whose messages pass the real codec
  *     |-- SimMember      a Node and its disk
  *     |     |-- SimFrontEnd     dispatcher, handlers and routing; SimConnection leads to it
- *     |     '-- SimStore -> SimDisk   what was applied; what survives the process, the machine
+ *     |     |-- WatchedStore    the real DiskStore on SimThreads; shows changes to the History
+ *     |     '-- SimDisk         its SimLog and SimTable: what survives the process, the machine
  *     |-- Faults         harms nodes, clocks and network
  *     |-- SimClient      sends commands on one key; History records and checks them
  *     '-- Traffic     sends, records and checks commands on several keys, against the Model
  * </pre>
+ *
+ * <p>Each task of a store's threads is one event, so races within the store, and crashes while it
+ * writes its table, are left to the tests of {@code storage}. A {@code StoreProbe} lets a test look
+ * at rows. For those that a node has committed it opens another store on a copy of the disk, so
+ * these checks also cover the replay of the log.
  *
  * <p>Replicas of a key are equal once all hints are delivered, but for what only anti-entropy could
  * find: keys of writes that were under way when the process that made them ended, hints that ended

@@ -10,7 +10,6 @@ import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation.Outcome;
 import java.util.Objects;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,15 +77,14 @@ public final class RowChange implements BatchOperation {
   /**
    * What a mutation's outcome means for a row; null when it stays as it is.
    *
-   * @param newCollection gives ids to collections that are to be kept in a tree
    * @throws IllegalArgumentException when the entry to store is not loaded
    */
   public static @Nullable RowChange of(
-      Key physical, StoredRow before, Outcome<?> outcome, LongSupplier newCollection) {
+      Key physical, StoredRow before, Outcome<?> outcome, NewTrees trees) {
     RowChange change =
         switch (outcome.action()) {
           case KEEP -> null;
-          case PUT -> put(physical, before, Objects.requireNonNull(outcome.entry()), newCollection);
+          case PUT -> put(physical, before, Objects.requireNonNull(outcome.entry()), trees);
           case PURGE -> purge(physical, before);
         };
     return change != null && change.after.isAbsent() && before.isAbsent() ? null : change;
@@ -97,10 +95,9 @@ public final class RowChange implements BatchOperation {
    *
    * @param entry may be unloaded only if it keeps the contents of a row with a body
    */
-  public static RowChange put(
-      Key physical, StoredRow before, Entry entry, LongSupplier newCollection) {
+  public static RowChange put(Key physical, StoredRow before, Entry entry, NewTrees trees) {
     EntryDelta delta = EntryDelta.between(before.entry(), entry);
-    Entry kept = kept(before.entry().elements(), entry, newCollection);
+    Entry kept = kept(before.entry().elements(), entry, trees);
     RowChange change = delta == null ? null : keepingBody(physical, before, kept, delta);
     if (change != null) {
       return change;
@@ -167,8 +164,8 @@ public final class RowChange implements BatchOperation {
         body);
   }
 
-  private static Entry kept(Elements before, Entry entry, LongSupplier newCollection) {
-    Entry fitting = entry.fitting(TreeElements.MIN_ELEMENTS);
+  private static Entry kept(Elements before, Entry entry, NewTrees trees) {
+    Entry fitting = entry.fitting(trees.minElements());
     if (!(fitting.elements() instanceof TreeElements tree)) {
       return fitting;
     }
@@ -176,7 +173,7 @@ public final class RowChange implements BatchOperation {
     if (!isNew && tree.collection() != before.collection()) {
       throw new IllegalStateException("a tree was given to a row that it does not belong to");
     }
-    return fitting.with(tree.keptAs(isNew ? newCollection.getAsLong() : tree.collection()));
+    return fitting.with(tree.keptAs(isNew ? trees.newCollection() : tree.collection()));
   }
 
   /** The row moves to its end in the index. It must be loaded, unless it has a body. */

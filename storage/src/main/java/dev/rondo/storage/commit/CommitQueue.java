@@ -132,7 +132,7 @@ public final class CommitQueue implements AutoCloseable {
   public void commitAndWait() {
     CompletableFuture<@Nullable StoreException> end = new CompletableFuture<>();
     if (commit(end::complete) == Commit.PENDING) {
-      StoreException failed = end.join();
+      StoreException failed = thread.await(end);
       if (failed != null) {
         throw failed;
       }

@@ -22,6 +22,9 @@ public final class MerkleLeaves {
   /** If so many rows change while their slot is counted, counting is cancelled. */
   static final int MAX_CHANGED = 100_000;
 
+  /** Shared by the slots without rows, until their first change. */
+  private static final long[] NO_SUMS = new long[SlotLeaves.COUNT];
+
   private final long[][] sums = new long[Slots.COUNT][];
   private final int[] tombstones = new int[Slots.COUNT];
   private final @Nullable Counting[] counting = new Counting[Slots.COUNT];
@@ -110,6 +113,10 @@ public final class MerkleLeaves {
       Share less = Share.of(physical, before);
       Share more = Share.of(physical, after);
       if (known != null) {
+        if (known == NO_SUMS) {
+          known = NO_SUMS.clone();
+          sums[slot] = known;
+        }
         known[SlotLeaves.leafOf(physical)] += more.hash() - less.hash();
         tombstones[slot] += more.tombstones() - less.tombstones();
       } else if (current != null) {
@@ -131,7 +138,12 @@ public final class MerkleLeaves {
   /** The leaves of a slot; null when they are unknown. */
   public synchronized @Nullable SlotLeaves known(int slot) {
     long[] known = sums[slot];
-    return known == null ? null : new SlotLeaves(known.clone(), tombstones[slot]);
+    if (known == null) {
+      return null;
+    }
+    return tombstones[slot] == 0 && known == NO_SUMS
+        ? SlotLeaves.EMPTY
+        : new SlotLeaves(known.clone(), tombstones[slot]);
   }
 
   /** Sets the leaves of a slot when the store opens. */
@@ -143,7 +155,7 @@ public final class MerkleLeaves {
 
   private synchronized void become(int slot, long[] known, int knownTombstones) {
     watched += sums[slot] == null ? 1 : 0;
-    sums[slot] = known;
+    sums[slot] = Arrays.equals(known, NO_SUMS) ? NO_SUMS : known;
     tombstones[slot] = knownTombstones;
   }
 

@@ -515,6 +515,18 @@ public final class DiskStore implements Store {
     parts.sweeper.pause(paused);
   }
 
+  /**
+   * Writes a row to the table and drops it from memory; for tests that damage the table. No other
+   * thread may use the store meanwhile.
+   */
+  public void unload(Key key) {
+    Key physical = parts.databases.physical(key);
+    while (parts.memory.isChanged(physical)) {
+      parts.writer.writeAll();
+    }
+    parts.memory.readAgain(physical);
+  }
+
   /** Changes {@link StoreSettings#lentBytes}; rows give memory back within some seconds. */
   public void lend(long bytes) {
     parts.shares.lend(bytes);

@@ -117,7 +117,8 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
 
     shares = new MemoryShares(settings);
     memory = new RowMemory(shares.ofRows(), clock, opens, resources.seed(), isTableEmpty());
-    pages = new TreePages(table, unreadable, shares.pages(), opens, this::lookUps);
+    int minTreeElements = resources.limits().minTreeElements();
+    pages = new TreePages(table, unreadable, shares.pages(), minTreeElements, opens, this::lookUps);
     TableRows tableRows = new TableRows(table, pages, unreadable);
     lookup = new RowLookup(memory, tableRows, locks, databases, unreadable);
 
@@ -136,7 +137,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     syncer = new LogSyncer(sink, clock);
     backpressure = new Backpressure(this::isBehind, threads);
 
-    TableLimits limits = TableLimits.of(settings.cacheBytes());
+    TableLimits limits = resources.limits().table();
     ExpiryHorizon horizon = new ExpiryHorizon();
     TableBatch batch = new TableBatch(table, tableRows, pages, unreadable, horizon::added);
     GenerationWriter generations =

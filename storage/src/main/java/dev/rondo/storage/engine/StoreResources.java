@@ -36,7 +36,8 @@ public record StoreResources(
     Log.Source log,
     DiskGuard guard,
     BiConsumer<Key, byte[]> quarantine,
-    StoreThreads threads) {
+    StoreThreads threads,
+    StoreLimits limits) {
   /** Room on the disk for deletions when it is full: some hundred thousand of them. */
   private static final long RESERVE_BYTES = 32 << 20;
 
@@ -72,7 +73,8 @@ public record StoreResources(
                 directory.log(), LogFile::onDisk, reserve, LogReader.read(directory.log(), replay)),
         new DiskGuard(settings.minFreeDiskBytes(), () -> freeBytes(path), reserve),
         new QuarantineFile(path, clock)::keep,
-        new PlatformThreads(settings.readThreads()));
+        new PlatformThreads(settings.readThreads()),
+        StoreLimits.of(settings));
   }
 
   private static long nonZero(RandomGenerator random) {

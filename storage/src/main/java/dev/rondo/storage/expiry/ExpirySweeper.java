@@ -277,7 +277,7 @@ public final class ExpirySweeper {
     publisher.publish(
         rules.purge().mayPurge(key, row.entry())
             ? RowChange.purge(physical, row)
-            : RowChange.put(physical, row, row.entry().asTombstone(), pages::newCollection));
+            : RowChange.put(physical, row, row.entry().asTombstone(), pages));
     return new Expired(key, row.entry());
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.storage.log;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -40,6 +41,11 @@ public sealed class Frame permits PartedFrame {
       bytes = larger.put(bytes.flip());
     }
     return bytes;
+  }
+
+  /** A copy of the contents, as a reader of the log gets them. */
+  public byte[] contents() {
+    return Arrays.copyOfRange(bytes.array(), HEADER_BYTES, bytes.position());
   }
 
   /** The array behind {@link #room}. */

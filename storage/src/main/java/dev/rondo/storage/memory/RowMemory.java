@@ -29,6 +29,9 @@ public final class RowMemory {
   /** The same for regular work: some ten milliseconds. */
   private static final int MANY_STEPS = 2048;
 
+  /** The memory that a step passes if the cells are small. */
+  private static final int MIN_STEP_BYTES = 8 << 10;
+
   private final InstantSource clock;
   private final long seed;
   private final Budget budget;
@@ -210,7 +213,7 @@ public final class RowMemory {
         (head, index, place) -> !head.isOf(physical) || !written.has(head.generation()));
   }
 
-  /** Drops a row of which the table has a newer state; only while the log is replayed. */
+  /** Drops a row of which the table has a newer state; only while no other thread runs. */
   public void readAgain(Key physical) {
     RowTable rows = current.rows;
     int name = rows.nameOf(physical);
@@ -361,13 +364,15 @@ public final class RowMemory {
   /** Sets the limits, and frees some of what exceeds them; called regularly, not on event loops. */
   public void resize(Limits limits) {
     budget.resize(limits.keptBytes(), limits.allBytes());
+    // a second turn of the hand over a small memory would only find the same changed rows
+    int steps = (int) Math.min(MANY_STEPS, budget.bytes() / MIN_STEP_BYTES);
     EndedGeneration writing = ended;
     if (writing != null && writing.generation().rows != current.rows) {
-      writing.generation().evictor.makeRoom(MANY_STEPS); // rows that were removed go first
+      writing.generation().evictor.makeRoom(steps); // rows that were removed go first
     }
     RowEvictor evictor = current.evictor;
     evictor.tidy(MANY_STEPS / 32);
-    evictor.makeRoom(MANY_STEPS);
+    evictor.makeRoom(steps);
     budget.trimSpare();
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.storage.pages;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.NewTrees;
 import dev.rondo.storage.change.PageSources;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.Entry;
@@ -36,27 +37,35 @@ import org.jspecify.annotations.Nullable;
  * then. With the row's lock every page of it can be read; without the lock, call {@link #hold}
  * first.
  */
-public final class TreePages implements PageSources {
+public final class TreePages implements PageSources, NewTrees {
 
   private static final int COUNTER_BITS = 40;
 
   private final Table table;
   private final UnreadableRows unreadable;
   private final PageCache cache;
+  private final int minElements;
   private final LongSupplier requests;
   private final AtomicLong lastId;
   private final Map<Long, TreeDraft> drafts = new ConcurrentHashMap<>();
 
   /**
+   * @param minElements from how many elements on a collection is a tree
    * @param opens how often the store was opened, this time included
    * @param requests counts the look-ups of rows
    */
   public TreePages(
-      Table table, UnreadableRows unreadable, PageCache cache, long opens, LongSupplier requests) {
+      Table table,
+      UnreadableRows unreadable,
+      PageCache cache,
+      int minElements,
+      long opens,
+      LongSupplier requests) {
     this.table = table;
     this.unreadable = unreadable;
     this.lastId = new AtomicLong(opens << COUNTER_BITS);
     this.cache = cache;
+    this.minElements = minElements;
     this.requests = requests;
   }
 
@@ -97,7 +106,12 @@ public final class TreePages implements PageSources {
     return new BulkYield(requests);
   }
 
-  /** A new id for a large collection. */
+  @Override
+  public int minElements() {
+    return minElements;
+  }
+
+  @Override
   public long newCollection() {
     return PageKeys.MOVABLE | lastId.incrementAndGet();
   }
@@ -114,7 +128,7 @@ public final class TreePages implements PageSources {
         entry != null && entry.isTemporary() ? drafts.get(entry.elements().collection()) : null;
     return entry != null && draft != null
         ? draft.attach(physical, before, entry)
-        : RowChange.of(physical, before, outcome, this::newCollection);
+        : RowChange.of(physical, before, outcome, this);
   }
 
   /** A change is about to be published: a draft that it attaches belongs to its row. */
@@ -198,8 +212,7 @@ public final class TreePages implements PageSources {
       // a collection that became small is read here, and not by the caller
       return after == null
           ? outcome
-          : new Mutation.Outcome<>(
-              outcome.result(), outcome.action(), after.fitting(TreeElements.MIN_ELEMENTS));
+          : new Mutation.Outcome<>(outcome.result(), outcome.action(), after.fitting(minElements));
     } catch (NotInMemory missing) {
       return null;
     } finally {

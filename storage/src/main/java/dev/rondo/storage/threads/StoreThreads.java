@@ -1,6 +1,8 @@
 package dev.rondo.storage.threads;
 
 import dev.rondo.storage.StoreException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the work of a store that must not happen on its callers' threads. */
 public interface StoreThreads extends AutoCloseable {
@@ -15,6 +17,11 @@ public interface StoreThreads extends AutoCloseable {
   interface Serial extends AutoCloseable {
     /** Runs a task after a pause, which may be 0; not after {@link #close}. */
     void executeAfter(long millis, Runnable task);
+
+    /** Waits for a result that a task of this thread will give; not for event loops. */
+    default <T extends @Nullable Object> T await(CompletableFuture<T> result) {
+      return result.join();
+    }
 
     /** Drops the tasks that still pause, and waits for the others. */
     @Override

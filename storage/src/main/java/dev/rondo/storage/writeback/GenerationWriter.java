@@ -81,7 +81,7 @@ public final class GenerationWriter {
   }
 
   /** Ends the current generation and, at the same place, the file of the log. */
-  private void end() {
+  void end() {
     BatchOperation.EndOfFile endOfFile = new BatchOperation.EndOfFile();
     locks.lockExclusively();
     try {

@@ -183,9 +183,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
     }
     Entry entry = change.entry();
     memory.show(
-        entry != null
-            ? RowChange.put(key, before, entry, pages::newCollection)
-            : RowChange.purge(key, before),
+        entry != null ? RowChange.put(key, before, entry, pages) : RowChange.purge(key, before),
         known != null);
     records++;
     incomplete.remove(key);
@@ -210,7 +208,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
     if (ofHead != null) {
       show(ofHead);
     } else if (delta.fits(whole.entry()) && !whole.isUnreadable()) {
-      show(RowChange.put(key, whole, delta.mergeInto(whole.entry()), pages::newCollection));
+      show(RowChange.put(key, whole, delta.mergeInto(whole.entry()), pages));
     } else {
       incomplete.put(key, delta);
     }

@@ -114,11 +114,7 @@ public final class TableWriter implements AutoCloseable {
   private void run() {
     tableLock.lock();
     try {
-      if (isDue()) {
-        writeGeneration();
-      }
-      isAsked = false;
-      failing = false;
+      step();
     } catch (StoreException e) {
       noteFailure(e);
     } catch (RuntimeException | Error e) {
@@ -131,6 +127,18 @@ public final class TableWriter implements AutoCloseable {
     if (failing || isDue()) {
       schedule(failing ? RETRY_MILLIS : 0);
     }
+  }
+
+  /** Ends a generation or writes one: two tasks, so that the simulator lets rows change between. */
+  private void step() {
+    if (memory.ended() != null) {
+      writeGeneration();
+    } else if (isDue()) {
+      generations.end();
+      return;
+    }
+    isAsked = false;
+    failing = false;
   }
 
   /** One line for each time the disk begins to fail, not one for each attempt. */

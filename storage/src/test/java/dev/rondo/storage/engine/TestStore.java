@@ -111,7 +111,8 @@ public final class TestStore implements AutoCloseable {
             real.log(),
             real.guard(),
             real.quarantine(),
-            real.threads());
+            real.threads(),
+            real.limits());
     return new TestStore(DiskStore.open(settings, controlled, rules, aroundSink), clock);
   }
 

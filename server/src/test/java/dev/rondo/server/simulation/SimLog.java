@@ -1,0 +1,86 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.log.Log;
+import dev.rondo.storage.log.LogReader;
+import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** A log in a list. A killed process keeps what was appended, a power loss what was forced. */
+final class SimLog implements Log, Log.Source {
+  private final NavigableMap<Long, byte[]> framesByPosition = new TreeMap<>();
+  private long end;
+  private long forced;
+
+  /** Another log with the same frames. */
+  SimLog copy() {
+    SimLog copy = new SimLog();
+    copy.framesByPosition.putAll(framesByPosition);
+    copy.end = end;
+    return copy;
+  }
+
+  void losePower() {
+    framesByPosition.tailMap(forced).clear();
+    end = forced;
+  }
+
+  @Override
+  public Log open(LogReader.Receiver replay) {
+    framesByPosition.values().forEach(frame -> replay.frame(ByteBuffer.wrap(frame)));
+    force();
+    return this;
+  }
+
+  @Override
+  public void append(Frame frame) {
+    byte[] contents = frame.contents();
+    framesByPosition.put(end, contents);
+    end += contents.length;
+  }
+
+  @Override
+  public void append(Consumer<Frame> contents) {
+    Frame frame = new Frame();
+    frame.clear();
+    contents.accept(frame);
+    append(frame);
+  }
+
+  @Override
+  public void probe() {
+    // appending never fails
+  }
+
+  @Override
+  public long roll() {
+    return end;
+  }
+
+  @Override
+  public void force() {
+    forced = end;
+  }
+
+  @Override
+  public long forcedUpTo() {
+    return forced;
+  }
+
+  @Override
+  public long end() {
+    return end;
+  }
+
+  @Override
+  public void removeBefore(long position) {
+    framesByPosition.headMap(position).clear();
+  }
+
+  @Override
+  public void close() {
+    // the list is the disk
+  }
+}

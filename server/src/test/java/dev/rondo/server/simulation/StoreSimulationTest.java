@@ -1,0 +1,40 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.server.simulation.SimClient.Workload;
+import dev.rondo.server.simulation.SimCommand.Kind;
+import dev.rondo.storage.table.Family;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The other scenarios rely on stores that leave their memory with a few rows. */
+final class StoreSimulationTest {
+  private static final Duration WORK = Duration.ofSeconds(4);
+  private static final Duration THINKING = Duration.ofMillis(10);
+
+  @Test
+  void fewRowsReachEveryPartOfTheTableAndComeBack() {
+    SimCluster cluster = new FormedRings().formed(new SimCluster(new Simulation(1), 5, false, 10));
+    List<Kind> ofStrings = List.of(Kind.GET, Kind.SET_EX);
+    List<Kind> ofHashes = List.of(Kind.HGETALL, Kind.HSET);
+    SimClient.start(
+        cluster,
+        List.of(
+            new Workload(ofStrings, SimClient.keys("k", 20), THINKING),
+            new Workload(ofHashes, SimClient.keys("hash", 5), THINKING)),
+        WORK);
+    cluster.simulation.runFor(WORK.plusSeconds(1));
+
+    for (Family family : List.of(Family.ROWS, Family.BODIES, Family.PAGES, Family.EXPIRY)) {
+      assertThat(cluster.members).as("%s", family).anyMatch(member -> member.disk.has(family));
+    }
+    assertThat(cluster.members).anyMatch(member -> member.diskReads() > 10);
+    assertThat(cluster.history.operations()).isNotEmpty().allMatch(Operation::isDone);
+    cluster.history.checkNoReaderGoesBack();
+    cluster.history.checkReplicasAreEqual(cluster);
+    cluster.history.checkCollectionsAreWhatWasWritten(cluster);
+  }
+}

@@ -1,0 +1,19 @@
+package dev.rondo.storage.engine;
+
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.writeback.TableLimits;
+
+/**
+ * Sizes that no operator sets. The simulator makes them tiny, so that a few short rows take all
+ * paths of the store.
+ *
+ * @param table when changed rows are written
+ * @param minTreeElements from how many elements on a collection is a tree
+ */
+public record StoreLimits(TableLimits table, int minTreeElements) {
+  /** The limits of a store in service. */
+  static StoreLimits of(StoreSettings settings) {
+    return new StoreLimits(TableLimits.of(settings.cacheBytes()), TreeElements.MIN_ELEMENTS);
+  }
+}
