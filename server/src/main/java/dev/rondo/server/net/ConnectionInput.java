@@ -204,6 +204,7 @@ final class ConnectionInput implements RequestSink {
     ReplyQueue.Place place = new ReplyQueue.Place();
     reply.open = order.begin(command);
     reply.place = place;
+    reply.weight = flow.opened(command.arguments());
     output.awaitExec(command.is(CommandFlag.ENDS_TRANSACTION));
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
   }
@@ -272,6 +273,7 @@ final class ConnectionInput implements RequestSink {
     private boolean always;
     private ReplyQueue.@Nullable Place place;
     private PipelineOrder.@Nullable Open open;
+    private long weight;
 
     @Override
     public void deliver(Reply reply) {
@@ -334,6 +336,7 @@ final class ConnectionInput implements RequestSink {
         } else {
           session.activity().active(context.clock().millis());
           output.awaitExec(false);
+          flow.answered(weight);
           order.end(Objects.requireNonNull(open));
           replies.give(place, reply);
         }

@@ -11,11 +11,11 @@ import org.slf4j.LoggerFactory;
  * Decides whether a client's requests may run, and whether more are received. Used only on the
  * connection's event loop.
  *
- * <p>At most {@link #MAX_PENDING} requests wait for their reply, and while more than {@link
- * #MAX_UNSENT_BYTES} of replies are unsent, no further request runs. Requests that wait for other
- * requests stay in the socket. Requests that wait for the client to read are received while {@link
- * WaitingMemory} has room, because many clients send all their requests before they read the first
- * reply.
+ * <p>At most {@link #MAX_PENDING} requests wait for their reply, and fewer if the node is busy
+ * ({@link OpenRequests}). While more than {@link #MAX_UNSENT_BYTES} of replies are unsent, no
+ * further request runs. Requests that wait for other requests stay in the socket. Requests that
+ * wait for the client to read are received while {@link WaitingMemory} has room, because many
+ * clients send all their requests before they read the first reply.
  */
 final class FlowControl {
   private static final Logger LOG = LoggerFactory.getLogger(FlowControl.class);
@@ -54,6 +54,9 @@ final class FlowControl {
   /** The memory of this connection that {@link NetworkMemory} counts. */
   private long accountedBytes;
 
+  /** What {@link OpenRequests} counts for this connection. */
+  private long openBytes;
+
   /** Whether {@link #checkProgress} will be called. */
   private boolean isCheckScheduled;
 
@@ -82,7 +85,26 @@ final class FlowControl {
 
   /** Whether a command may start beside the client's open requests. */
   boolean mayOverlap(CommandSpec spec) {
-    return spec.transactionRunner() == null || replies.pending() < MAX_PENDING_BEFORE_SCRIPT;
+    return (spec.transactionRunner() == null || replies.pending() < MAX_PENDING_BEFORE_SCRIPT)
+        && context.openRequests().hasRoom(replies.pending());
+  }
+
+  /** A request has started and is not answered yet; returns what {@link #answered} needs. */
+  long opened(byte[][] arguments) {
+    long weight = channel.isActive() ? OpenRequests.weigh(arguments, replies.pending()) : 0;
+    countOpen(weight);
+    return weight;
+  }
+
+  void answered(long weight) {
+    countOpen(-weight);
+  }
+
+  private void countOpen(long bytes) {
+    if (bytes != 0) {
+      openBytes += bytes;
+      context.openRequests().changed(bytes);
+    }
   }
 
   private boolean hasRoomForReplies() {
@@ -236,5 +258,6 @@ final class FlowControl {
   void close() {
     context.memory().changed(-accountedBytes);
     accountedBytes = 0;
+    countOpen(-openBytes);
   }
 }

@@ -34,6 +34,7 @@ public record NetworkContext(
     PayloadBudget payloadBudget,
     NetworkMemory memory,
     WaitingMemory waitingMemory,
+    OpenRequests openRequests,
     Supplier<RequestLimits> requestLimits,
     Function<Session, PushLimit> pushLimits,
     Account defaultAccount,

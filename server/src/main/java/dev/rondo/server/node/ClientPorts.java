@@ -12,6 +12,7 @@ import dev.rondo.server.net.BindAddress;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.NetworkContext;
 import dev.rondo.server.net.NetworkMemory;
+import dev.rondo.server.net.OpenRequests;
 import dev.rondo.server.net.PayloadPool;
 import dev.rondo.server.tls.Tls;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class ClientPorts {
             // half of the direct memory, because buffers are only partly filled
             new NetworkMemory(base.memory().directBytes() / 2),
             clients.waiting(),
+            new OpenRequests(limits.eventLoops()),
             limits.requestLimits(),
             limits::pushLimit,
             users.defaultAccount(),

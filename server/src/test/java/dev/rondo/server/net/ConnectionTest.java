@@ -235,6 +235,31 @@ final class ConnectionTest {
     assertThat(client.channel.config().isAutoRead()).isTrue();
   }
 
+  @Test
+  void bulkLoadsWaitInTheirSocketsAndOtherClientsGoOn() {
+    int keyBytes = 20_000;
+    String[] load =
+        IntStream.range(0, 300)
+            .mapToObj(i -> "LATER " + i + "x".repeat(keyBytes))
+            .toArray(String[]::new);
+    NetFixture.Client first = net.connect();
+    first.send(load);
+    int admitted = net.unanswered.size();
+    assertThat((long) (admitted - OpenRequests.FREE_REQUESTS) * keyBytes)
+        .isBetween(OpenRequests.BYTES_PER_LOOP / 2, OpenRequests.BYTES_PER_LOOP);
+    assertThat(first.channel.config().isAutoRead()).isFalse();
+
+    NetFixture.Client second = net.connect();
+    second.send(load);
+    assertThat(net.unanswered).hasSize(admitted + OpenRequests.FREE_REQUESTS);
+
+    var unused = first.channel.close();
+    NetFixture.answer(net.unanswered.removeLast());
+    assertThat(net.unanswered)
+        .as("the first one's room is free")
+        .hasSizeGreaterThan(2 * admitted - 10);
+  }
+
   /** It may be one that takes no reply before it has sent everything. */
   @Test
   void aClientWithTooManyUnsentBytesIsReadFromButItsRequestsWait() {

@@ -126,6 +126,7 @@ final class NetFixture implements AutoCloseable {
             new PayloadPool(1 << 20),
             memory,
             waitingMemory,
+            new OpenRequests(1),
             () -> RequestLimits.DEFAULT,
             session -> new PushLimit(1 << 20),
             Account.unrestricted(),
