@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The life of a client's command in a cluster: each attempt asks the {@link Router} where the
  * command runs, and each failure asks the {@link Repetition} whether there is another attempt. No
- * other class sends a write again. docs/REQUESTS.md shows the whole way.
+ * other class sends a write again that may have run. docs/REQUESTS.md shows the whole way.
  *
  * <p>One attempt is open at a time. Each begins on the client's event loop, and ends on any thread.
  */
@@ -32,9 +32,8 @@ final class Attempts implements ReplyTarget {
   private final Replica local;
   private final RoutedCall call;
   private final ReplyTarget client;
-  private final long startedNanos;
 
-  /** Null until the command is forwarded, which most commands on their coordinator never are. */
+  /** Null until another node is asked, which most commands on their coordinator never are. */
   private @Nullable Repetition repetition;
 
   /**
@@ -55,7 +54,6 @@ final class Attempts implements ReplyTarget {
     this.local = local;
     this.call = call;
     this.client = client;
-    this.startedNanos = peers.nanoTime();
   }
 
   /** Makes an attempt. */
@@ -65,6 +63,7 @@ final class Attempts implements ReplyTarget {
     if (route instanceof Route.Forward forward) {
       forward(forward.to());
     } else if (route instanceof Route.Read read) {
+      repetition();
       new ForwardedRead(peers, router, call, read.from(), this).start();
     } else if (route instanceof Route.Everywhere) {
       call.runEverywhere(peers, local.keyspace(), this);
@@ -82,8 +81,7 @@ final class Attempts implements ReplyTarget {
     if (forwardedAt == 0 && call.writes()) {
       forwardedAt = local.nextHybridTime();
     }
-    byte[] request =
-        mayHaveRun ? ForwardCodec.repeated(call.request(), beforeFirstAttempt()) : call.request();
+    byte[] request = requestFor(to);
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();
     Completion<byte[]> done = Completions.of(reply -> call.answer(reply, this), this::failed);
     if (call.isLong()) {
@@ -91,6 +89,15 @@ final class Attempts implements ReplyTarget {
     } else {
       forwarder.forward(to, request, done);
     }
+  }
+
+  private byte[] requestFor(NodeId to) {
+    if (mayHaveRun) {
+      return ForwardCodec.repeated(call.request(), beforeFirstAttempt());
+    }
+    return call.writes() && call.isRepeatable() && peers.state().isUpgraded(to)
+        ? ForwardCodec.repeatable(call.request(), beforeFirstAttempt())
+        : call.request();
   }
 
   private long beforeFirstAttempt() {
@@ -121,7 +128,7 @@ final class Attempts implements ReplyTarget {
 
   private Repetition repetition() {
     if (repetition == null) {
-      repetition = new Repetition(peers, startedNanos);
+      repetition = new Repetition(peers);
     }
     return repetition;
   }

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /** Sends DOCTOR NODE to another node, once. */
 public final class DoctorQuestion {
   private static final ForwardRequest.Caller DOCTOR =
-      new ForwardRequest.Caller(0, RespVersion.RESP2, Consistency.ONE, "doctor", "doctor:0", "", 0);
+      new ForwardRequest.Caller(
+          0, RespVersion.RESP2, Consistency.ONE, "doctor", "doctor:0", "", 0, false);
   private static final String LINE_END = "\r\n";
 
   private DoctorQuestion() {}

@@ -6,7 +6,7 @@ import dev.rondo.cluster.transport.Declarations;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 
 /** Turns a {@link ForwardRequest} into bytes and back, each with its {@link RequestKind}. Pure. */
 final class ForwardCodec {
@@ -15,6 +15,7 @@ final class ForwardCodec {
   // Prefixes of a command or transaction.
   private static final int FOR_USER = 18;
   private static final int REPEATED = 19;
+  private static final int REPEATABLE = 71;
 
   private static final int MAX_USER_BYTES = 1 << 20;
 
@@ -40,12 +41,21 @@ final class ForwardCodec {
    * @param since a hybrid time before an attempt that may have run
    */
   static byte[] repeated(byte[] request, long since) {
-    return new FieldWriter()
-        .u8(VERSION)
-        .u8(REPEATED)
-        .i64(since)
-        .raw(Arrays.copyOfRange(request, 1, request.length)) // without its version
-        .done();
+    return withTime(REPEATED, since, request);
+  }
+
+  /** The same for the first attempt; the previous release does not know it. */
+  static byte[] repeatable(byte[] request, long since) {
+    return withTime(REPEATABLE, since, request);
+  }
+
+  private static byte[] withTime(int prefix, long since, byte[] request) {
+    return ByteBuffer.allocate(request.length + 1 + Long.BYTES)
+        .put((byte) VERSION)
+        .put((byte) prefix)
+        .putLong(since)
+        .put(request, 1, request.length - 1) // without its version
+        .array();
   }
 
   /**
@@ -58,10 +68,12 @@ final class ForwardCodec {
     RequestReader in = new RequestReader(bytes, limits);
     in.expectVersion(VERSION);
     int kind = in.u8();
-    boolean hasPrefix = kind == REPEATED || kind == FOR_USER;
-    if (kind == REPEATED) {
-      in.repeatedSince = in.i64();
-      require(in.repeatedSince > 0, "a repeated request without a time");
+    boolean hasTime = kind == REPEATED || kind == REPEATABLE;
+    boolean hasPrefix = hasTime || kind == FOR_USER;
+    if (hasTime) {
+      in.isRepeated = kind == REPEATED;
+      in.since = in.i64();
+      require(in.since > 0, "a repeatable request without a time");
       kind = in.u8();
     }
     if (kind == FOR_USER) {

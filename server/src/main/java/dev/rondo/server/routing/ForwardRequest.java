@@ -44,7 +44,8 @@ sealed interface ForwardRequest {
    * @param clientAddress {@code host:port}, for MONITOR and the slow log
    * @param user the permissions of its scripts, see {@link ForeignAccounts#textOf}; empty if
    *     unrestricted
-   * @param repeatedSince a hybrid time before an earlier attempt that may have run; 0 for none
+   * @param since a hybrid time before the first attempt of a repeatable write; 0 for none
+   * @param isRepeated whether an earlier attempt may have run
    */
   record Caller(
       int database,
@@ -53,7 +54,8 @@ sealed interface ForwardRequest {
       String clientName,
       String clientAddress,
       String user,
-      long repeatedSince) {
+      long since,
+      boolean isRepeated) {
     /** A level's index is its wire code, so new levels must be appended. */
     private static final List<Level.Named> NAMED_LEVELS =
         List.of(
@@ -77,7 +79,8 @@ sealed interface ForwardRequest {
           cut(session.name()),
           cut(addressOf(session)),
           "",
-          0);
+          0,
+          false);
     }
 
     /** A caller whose scripts are limited to the permissions of the client's user. */
@@ -92,7 +95,8 @@ sealed interface ForwardRequest {
               caller.clientName,
               caller.clientAddress,
               ForeignAccounts.textOf(session.access().account()),
-              0);
+              0,
+              false);
     }
 
     /**
@@ -129,7 +133,8 @@ sealed interface ForwardRequest {
           in.text(),
           in.text(),
           in.user,
-          in.repeatedSince);
+          in.since,
+          in.isRepeated);
     }
 
     private static int code(Level level) {

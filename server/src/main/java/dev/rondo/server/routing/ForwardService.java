@@ -500,11 +500,14 @@ public final class ForwardService implements ForwardHandler {
   /** The client's node may have made earlier attempts, and makes another one if this takes long. */
   private void noteOtherAttempt(
       Session session, Caller caller, boolean isRepeatable, long lateMillis) {
-    if (caller.repeatedSince() != 0) {
-      session.otherAttempt(new OtherAttempt(caller.repeatedSince(), false));
+    // whatever the clocks differ by, another attempt can see that this one came after that time
+    replica.observe(caller.since());
+    if (caller.isRepeated()) {
+      session.otherAttempt(new OtherAttempt(caller.since(), false));
     } else if (isRepeatable) {
-      session.otherAttempt(
-          new OtherAttempt(OtherAttempt.timeBefore(replica.nextHybridTime(), lateMillis), true));
+      long sent = OtherAttempt.timeBefore(replica.nextHybridTime(), lateMillis);
+      long since = caller.since() == 0 ? sent : Math.min(sent, caller.since());
+      session.otherAttempt(new OtherAttempt(since, true));
     }
   }
 

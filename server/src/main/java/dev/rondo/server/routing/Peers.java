@@ -102,7 +102,7 @@ public final class Peers {
       Function<byte[], T> decoder,
       BooleanSupplier isWanted,
       Completion<T> done) {
-    Repetition repetition = new Repetition(this, nanoTime());
+    Repetition repetition = new Repetition(this);
     new Loop(
             loop ->
                 ask(

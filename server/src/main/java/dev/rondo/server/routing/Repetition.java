@@ -14,12 +14,10 @@ final class Repetition {
   private final long startedNanos;
   private int failures;
 
-  /**
-   * @param startedNanos when the first attempt began
-   */
-  Repetition(Peers peers, long startedNanos) {
+  /** To be created with the first attempt. */
+  Repetition(Peers peers) {
     this.peers = peers;
-    this.startedNanos = startedNanos;
+    this.startedNanos = peers.nanoTime();
     peers.budget().earn();
   }
 

@@ -20,7 +20,8 @@ final class RequestReader extends FieldReader {
 
   // The parts of a caller that precede the request's number.
   String user = "";
-  long repeatedSince;
+  long since;
+  boolean isRepeated;
 
   RequestReader(byte[] bytes, RequestLimits limits) {
     super(bytes);

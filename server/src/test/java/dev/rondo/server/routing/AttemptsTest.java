@@ -10,7 +10,9 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.storage.version.HybridClock;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +67,34 @@ class AttemptsTest {
           };
       assertThat(cluster.node(0).run("SET " + key + " first")).startsWith("-TIMEOUT ");
       assertThat(other.run("GET " + key)).contains("later");
+    }
+  }
+
+  @Test
+  void repetitionSeesTheFirstAttemptOfANodeWhoseClockIsBehind(@TempDir Path directory) {
+    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
+      FrontEnds.Node sender = cluster.node(0);
+      String key = cluster.keyOf(cluster.node(2), "k");
+      assertThat(sender.run("SET " + key + " v")).startsWith("+OK");
+      sender.replica.observe(HybridClock.plusMillis(sender.replica.nextHybridTime(), 100));
+      cluster.mishaps.add(FrontEnds.Fault.ANSWER_LOST);
+      assertThat(sender.run("DEL " + key)).as("not 0").startsWith("-TIMEOUT ");
+    }
+  }
+
+  @Test
+  void writeThatWaitedLongOnItsOwnNodeIsStillRedirected(@TempDir Path directory) {
+    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
+      FrontEnds.Node node = cluster.node(0);
+      CommandSpec waiting =
+          write(
+              "incr",
+              call -> {
+                cluster.nanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
+                call.fail(new MovedException(cluster.node(1).id));
+              });
+      var unused = node.runWith(waiting, "incr " + cluster.keyOf(node, "k"));
+      assertThat(cluster.forwarded).contains(new FrontEnds.Forwarded(node.id, cluster.node(1).id));
     }
   }
 

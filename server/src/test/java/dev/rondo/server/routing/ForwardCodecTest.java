@@ -43,7 +43,8 @@ final class ForwardCodecTest {
           "bob",
           "[::1]:9",
           "",
-          0);
+          0,
+          false);
   private static final byte[][] SET = {Bytes.of("set"), Bytes.of("k"), {}};
   private static final byte[][] GET = {Bytes.of("get"), Bytes.of("k")};
   private static final String CALLER_HEX = "0503" + "0382" + "03626f62" + "075b3a3a315d3a39";
@@ -87,7 +88,8 @@ final class ForwardCodecTest {
               "bob",
               "[::1]:9",
               "al ~a",
-              0),
+              0,
+              false),
           SET);
 
   private static final ForwardRequest SUBSCRIBERS =
@@ -219,8 +221,18 @@ final class ForwardCodecTest {
     byte[] bytes = ForwardCodec.repeated(ForwardCodec.encode(FOR_USER), 0x1234);
     assertThat(hex(bytes)).startsWith("0113" + "0000000000001234" + "12");
     Caller caller = ((ForwardRequest.Command) decode(bytes)).caller();
-    assertThat(caller.repeatedSince()).isEqualTo(0x1234);
+    assertThat(caller.since()).isEqualTo(0x1234);
+    assertThat(caller.isRepeated()).isTrue();
     assertThat(caller.user()).isEqualTo("al ~a");
+  }
+
+  @Test
+  void firstAttemptSaysSinceWhen() {
+    byte[] bytes = ForwardCodec.repeatable(ForwardCodec.encode(FOR_USER), 0x1234);
+    assertThat(hex(bytes)).startsWith("0147" + "0000000000001234" + "12");
+    Caller caller = ((ForwardRequest.Command) decode(bytes)).caller();
+    assertThat(caller.since()).isEqualTo(0x1234);
+    assertThat(caller.isRepeated()).isFalse();
   }
 
   @Test
@@ -228,7 +240,14 @@ final class ForwardCodecTest {
     for (Level.Named level : Level.Named.values()) {
       Caller caller =
           new Caller(
-              0, RespVersion.RESP2, new Consistency(level, new Level.Count(99)), "", "", "", 0);
+              0,
+              RespVersion.RESP2,
+              new Consistency(level, new Level.Count(99)),
+              "",
+              "",
+              "",
+              0,
+              false);
       byte[] bytes = ForwardCodec.encode(new ForwardRequest.Command(caller, GET));
       assertThat(((ForwardRequest.Command) decode(bytes)).caller()).isEqualTo(caller);
     }

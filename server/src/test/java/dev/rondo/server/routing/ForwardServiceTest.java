@@ -37,7 +37,8 @@ final class ForwardServiceTest {
   }
 
   private static Caller caller(int database) {
-    return new Caller(database, RespVersion.RESP2, Consistency.QUORUM, "", "127.0.0.1:1", "", 0);
+    return new Caller(
+        database, RespVersion.RESP2, Consistency.QUORUM, "", "127.0.0.1:1", "", 0, false);
   }
 
   private static byte[] command(int database, String line) {

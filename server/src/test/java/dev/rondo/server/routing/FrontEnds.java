@@ -142,7 +142,7 @@ final class FrontEnds implements AutoCloseable {
   ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.QUORUM);
 
   private final int replicas;
-  private final AtomicLong nanos = new AtomicLong();
+  final AtomicLong nanos = new AtomicLong();
 
   FrontEnds(Path directory, int nodeCount, int replicas) {
     this.replicas = replicas;
@@ -196,7 +196,7 @@ final class FrontEnds implements AutoCloseable {
     final Peers peers = new Peers(this, this, this, nanos::get, RoutingSettings.DEFAULT);
     private final NodeAddress address;
     private final DiskStore store;
-    private final Replica replica;
+    final Replica replica;
     private final Requests requests;
     private final ReplicatedKeyspace coordinator;
     private final ReplicaService replicaService;
