@@ -354,6 +354,7 @@ final class WriteOperation {
       isDecided = !finished && (isLast || (reached && !awaitsHolder));
       finished |= isDecided;
       hasSucceeded |= isDecided && reached;
+      // without a majority, the new holder may have gone on without it
       missing = isLast && hasSucceeded && isConfirmed ? List.copyOf(refused) : List.of();
     }
     if (isNewlyConfirmed) {

@@ -246,7 +246,7 @@ final class ReadOperation {
    */
   private void resolve() {
     if (isLarge && takesOffer) {
-      latestAnswer().ifPresentOrElse(this::succeed, this::repeat);
+      latestAnswer().ifPresentOrElse(this::succeedIfAllowed, this::repeat);
       return;
     }
     if (isLarge && !allEqual()) {
@@ -279,6 +279,14 @@ final class ReadOperation {
       repair(merged);
     } else {
       Loop.forEach(unread, unread.size(), this::fetch, orUnavailable(this::resolve));
+    }
+  }
+
+  private void succeedIfAllowed(Entry latest) {
+    if (holders.allows(latest.clock())) {
+      succeed(latest);
+    } else {
+      awaitHolder();
     }
   }
 
