@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.server.client.ServerErrorException;
 import dev.rondo.server.health.Finding;
 import dev.rondo.server.health.Severity;
 import dev.rondo.server.health.Verdict;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,9 +40,6 @@ final class DoctorCommand implements Callable<Integer> {
   private static final long POLL_MILLIS = 500;
   private static final List<String> COLUMNS =
       List.of("address", "id", "data-centre", "rack", "state", "may-stop");
-
-  /** Errors that waiting does not end. */
-  private static final Pattern REFUSED = Pattern.compile("NOAUTH|WRONGPASS|NOPERM|DENIED|ERR ");
 
   @Mixin private NodeOptions node = new NodeOptions();
 
@@ -103,13 +100,12 @@ final class DoctorCommand implements Callable<Integer> {
     try {
       answer = node.ask(List.of(List.of("DOCTOR", "VERDICT"))).get(0).toString();
     } catch (IOException e) {
-      String reason = String.valueOf(e.getMessage());
-      if (reason.contains("unknown command")) {
+      if (e instanceof ServerErrorException error && error.isUnknownCommand()) {
         throw new IOException(node.address() + " has no doctor: ask a node that is upgraded", e);
-      } else if (isLast || REFUSED.matcher(reason).find()) {
+      } else if (isLast || (e instanceof ServerErrorException error && !error.isTransient())) {
         throw e;
       }
-      waiting(reason);
+      waiting(String.valueOf(e.getMessage()));
       return Optional.empty();
     }
     try {

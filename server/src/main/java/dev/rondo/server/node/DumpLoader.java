@@ -155,7 +155,7 @@ final class DumpLoader implements DumpFile.Receiver {
   /** A value that Rondo does not store is left out. Any other failure ends the load. */
   private void failed(Object subject, Throwable cause) {
     String error = ErrorReplies.textOf(cause);
-    if (!(cause instanceof CommandException) || !error.startsWith("ERR ")) {
+    if (!(cause instanceof CommandException refusal) || !refusal.code().equals("ERR")) {
       failure = cause;
       return;
     }

@@ -90,9 +90,9 @@ public final class Lcs {
   public static Result find(byte[] a, byte[] b, long maxTransientBytes) {
     checkSize(a, b, maxTransientBytes);
     Lcs lcs = new Lcs(a, b);
-    Steps steps = new Steps(a.length, b.length);
-    int length = lcs.fill(steps);
-    return lcs.traceBack(steps, length);
+    Directions directions = new Directions(a.length, b.length);
+    int length = lcs.fill(directions);
+    return lcs.traceBack(directions, length);
   }
 
   private static void checkSize(byte[] a, byte[] b, long maxTransientBytes) {
@@ -107,7 +107,7 @@ public final class Lcs {
    * Fills the table of lengths row by row, keeping two rows, and returns the length for the whole
    * strings.
    */
-  private int fill(@Nullable Steps steps) {
+  private int fill(@Nullable Directions directions) {
     // Rows run along the shorter string, so that two of them are small whatever the shapes.
     boolean swapped = a.length < b.length;
     byte[] longer = swapped ? b : a;
@@ -124,13 +124,13 @@ public final class Lcs {
         int withoutLonger = above[j];
         int withoutShorter = row[j - 1];
         row[j] = Math.max(withoutLonger, withoutShorter);
-        if (steps == null) {
+        if (directions == null) {
           continue;
         }
         if (swapped && withoutShorter > withoutLonger) {
-          steps.markLeaveA(j, i);
+          directions.markLeaveA(j, i);
         } else if (!swapped && withoutLonger > withoutShorter) {
-          steps.markLeaveA(i, j);
+          directions.markLeaveA(i, j);
         }
       }
       int[] filled = row;
@@ -140,7 +140,7 @@ public final class Lcs {
     return above[shorter.length];
   }
 
-  private Result traceBack(Steps steps, int length) {
+  private Result traceBack(Directions directions, int length) {
     byte[] sequence = new byte[length];
     List<Match> matches = new ArrayList<>();
     int left = length;
@@ -157,7 +157,7 @@ public final class Lcs {
       }
       addRun(matches, i, j, run);
       run = 0;
-      if (steps.leavesA(i, j)) {
+      if (directions.leavesA(i, j)) {
         i--;
       } else {
         j--;
@@ -177,11 +177,11 @@ public final class Lcs {
    * One bit for each pair of prefixes: whether backtracking drops the last byte of the first
    * string.
    */
-  private static final class Steps {
+  private static final class Directions {
     private final long[] bits;
     private final long columns;
 
-    Steps(int rows, int columns) {
+    Directions(int rows, int columns) {
       this.columns = columns;
       this.bits = new long[Math.toIntExact((((long) rows * columns) >> 6) + 1)];
     }
