@@ -171,9 +171,9 @@ final class SimMember implements Inbox {
     return probe().store().diskReads();
   }
 
-  /** The versions of all that this node has committed. */
+  /** The versions of all that this node has. */
   NavigableMap<Key, Entry> rows() {
-    return disk.committed().rows();
+    return probe().rows().or(() -> disk.committed().rows()).orElseThrow();
   }
 
   /** As in service, expired keys are deleted as soon as the nodes agree on the time. */

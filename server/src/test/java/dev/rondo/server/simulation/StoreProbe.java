@@ -37,15 +37,18 @@ record StoreProbe(DiskStore store, SimThreads threads) {
         .orElse(null);
   }
 
-  /** All rows, without their contents; only of a store in which nothing changes. */
-  NavigableMap<Key, Entry> rows() {
+  /** All rows, without their contents; empty while the scan would wait for a commit. */
+  Optional<NavigableMap<Key, Entry>> rows() {
     CompletableFuture<ScanPage> page = new CompletableFuture<>();
     threads.atOnce(
         () ->
             store.scanSlots(0, Slots.COUNT - 1, ScanPage.END, Integer.MAX_VALUE, completing(page)));
+    if (!page.isDone()) {
+      return Optional.empty();
+    }
     NavigableMap<Key, Entry> rows = new TreeMap<>(RowKey.ORDER);
-    resultOf(page).rows().forEach(row -> rows.put(row.key(), row.entry()));
-    return rows;
+    page.join().rows().forEach(row -> rows.put(row.key(), row.entry()));
+    return Optional.of(rows);
   }
 
   /** Replaces a row by any other, or removes it. */
@@ -82,17 +85,13 @@ record StoreProbe(DiskStore store, SimThreads threads) {
             store.transactExclusively(
                 rows -> result.complete(work.run(rows)),
                 Completions.of(ended -> {}, result::obtrudeException)));
-    return resultOf(result);
-  }
-
-  private static <T> Completion<T> completing(CompletableFuture<T> result) {
-    return Completions.of(result::complete, result::completeExceptionally);
-  }
-
-  private static <T> T resultOf(CompletableFuture<T> result) {
     if (!result.isDone()) {
       throw new IllegalStateException("the store has not answered at once");
     }
     return result.join();
+  }
+
+  private static <T> Completion<T> completing(CompletableFuture<T> result) {
+    return Completions.of(result::complete, result::completeExceptionally);
   }
 }
