@@ -37,8 +37,8 @@ final class Attempts implements ReplyTarget {
   private @Nullable Repetition repetition;
 
   /**
-   * The hybrid time at which a write was first forwarded. It is not counted back later, because the
-   * monotonic clock stops while a machine is suspended.
+   * The hybrid time at which the first attempt of a write that may have run was forwarded. It is
+   * not counted back later, because the monotonic clock stops while a machine is suspended.
    */
   private long forwardedAt;
 
@@ -78,7 +78,7 @@ final class Attempts implements ReplyTarget {
 
   private void forward(NodeId to) {
     repetition();
-    if (forwardedAt == 0 && call.writes()) {
+    if (!mayHaveRun && call.writes()) {
       forwardedAt = local.nextHybridTime();
     }
     byte[] request = requestFor(to);

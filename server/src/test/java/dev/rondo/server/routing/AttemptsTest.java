@@ -98,6 +98,22 @@ class AttemptsTest {
     }
   }
 
+  @Test
+  void attemptThatDidNotRunDoesNotMakeTheNextOneLate(@TempDir Path directory) {
+    try (FrontEnds cluster = new FrontEnds(directory, 3, 3)) {
+      FrontEnds.Node other = cluster.node(2);
+      String key = cluster.keyOf(other, "k");
+      cluster.mishaps.add(FrontEnds.Fault.UNAVAILABLE);
+      cluster.whileWaiting =
+          () -> {
+            cluster.whileWaiting = () -> {};
+            assertThat(other.run("SET " + key + " between")).startsWith("+OK");
+            cluster.clock.advanceMillis(100);
+          };
+      assertThat(cluster.node(0).run("SET " + key + " last")).startsWith("+OK");
+    }
+  }
+
   private static CommandSpec write(String name, Handler handler) {
     return CommandSpec.named(name, 2, CommandGroup.GENERIC, handler)
         .flags(CommandFlag.WRITE)
