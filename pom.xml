@@ -78,6 +78,7 @@
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <rondo.error.prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode</rondo.error.prone>
 
     <!-- build plugins -->
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
@@ -331,8 +332,10 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- lets NullAway see type annotations in class files on JDK 17 -->
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.rondo</arg>
           </compilerArgs>
+          <!-- null checks are for main code: JUnit sets the fields of a test after its construction -->
+          <compilerArgument>${rondo.error.prone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.rondo</compilerArgument>
+          <testCompilerArgument>${rondo.error.prone} -Xep:NullAway:OFF</testCompilerArgument>
           <annotationProcessorPaths>
             <path>
               <groupId>com.google.errorprone</groupId>
@@ -433,6 +436,8 @@
                 <!-- a node starts sooner without linking each concatenation at run time -->
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
+              <compilerArgument combine.self="override"/>
+              <testCompilerArgument combine.self="override"/>
               <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>
             </configuration>

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client against a socket that the test reads and writes. */
-@SuppressWarnings("NullAway.Init") // each test connects first
 class RedisConnectionTest {
   private static final int PATIENT_MILLIS = 60_000;
   private static final List<byte[]> PING = RedisConnection.words(List.of("PING"));

@@ -195,7 +195,6 @@ public final class CommandHarness implements AutoCloseable {
         Consistency.ONE,
         new Completion<>() {
           @Override
-          @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
           public void success(@Nullable Entry entry) {
             // a large collection may be lent for the time of this call only
             done.success(entry == null ? null : entry.inMemory());

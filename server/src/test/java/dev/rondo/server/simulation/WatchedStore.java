@@ -292,7 +292,6 @@ final class WatchedStore implements Store {
   // Reads.
 
   @Override
-  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   public void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     sometime(() -> real.read(key, needsElements, loud(done)));
   }

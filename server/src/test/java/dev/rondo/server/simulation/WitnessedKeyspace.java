@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** Shows to witnesses what handlers do with a node's keyspace, and changes nothing. */
 record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implements Keyspace {
   @Override
-  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   public void read(
       Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
     Witness witness = witnesses.current();

@@ -72,7 +72,6 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   public void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     done.success(stored(key, needsElements));
   }
