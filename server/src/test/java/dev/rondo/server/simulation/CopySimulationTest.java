@@ -36,7 +36,9 @@ final class CopySimulationTest {
   private static final Key SOURCE = new Key(0, SimCommand.bytes("queue"));
   private static final Key TARGET = new Key(0, SimCommand.bytes("taken"));
 
-  private static final int ITEMS = 100;
+  /** Enough for a tree in every store: only trees are copied in steps. */
+  private static final int ITEMS = 140;
+
   private static final int ITEM_BYTES = 500;
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final FormedRings RINGS = new FormedRings();
