@@ -129,7 +129,7 @@ final class PlanDriver {
         }
       }
     }
-    if (!advance(topology)) {
+    if (!advance(topology) && !toAsk.isEmpty()) {
       byte[] bytes = TopologyCodec.encode(topology);
       toAsk.forEach(node -> ask(node, topology, bytes));
     }
