@@ -214,10 +214,13 @@ final class WriteOperation {
       requests.later(REFUSED_MILLIS, () -> sendAgain(replica));
     } else {
       writeToFallback(replica);
-      if (state.isLive(replica)) {
+      if (!state.isLive(replica)) {
+        awaitReturn(replica);
+      } else if (placement.replicas().contains(replica)) {
         ended();
       } else {
-        awaitReturn(replica);
+        // it may know before this node that the plan is cancelled
+        requests.later(REFUSED_MILLIS, () -> awaitReturn(replica));
       }
     }
   }
@@ -229,8 +232,12 @@ final class WriteOperation {
   private void awaitReturn(NodeId replica) {
     boolean isNeeded;
     long leftMillis;
+    boolean isLeftOut = isLeftOut(replica);
     synchronized (this) {
-      isNeeded = !finished && !quorum.isReached();
+      if (isLeftOut) {
+        quorum.answered(replica, state.dataCentreOf(replica));
+      }
+      isNeeded = !isLeftOut && !finished && !quorum.isReached();
       leftMillis = kept.isEmpty() ? 2 * REFUSED_MILLIS : FALLBACK_MILLIS;
     }
     if (!isNeeded
@@ -245,14 +252,17 @@ final class WriteOperation {
     }
   }
 
+  /** Whether the slot stays where it was, and the node was to get it by a cancelled plan. */
+  private boolean isLeftOut(NodeId node) {
+    Placement now = state.placement(request.key().slot());
+    return !now.contains(node) && now.replicas().equals(placement.replicas());
+  }
+
   /** Sends the write under the renewed lease, if this node held it all the time. */
   private void sendAgain(NodeId replica) {
     Lease made = request.lease();
-    Lease held = leases.held(request.key().slot());
-    if (made != null
-        && held != null
-        && held.term() == made.term()
-        && requests.deadlineIn(0) - request.deadlineNanos() < 0) {
+    Lease held = made == null ? null : leases.renewed(request.key().slot(), made);
+    if (held != null && requests.deadlineIn(0) - request.deadlineNanos() < 0) {
       Destination to = new Destination(replica, null, held.number(), request.deadlineNanos());
       writer.write(to, request.key(), request.entry(), result -> answered(replica, result));
     } else {

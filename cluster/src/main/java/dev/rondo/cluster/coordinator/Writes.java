@@ -174,8 +174,8 @@ public final class Writes {
   boolean isRenewed(Request request, Lease lease, long time) {
     return decideByLeases(request) instanceof Decision.Run run
         && run.lease() != null
-        && run.lease().term() == lease.term()
-        && time <= run.lease().lastTime();
+        && time <= run.lease().lastTime()
+        && !request.isForAny(slot -> leases.renewed(slot, lease) == null);
   }
 
   /** A completion that starts again if the lease ended before the write was applied. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>One thread at a time sends events. {@link #round}, {@link #missingSinceNanos}, {@link
- * #isSettled} and {@link #heldSince} may be called on any thread.
+ * #returnedAt}, {@link #isSettled} and {@link #heldSince} may be called on any thread.
  */
 final class LeaseStates {
   private final IntFunction<List<NodeId>> replicas;
@@ -36,6 +36,9 @@ final class LeaseStates {
 
   /** Since when this node has wanted the lease of a slot without holding it; 0 when it does not. */
   private final AtomicLongArray missingSinceNanos = new AtomicLongArray(Slots.COUNT);
+
+  /** The hybrid time at which each slot last became RETURNING. */
+  private final AtomicLongArray returnedAt = new AtomicLongArray(Slots.COUNT);
 
   /** The slots that this node should coordinate. */
   private BitSet wanted = new BitSet(Slots.COUNT);
@@ -75,6 +78,7 @@ final class LeaseStates {
     wanted = slots;
     returning.andNot(slots);
     if (!returning.isEmpty()) {
+      returning.stream().forEach(slot -> returnedAt.set(slot, hybridTime));
       held.drop(returning);
       unsettle(returning, hybridTime);
     }
@@ -162,6 +166,10 @@ final class LeaseStates {
   /** Since when a slot is REQUESTED; 0 if it is not. */
   long missingSinceNanos(int slot) {
     return missingSinceNanos.get(slot);
+  }
+
+  long returnedAt(int slot) {
+    return returnedAt.get(slot);
   }
 
   boolean isSettled(int slot) {

@@ -128,6 +128,18 @@ public final class Leases implements SlotLeases {
     return round != null && isValid(round, nanoClock.getAsLong()) ? round.lease() : null;
   }
 
+  /** Unless a lease is returned, the next holder's number is above its last time. */
+  @Override
+  public @Nullable Lease renewed(int slot, Lease earlier) {
+    Lease held = held(slot);
+    if (held == null || held.term() == earlier.term()) {
+      return held;
+    }
+    return held.number() <= earlier.lastTime() && states.returnedAt(slot) < earlier.number()
+        ? held
+        : null;
+  }
+
   private boolean isValid(HeldLeases.@Nullable Round round, long now) {
     return round != null
         && now - round.fromNanos() < Terms.HELD_NANOS

@@ -21,6 +21,11 @@ public interface SlotLeases {
         }
 
         @Override
+        public @Nullable Lease renewed(int slot, Lease earlier) {
+          return null;
+        }
+
+        @Override
         public boolean areUsed(int slot) {
           return false;
         }
@@ -72,13 +77,16 @@ public interface SlotLeases {
    *
    * @param number a hybrid time; the next holder's number is higher than {@code lastTime}
    * @param lastTime the last hybrid time that its writes may have
-   * @param term the same in a renewed lease; another one if another node may have held the lease in
-   *     between
+   * @param term the same in a renewed lease; another one if another node may have held the lease of
+   *     any slot in between
    */
   record Lease(long number, long lastTime, long term) {}
 
   /** The lease of a slot, if this node holds it now; otherwise null. */
   @Nullable Lease held(int slot);
+
+  /** As {@link #held}; null also if another node may have held it since an earlier lease. */
+  @Nullable Lease renewed(int slot, Lease earlier);
 
   /**
    * Whether writes of a slot need a lease: all its replicas know leases, and a majority of them can

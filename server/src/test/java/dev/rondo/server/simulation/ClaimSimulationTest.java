@@ -96,6 +96,24 @@ final class ClaimSimulationTest {
     Seeds.run(Seeds.count(2), simulation -> test.accept(new Scene(simulation, 0)));
   }
 
+  /** The STORE waits until a majority has the source, and meanwhile its lease is renewed. */
+  @Test
+  void storeCommandSucceedsWhileLeasesOfOtherSlotsChange() {
+    scenes(
+        s -> {
+          String key = s.keyOf(s.a, "set");
+          int otherSlot = Slots.of(SimCommand.bytes(s.keyOf(s.a, "other")));
+          s.cluster.network.setQuality(
+              new LinkQuality(Duration.ofMillis(60), Duration.ofMillis(60), 0, 0));
+          for (int i = 1; i <= 5; i++) {
+            s.a.node().leases().unsettle(otherSlot);
+            var unused = s.begin(s.a, "SADD " + key + "source " + i);
+            assertThat(s.done(s.a, "SUNIONSTORE %starget %ssource".formatted(key, key)))
+                .isEqualTo(String.valueOf(i));
+          }
+        });
+  }
+
   @Test
   void logoutBesideRenameEndsTheSession() {
     scenes(

@@ -2,8 +2,11 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.PlanRefusedException;
+import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
@@ -70,6 +73,36 @@ final class MovementSimulationTest {
           cluster.awaitHintsDelivered(Duration.ofSeconds(20));
           cluster.history.checkReplicasAreEqual(cluster);
         });
+  }
+
+  /** A new replica that already knows of the cancellation refuses the writes of the plan. */
+  @Test
+  void cancelledPlanFailsNoWrite() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = formed(new SimCluster(simulation, 3, false, 0));
+          SimMember joining = cluster.add();
+          joining.start();
+          simulation.runUntil("slots move", MOVED_WITHIN, () -> isMoving(cluster.member(0)));
+          List<Answer> answers = new ArrayList<>();
+          joining.node().admin().cancelPlan();
+          for (int i = 0; i < 20; i++) {
+            cluster
+                .member(0)
+                .connect(Witness.NONE, Level.Named.ALL)
+                .send(List.of("INCR n" + i), answers::add);
+          }
+          simulation.runUntil("all end", Duration.ofSeconds(5), () -> answers.size() == 20);
+          assertThat(answers).extracting(Answer::text).containsOnly("1");
+        });
+  }
+
+  private static boolean isMoving(SimMember member) {
+    Topology topology = member.node().topology();
+    return topology != null
+        && topology.plan() != null
+        && topology.plan().phase() == Plan.Phase.MOVE;
   }
 
   private static void leave(SimCluster cluster, SimMember leaving, RandomGenerator random) {
