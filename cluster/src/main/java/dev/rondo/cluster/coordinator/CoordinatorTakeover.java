@@ -85,7 +85,12 @@ public final class CoordinatorTakeover {
     ChangeGuard guard = inherited == null ? ChangeGuard.NONE : inherited;
     // a write that may use all keys has waited until this node has everything
     boolean mayMiss =
-        !request.keys().isEmpty() && request.isForAny(slot -> mayMissWrites(slot, lease, replicas));
+        !request.keys().isEmpty()
+            && request.isForAny(
+                slot ->
+                    lease == null
+                        ? mayMissWrites(slot, replicas) || mayHaveLostLease(slot, request.level())
+                        : !leases.isSettled(slot));
     if (mayMiss || (inherited != null && inherited.areDoubtful())) {
       Level level = levelFor(request, replicas);
       Loop.forEach(
@@ -98,8 +103,12 @@ public final class CoordinatorTakeover {
     }
   }
 
-  private boolean mayMissWrites(int slot, @Nullable Lease lease, List<NodeId> replicas) {
-    return lease == null ? mayMissWrites(slot, replicas) : !leases.isSettled(slot);
+  /** A node that got no lease from replicas that seem live may be cut off without knowing it. */
+  private boolean mayHaveLostLease(int slot, Level level) {
+    List<NodeId> replicas = state.replicas(slot);
+    return leases.areUsed(slot)
+        && level.required(replicas.size()) > 1
+        && state.replicasOfLevel(level, replicas).size() == replicas.size();
   }
 
   /** Whether another node may have coordinated writes a moment ago that this one does not have. */

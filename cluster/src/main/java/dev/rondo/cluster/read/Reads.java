@@ -14,7 +14,6 @@ import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
-import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -88,7 +87,7 @@ public final class Reads {
     }
   }
 
-  /** Answers the read of an expired key while a replica, which may have renewed it, is missing. */
+  /** Lets the coordinator answer the read of an expired key that another node may have renewed. */
   public interface FinalExpiry {
     void make(Request request, Completion<@Nullable Entry> done);
   }
@@ -114,14 +113,8 @@ public final class Reads {
               long beganMillis = local.nowMillis() - (requests.monotonicMillis() - startMillis);
               if (stored == null || stored.isLive(beganMillis)) {
                 done.success(stored);
-              } else if (stored.isExpired(beganMillis)
-                  && state.missesReplica(request.slot())
-                  && state.isAnsweredByHolder(request.level(), state.replicas(request.slot()))) {
+              } else if (stored.isExpired(beganMillis) && mayBeRenewedElsewhere(request)) {
                 finalExpiry.make(request, done);
-              } else if (stored.isExpired(beganMillis)
-                  && !stored.isExpired(beganMillis - SlotLeases.LONGEST_MILLIS)) {
-                confirmExpiry(
-                    request, stored.clock(), () -> readLive(request, finalExpiry, done), done);
               } else {
                 done.success(null);
               }
@@ -129,32 +122,13 @@ public final class Reads {
   }
 
   /**
-   * Answers that a key has just expired, unless its coordinator renewed it at the last moment: that
-   * write may not have reached the replicas that were read.
+   * Whether a node that was not read may have renewed an expired key, in a write that is under way
+   * or has failed: the holder of the lease, or a missing replica that held it before.
    */
-  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
-  private void confirmExpiry(
-      Request request, VectorClock expired, Runnable again, Completion<@Nullable Entry> done) {
-    NodeId coordinator = state.readCoordinator(request.slot(), request.level());
-    if (coordinator == null) {
-      done.success(null);
-      return;
-    }
-    client.read(
-        coordinator,
-        request.key(),
-        ReadKind.VERSION,
-        request.deadlineNanos(),
-        Completions.of(
-            latest -> {
-              boolean hasTime = requests.deadlineIn(0) - request.deadlineNanos() < 0;
-              if (latest.isPresent() && !expired.covers(latest.get().clock()) && hasTime) {
-                requests.later(1, again);
-              } else {
-                done.success(null);
-              }
-            },
-            cause -> done.success(null)));
+  private boolean mayBeRenewedElsewhere(Request request) {
+    int slot = request.slot();
+    return state.isAnsweredByHolder(request.level(), state.replicas(slot))
+        && (leases.held(slot) == null || state.missesReplica(slot));
   }
 
   /** A request with its attempts, one at a time. */
@@ -222,11 +196,12 @@ public final class Reads {
     private void answerConfirmed(@Nullable Entry stored) {
       VectorClock version = Entry.clockOf(stored);
       boolean isTemporary = stored != null && stored.isTemporary();
+      long heldSince = leases.heldSince();
       switch (unconfirmed.verdict(
           request.key(),
           version,
           request.deadlineNanos(),
-          () -> continueWith(isTemporary ? null : stored, isTemporary),
+          () -> continueWith(isTemporary ? null : stored, isTemporary, heldSince),
           () ->
               done.failure(
                   ClusterException.unavailable("a write of the key has not reached a majority")))) {
@@ -238,8 +213,10 @@ public final class Reads {
       }
     }
 
-    private void continueWith(@Nullable Entry stored, boolean mustReadAgain) {
-      if (!mustReadAgain) {
+    private void continueWith(@Nullable Entry stored, boolean mustReadAgain, long heldSince) {
+      if (leases.heldSince() != heldSince) {
+        attempt(); // the write that has a majority may be based on that of another holder
+      } else if (!mustReadAgain) {
         answerConfirmed(stored);
       } else if (repetitions++ < MAX_REPETITIONS) {
         readAsHolder();

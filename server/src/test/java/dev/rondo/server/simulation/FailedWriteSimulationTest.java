@@ -145,6 +145,20 @@ final class FailedWriteSimulationTest {
   }
 
   @Test
+  void keyIsNotReadAsExpiredWhileTheHolderHasRenewedIt() {
+    play(
+        s -> {
+          assertThat(s.reply(s.a, "PEXPIRE {k}1 100")).isEqualTo("1");
+          Entry expiring = s.a.applied(ONE);
+          assertThat(s.reply(s.a, "SET {k}1 2")).isEqualTo("OK");
+          s.pass(2000);
+          s.b.alter(ONE, expiring);
+          s.c.alter(ONE, expiring);
+          s.assertThatHolderAgreesWithReader();
+        });
+  }
+
+  @Test
   void readWaitsUntilTheLeaseOfALostHolderHasEnded() {
     play(
         s -> {

@@ -445,6 +445,49 @@ final class LeaseSimulationTest {
     }
   }
 
+  /** The read has copied the failed write, and waits until a write of the key has a majority. */
+  @Test
+  void waitingReadDoesNotReturnAWriteThatAnotherHolderHasReplaced() {
+    play(
+        3,
+        s -> {
+          s.isolate(s.a);
+          s.begin(s.a, Kind.SET, "7");
+          s.pass(10);
+          s.begin(s.a, Kind.GET, "");
+          assertThat(s.done(s.b, Kind.INCR, "")).isEqualTo("2");
+          s.cluster.network.heal();
+          s.simulation.runUntil("A has the lease", Duration.ofSeconds(20), () -> holds(s.a));
+          s.done(s.a, Kind.INCR, "");
+          s.simulation.runFor(LONG_ENOUGH);
+          s.get(s.a);
+        });
+  }
+
+  /** After irregular heartbeats, A takes longer to suspect others than to give up on its lease. */
+  @Test
+  void nodeThatIsCutOffRefusesNoConditionByItsOwnCopy() {
+    play(
+        3,
+        s -> {
+          for (int silenceMillis = 600; silenceMillis <= 1500; silenceMillis += 300) {
+            s.cluster.network.cutOneWay(s.b.machine, s.a.machine);
+            s.cluster.network.cutOneWay(s.c.machine, s.a.machine);
+            s.pass(silenceMillis);
+            s.cluster.network.heal();
+            s.pass(200);
+          }
+          s.awaitLease(s.a);
+          s.isolate(s.a);
+          s.done(s.b, Kind.DEL, "");
+          for (int i = 0; i < 20; i++) {
+            s.begin(s.a, Kind.SET_NX, "2");
+            s.pass(100);
+          }
+          s.simulation.runFor(LONG_ENOUGH);
+        });
+  }
+
   /** The client's node may have repeated the command meanwhile. */
   @Test
   void commandThatWaitedInAPauseIsNotPassedOn() {
