@@ -187,7 +187,8 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
       if (kind == Claims.Kind.CLONE) {
         local.observe(local.nextHybridTime() + ClonedRanges.RESERVED_DOTS);
       }
-      DetachedView view = new DetachedView(local, local.writes().actors().cloning(), inputs);
+      DetachedView view =
+          new DetachedView(local, local.writes().actors().cloning(), inputs, local.nowMillis());
       T result;
       try {
         result = work.run(view);

@@ -55,11 +55,11 @@ final class DetachedView implements Transaction.View {
   /**
    * @param actor names the writes in the versions that the work sees
    */
-  DetachedView(Replica local, long actor, Inputs inputs) {
+  DetachedView(Replica local, long actor, Inputs inputs, long nowMillis) {
     this.local = local;
     this.actor = actor;
     this.inputs = inputs;
-    this.nowMillis = local.nowMillis();
+    this.nowMillis = nowMillis;
     this.recorder = local.writes().recorder();
   }
 

@@ -28,6 +28,9 @@ public final class MajorityRead<T extends @Nullable Object> {
   private final Inputs inputs;
   private final Completion<T> done;
 
+  /** Keys expire as of this moment, because each may be renewed as soon as it was read. */
+  private final long startMillis;
+
   /**
    * @param level a majority at least
    */
@@ -43,6 +46,7 @@ public final class MajorityRead<T extends @Nullable Object> {
     this.waitPolicy = waitPolicy;
     this.level = level;
     this.work = work;
+    this.startMillis = reads.monotonicMillis();
     this.inputs = new Inputs(local, reads, level);
     this.done = Completions.after(inputs::close, done);
   }
@@ -85,7 +89,8 @@ public final class MajorityRead<T extends @Nullable Object> {
   }
 
   private void run() {
-    DetachedView view = new DetachedView(local, local.writes().actors().own(), inputs);
+    DetachedView view =
+        new DetachedView(local, local.writes().actors().own(), inputs, reads.timeAt(startMillis));
     T result;
     try {
       result = work.run(view);

@@ -10,6 +10,7 @@ import dev.rondo.cluster.replica.Actors;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a failed write of a former lease holder from a reader until the present holder has it.
@@ -24,7 +26,8 @@ import java.util.Set;
  * <p>Such a write can reach a majority late, by a hint or a repair. The present holder would not
  * notice, and go on to read and write without it. So each replica names the holder in its answer. A
  * version is a result only if every named holder has made it, or has answered with it. Otherwise
- * the read is repeated with these holders, until they answer or their leases have ended.
+ * the read is repeated with these holders, until they answer or their leases have ended. An expired
+ * version always needs their answer, because they may have renewed it.
  *
  * <p>One object serves all attempts of a read. Thread-safe.
  */
@@ -52,6 +55,9 @@ final class HolderCheck {
 
   private boolean isOwnCopyUnreadable;
 
+  /** Whether an answer of this attempt has expired. */
+  private boolean hasExpired;
+
   HolderCheck(ClusterState state, SlotLeases leases, ReplicaClient client, Reads.Request request) {
     this.state = state;
     this.leases = leases;
@@ -70,6 +76,7 @@ final class HolderCheck {
     }
     named.clear();
     answers.clear();
+    hasExpired = false;
   }
 
   /** Another replica has granted the lease to a node. */
@@ -77,11 +84,14 @@ final class HolderCheck {
     named.add(holder);
   }
 
-  void answered(NodeId node, VectorClock version) {
+  void answered(NodeId node, @Nullable Entry stored) {
+    VectorClock version = Entry.clockOf(stored);
+    boolean isExpired = stored != null && stored.isExpired(client.local().nowMillis());
     if (node.equals(state.self())) {
       noteOwnGrant(version);
     }
     synchronized (this) {
+      hasExpired |= isExpired;
       answers.put(node, repaired.getOrDefault(node, VectorClock.EMPTY).merge(version));
     }
   }
@@ -120,7 +130,7 @@ final class HolderCheck {
   }
 
   private boolean has(NodeId holder, VectorClock version) {
-    return Actors.of(holder).madeLatest(version)
+    return (!hasExpired && Actors.of(holder).madeLatest(version))
         || answers.getOrDefault(holder, VectorClock.EMPTY).covers(version)
         || (isOwnCopyUnreadable && holder.equals(state.self()));
   }

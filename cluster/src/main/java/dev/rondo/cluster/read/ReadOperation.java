@@ -188,7 +188,7 @@ final class ReadOperation {
     synchronized (this) {
       if (!resolved) {
         answers.put(node, Answer.of(stored));
-        holders.answered(node, Entry.clockOf(stored));
+        holders.answered(node, stored);
         quorum.answered(node, state.dataCentreOf(node));
       }
       tooLate = answers.containsKey(node) ? null : late;
@@ -406,7 +406,7 @@ final class ReadOperation {
               synchronized (this) {
                 answers.put(node, answer);
               }
-              holders.answered(node, answer.clock());
+              holders.answered(node, answer.stored());
               return true;
             }));
   }

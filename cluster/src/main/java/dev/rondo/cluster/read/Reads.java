@@ -103,14 +103,13 @@ public final class Reads {
    */
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   public void readLive(Request request, FinalExpiry finalExpiry, Completion<@Nullable Entry> done) {
-    long startMillis = requests.monotonicMillis();
+    long startMillis = monotonicMillis();
     read(
         request,
         Completions.<@Nullable Entry>then(
             done,
             stored -> {
-              // counted back, because the clock may have been corrected while the read waited
-              long beganMillis = local.nowMillis() - (requests.monotonicMillis() - startMillis);
+              long beganMillis = timeAt(startMillis);
               if (stored == null || stored.isLive(beganMillis)) {
                 done.success(stored);
               } else if (stored.isExpired(beganMillis) && mayBeRenewedElsewhere(request)) {
@@ -119,6 +118,16 @@ public final class Reads {
                 done.success(null);
               }
             }));
+  }
+
+  /** The present moment, for {@link #timeAt}. */
+  public long monotonicMillis() {
+    return requests.monotonicMillis();
+  }
+
+  /** The time of an earlier moment. It is counted back, because the clock may be corrected. */
+  public long timeAt(long monotonicMillis) {
+    return local.nowMillis() - (monotonicMillis() - monotonicMillis);
   }
 
   /**

@@ -40,19 +40,6 @@ final class ClaimSimulationTest {
       pass(1000);
     }
 
-    /** A key that a node coordinates; a tag, so that it can begin other keys of its slot. */
-    String keyOf(SimMember member, String name) {
-      return IntStream.range(0, 1000)
-          .mapToObj(i -> "{" + name + i + "}")
-          .filter(
-              key ->
-                  member
-                      .id()
-                      .equals(a.node().state().writeCoordinator(Slots.of(SimCommand.bytes(key)))))
-          .findFirst()
-          .orElseThrow();
-    }
-
     CompletableFuture<Answer> begin(SimMember at, String... lines) {
       CompletableFuture<Answer> answer = new CompletableFuture<>();
       at.connect(Witness.NONE, Level.Named.QUORUM).send(List.of(lines), answer::complete);
@@ -101,8 +88,8 @@ final class ClaimSimulationTest {
   void storeCommandSucceedsWhileLeasesOfOtherSlotsChange() {
     scenes(
         s -> {
-          String key = s.keyOf(s.a, "set");
-          int otherSlot = Slots.of(SimCommand.bytes(s.keyOf(s.a, "other")));
+          String key = s.cluster.keyOf(s.a, "set");
+          int otherSlot = Slots.of(SimCommand.bytes(s.cluster.keyOf(s.a, "other")));
           s.cluster.network.setQuality(
               new LinkQuality(Duration.ofMillis(60), Duration.ofMillis(60), 0, 0));
           for (int i = 1; i <= 5; i++) {
@@ -118,8 +105,8 @@ final class ClaimSimulationTest {
   void logoutBesideRenameEndsTheSession() {
     scenes(
         s -> {
-          String old = s.keyOf(s.a, "old");
-          String fresh = s.keyOf(s.b, "new");
+          String old = s.cluster.keyOf(s.a, "old");
+          String fresh = s.cluster.keyOf(s.b, "new");
           for (int i = 0; i < 40; i++) {
             s.done(s.a, "HSET " + old + " user 1");
             CompletableFuture<Answer> rename =
@@ -136,10 +123,11 @@ final class ClaimSimulationTest {
   void claimOfAPausedNodeEndsAndItsLateWriteIsRefused() {
     scenes(
         s -> {
-          String key = s.keyOf(s.b, "k");
+          String key = s.cluster.keyOf(s.b, "k");
           s.done(s.a, "SET " + key + " old");
           s.afterNext(s.b, Message.ForwardReply.class, s.a::pause);
-          CompletableFuture<Answer> late = s.begin(s.a, "DEL " + key + " " + s.keyOf(s.a, "other"));
+          CompletableFuture<Answer> late =
+              s.begin(s.a, "DEL " + key + " " + s.cluster.keyOf(s.a, "other"));
           s.pass(10);
           assertThat(s.done(s.b, "SET " + key + " new")).isEqualTo("OK");
           s.a.resume();
@@ -153,8 +141,8 @@ final class ClaimSimulationTest {
   void moveWhoseSourceFailsIsHalfDoneAndNotRepeated() {
     scenes(
         s -> {
-          String queue = s.keyOf(s.a, "queue");
-          String working = s.keyOf(s.b, "working");
+          String queue = s.cluster.keyOf(s.a, "queue");
+          String working = s.cluster.keyOf(s.b, "working");
           s.done(s.a, "RPUSH " + queue + " first second");
           s.afterNext(s.b, Message.ForwardReply.class, s.a::crash);
           Answer moved = s.await(s.begin(s.c, "RPOPLPUSH " + queue + " " + working));
@@ -169,7 +157,7 @@ final class ClaimSimulationTest {
   void failedMoveWithinASlotDoesNotComeBackInItsSourceAlone() {
     scenes(
         s -> {
-          String tag = s.keyOf(s.a, "jobs");
+          String tag = s.cluster.keyOf(s.a, "jobs");
           s.done(s.a, "RPUSH " + tag + "queue job");
           s.done(s.a, "RPUSH " + tag + "working earlier");
           s.cutOff(s.a);
@@ -186,7 +174,7 @@ final class ClaimSimulationTest {
   void failedTransactionComesBackInAllItsKeys() {
     scenes(
         s -> {
-          String tag = s.keyOf(s.a, "jobs");
+          String tag = s.cluster.keyOf(s.a, "jobs");
           s.done(s.a, "SADD " + tag + "queue job");
           s.cutOff(s.a);
           Answer failed =
@@ -208,7 +196,7 @@ final class ClaimSimulationTest {
   void removedMemberDoesNotReturnWithTheFirstAttemptOfItsWrite() {
     scenes(
         s -> {
-          String set = s.keyOf(s.a, "set");
+          String set = s.cluster.keyOf(s.a, "set");
           s.done(s.a, "SADD " + set + " a b c d e f");
           s.cutOff(s.a);
           assertThat(s.await(s.begin(s.a, "SADD " + set + " x")).outcome())
@@ -224,7 +212,7 @@ final class ClaimSimulationTest {
   void deletionOfSeveralKeysCoversTheFirstAttemptOfAWrite() {
     scenes(
         s -> {
-          String key = s.keyOf(s.a, "session");
+          String key = s.cluster.keyOf(s.a, "session");
           s.cutOff(s.a);
           assertThat(s.await(s.begin(s.a, "SET " + key + " v")).outcome())
               .isEqualTo(Answer.Outcome.UNKNOWN);
@@ -240,7 +228,7 @@ final class ClaimSimulationTest {
   void commandWhoseReplyWasLostDoesNotAnswerForItsRepetition(String lines) {
     scenes(
         s -> {
-          String key = s.keyOf(s.a, "k");
+          String key = s.cluster.keyOf(s.a, "k");
           s.done(s.a, "SADD " + key + " a b");
           s.pass(10);
           s.afterNext(s.b, Message.WriteReply.class, () -> s.cutOff(s.a));
@@ -255,7 +243,7 @@ final class ClaimSimulationTest {
   void deletionThatWasAppliedIsNotReportedAsRefused() {
     scenes(
         s -> {
-          String tag = s.keyOf(s.a, "k");
+          String tag = s.cluster.keyOf(s.a, "k");
           s.done(s.a, "MSET " + tag + "one v " + tag + "other v");
           s.cutOff(s.a);
           CompletableFuture<Answer> first = s.begin(s.a, "DEL " + tag + "one");
@@ -269,11 +257,11 @@ final class ClaimSimulationTest {
   void moveTakesNothingThatHasNoMajority() {
     scenes(
         s -> {
-          String queue = s.keyOf(s.a, "queue");
+          String queue = s.cluster.keyOf(s.a, "queue");
           s.cutOff(s.a);
           CompletableFuture<Answer> push = s.begin(s.a, "RPUSH " + queue + " job");
           Answer moved =
-              s.await(s.begin(s.a, "RPOPLPUSH " + queue + " " + s.keyOf(s.a, "working")));
+              s.await(s.begin(s.a, "RPOPLPUSH " + queue + " " + s.cluster.keyOf(s.a, "working")));
           assertThat(moved.outcome()).isEqualTo(Answer.Outcome.REFUSED);
           assertThat(s.await(push).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
         });
@@ -283,8 +271,8 @@ final class ClaimSimulationTest {
   void moveToAnotherTypeChangesNothing() {
     scenes(
         s -> {
-          String queue = s.keyOf(s.a, "queue");
-          String string = s.keyOf(s.b, "string");
+          String queue = s.cluster.keyOf(s.a, "queue");
+          String string = s.cluster.keyOf(s.b, "string");
           s.done(s.a, "RPUSH " + queue + " job");
           s.done(s.a, "SET " + string + " v");
           assertThat(s.done(s.c, "RPOPLPUSH " + queue + " " + string)).startsWith("WRONGTYPE");
@@ -296,8 +284,8 @@ final class ClaimSimulationTest {
   void workerFindsTheJobThatAPipelineHasStoredBeforeItsId() {
     scenes(
         s -> {
-          String job = s.keyOf(s.b, "job");
-          String queue = s.keyOf(s.a, "queue");
+          String job = s.cluster.keyOf(s.b, "job");
+          String queue = s.cluster.keyOf(s.a, "queue");
           Duration far = Duration.ofMillis(20);
           s.cluster.network.setQuality(s.a.machine, s.b.machine, new LinkQuality(far, far, 0, 0));
           CompletableFuture<Answer> taken = s.begin(s.c, "BLPOP " + queue + " 0");
@@ -315,7 +303,7 @@ final class ClaimSimulationTest {
         Seeds.count(2),
         simulation -> {
           Scene s = new Scene(simulation, 50);
-          String tag = s.keyOf(s.a, "k");
+          String tag = s.cluster.keyOf(s.a, "k");
           List<String> keys = IntStream.range(0, 20).mapToObj(i -> tag + i).toList();
           Predicate<String> isWritten =
               key -> s.a.applied(new Key(0, SimCommand.bytes(key))) != null;

@@ -87,6 +87,16 @@ final class FailedWriteSimulationTest {
       failed.forEach(member::alter);
     }
 
+    /** A has the value 2 without expiry; for B and C the key has expired long ago. */
+    void renewOnHolderAlone() {
+      assertThat(reply(a, "PEXPIRE {k}1 100")).isEqualTo("1");
+      Entry expiring = a.applied(ONE);
+      assertThat(reply(a, "SET {k}1 2")).isEqualTo("OK");
+      pass(2000);
+      b.alter(ONE, expiring);
+      c.alter(ONE, expiring);
+    }
+
     /** A gets one row of the failed write. */
     void deliverHint(Key key) {
       byte[] row = EntryCodec.encode(StoredRow.of(Objects.requireNonNull(failed.get(key))));
@@ -148,13 +158,26 @@ final class FailedWriteSimulationTest {
   void keyIsNotReadAsExpiredWhileTheHolderHasRenewedIt() {
     play(
         s -> {
-          assertThat(s.reply(s.a, "PEXPIRE {k}1 100")).isEqualTo("1");
-          Entry expiring = s.a.applied(ONE);
-          assertThat(s.reply(s.a, "SET {k}1 2")).isEqualTo("OK");
-          s.pass(2000);
-          s.b.alter(ONE, expiring);
-          s.c.alter(ONE, expiring);
+          s.renewOnHolderAlone();
           s.assertThatHolderAgreesWithReader();
+        });
+  }
+
+  /** The other key is renewed in time, and its old expiry passes while the read waits. */
+  @Test
+  void readOfSeveralKeysMissesNoRenewal() {
+    play(
+        s -> {
+          s.renewOnHolderAlone();
+          String other = s.cluster.keyOf(s.b, "other");
+          assertThat(s.reply(s.b, "SET " + other + " 3 PX 200")).isEqualTo("OK");
+          s.a.pause();
+          Supplier<String> read = s.send(s.c, "MGET {k}1 " + other);
+          s.pass(120);
+          assertThat(s.reply(s.b, "PERSIST " + other)).isEqualTo("1");
+          s.pass(180);
+          s.a.resume();
+          assertThat(read.get()).isEqualTo("2, 3");
         });
   }
 

@@ -22,6 +22,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -390,5 +391,19 @@ final class SimCluster {
 
   private static byte[] bytes(@Nullable Entry entry) {
     return entry == null ? new byte[0] : EntryCodec.encode(StoredRow.of(entry));
+  }
+
+  /** A key that a node coordinates; a tag, so that it can begin other keys of its slot. */
+  String keyOf(SimMember member, String name) {
+    return IntStream.range(0, 1000)
+        .mapToObj(i -> "{" + name + i + "}")
+        .filter(
+            key ->
+                member
+                    .id()
+                    .equals(
+                        member.node().state().writeCoordinator(Slots.of(SimCommand.bytes(key)))))
+        .findFirst()
+        .orElseThrow();
   }
 }
