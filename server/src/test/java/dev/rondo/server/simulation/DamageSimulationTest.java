@@ -64,6 +64,9 @@ final class DamageSimulationTest {
     Map<Key, Long> damagedAtNanos = new HashMap<>();
     int damaged = 0;
     for (long end = simulation.nowNanos() + WORK.toNanos(); simulation.nowNanos() < end; ) {
+      for (SimMember member : cluster.members) {
+        member.unreadable().forEach(key -> damagedAtNanos.put(key, simulation.nowNanos()));
+      }
       simulation.runFor(Duration.ofMillis(1 + random.nextInt(20)));
       damaged += damageOne(cluster, random, damagedAtNanos, simulation.nowNanos()) ? 1 : 0;
     }

@@ -149,6 +149,11 @@ final class SimMember implements Inbox {
     probe().alter(key, entry);
   }
 
+  /** The keys whose rows are known to be damaged. */
+  List<Key> unreadable() {
+    return List.copyOf(probe().store().unreadable());
+  }
+
   /** Makes what this node has of a key unreadable; false when it has nothing, or that is so. */
   boolean damage(Key key) {
     Entry stored = applied(key);
