@@ -25,12 +25,13 @@ public record OtherAttempt(long since, boolean isLater) {
   public static final long LATE_MILLIS = 50;
 
   /**
-   * Whether the other attempt may have run by now. A later one runs here after this one, unless
-   * another node coordinated the key meanwhile.
+   * Whether the other attempt may have run by now.
+   *
+   * @param quietSince a hybrid time since which no repetition can have run, here or on another node
    */
-  public boolean mayHaveRun(long nowMillis, Authority authority) {
+  public boolean mayHaveRun(long nowMillis, long quietSince) {
     return !isLater
-        || (nowMillis - HybridClock.millisOf(since) >= LATE_MILLIS && authority.since() > since);
+        || (nowMillis - HybridClock.millisOf(since) >= LATE_MILLIS && quietSince > since);
   }
 
   /**

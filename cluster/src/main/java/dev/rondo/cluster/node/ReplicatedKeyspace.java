@@ -15,7 +15,6 @@ import dev.rondo.cluster.coordinator.Replication;
 import dev.rondo.cluster.coordinator.Writes;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -308,7 +307,7 @@ public final class ReplicatedKeyspace implements Keyspace {
       done.failure(
           new ClusterException(
               ClusterException.Kind.TOO_FEW_REPLICAS, "write=SERIAL needs keys of one slot"));
-    } else if (other != null && other.mayHaveRun(local.nowMillis(), Authority.WITHOUT_LEASE)) {
+    } else if (other != null && other.mayHaveRun(local.nowMillis(), Long.MAX_VALUE)) {
       // it was forwarded while its keys had one coordinator
       done.failure(ClusterException.timeout("the command may have run"));
     } else if (turn != null && !turn.isDue()) {

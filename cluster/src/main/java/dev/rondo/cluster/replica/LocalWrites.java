@@ -9,6 +9,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.Collection;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ public final class LocalWrites {
 
   private final Replica replica;
   private final Versioning versioning;
+
+  /** The hybrid time at which the last repetition of any command began here. */
+  private final AtomicLong repeatedAt = new AtomicLong();
 
   LocalWrites(Replica replica, Versioning versioning) {
     this.replica = replica;
@@ -114,7 +118,7 @@ public final class LocalWrites {
             recorder != null,
             false,
             Authority.WITHOUT_LEASE,
-            otherAttemptOf(update, nowMillis, Authority.WITHOUT_LEASE));
+            toCheck(update.otherAttempt(), nowMillis, Authority.WITHOUT_LEASE));
     versioned.apply(stored);
     if (recorder != null) {
       versioned.publish(key, recorder);
@@ -131,7 +135,7 @@ public final class LocalWrites {
         nowMillis,
         observed,
         authority,
-        otherAttemptOf(update, nowMillis, authority));
+        toCheck(update.otherAttempt(), nowMillis, authority));
   }
 
   <T extends @Nullable Object> VersionedUpdate<T> versioned(
@@ -147,10 +151,21 @@ public final class LocalWrites {
         versioning.as(actor), update, nowMillis, observed, isOnlyCopy, authority, otherAttempt);
   }
 
-  private static @Nullable OtherAttempt otherAttemptOf(
-      Update<?> update, long nowMillis, Authority authority) {
-    OtherAttempt other = update.otherAttempt();
-    return other != null && other.mayHaveRun(nowMillis, authority) ? other : null;
+  /**
+   * The other attempt of a write that is about to run; null if that cannot have run. A repetition
+   * may run on another coordinator, or overtake its first attempt on another way to this node.
+   */
+  @Nullable OtherAttempt toCheck(
+      @Nullable OtherAttempt other, long nowMillis, Authority authority) {
+    if (other == null) {
+      return null;
+    }
+    if (!other.isLater()) {
+      repeatedAt.accumulateAndGet(replica.nextHybridTime(), Math::max);
+    }
+    return other.mayHaveRun(nowMillis, Math.max(authority.since(), repeatedAt.get()))
+        ? other
+        : null;
   }
 
   /** This node's names in vector clocks. */

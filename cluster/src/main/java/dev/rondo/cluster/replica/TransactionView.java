@@ -65,10 +65,8 @@ final class TransactionView implements Transaction.View {
 
   /** Does the work, and abandons it at its end if it has met an obstacle. */
   <R extends @Nullable Object> R run(Transaction<R> work) {
-    OtherAttempt other = work.otherAttempt();
-    return other != null && other.mayHaveRun(nowMillis, authority)
-        ? repeat(work, other)
-        : runOnce(work);
+    OtherAttempt other = replica.writes().toCheck(work.otherAttempt(), nowMillis, authority);
+    return other != null ? repeat(work, other) : runOnce(work);
   }
 
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */

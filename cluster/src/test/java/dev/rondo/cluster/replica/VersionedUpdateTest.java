@@ -263,12 +263,12 @@ class VersionedUpdateTest {
 
   /** Otherwise a busy node would refuse commands on a busy key. */
   @Test
-  void delayedCommandIsRefusedOnlyIfAnotherNodeMayHaveRunIt() {
+  void delayedCommandIsRefusedOnlyIfItsRepetitionMayHaveRun() {
     long sent = versioning.clock().next();
     OtherAttempt later = new OtherAttempt(sent, true);
-    assertThat(later.mayHaveRun(NOW + 40, lease(0, sent + 1))).isFalse();
-    assertThat(later.mayHaveRun(NOW + 60, lease(0, sent + 1))).isTrue();
-    assertThat(later.mayHaveRun(NOW + 60, lease(0, sent - 1))).isFalse();
+    assertThat(later.mayHaveRun(NOW + 40, sent + 1)).isFalse();
+    assertThat(later.mayHaveRun(NOW + 60, sent + 1)).isTrue();
+    assertThat(later.mayHaveRun(NOW + 60, sent - 1)).isFalse();
   }
 
   @Test

@@ -488,6 +488,32 @@ final class LeaseSimulationTest {
         });
   }
 
+  /**
+   * The first attempt hangs in a relay or an old connection, and A holds the lease all the time.
+   */
+  @Test
+  void firstAttemptThatIsOvertakenByItsRepetitionUndoesNothing() {
+    play(
+        3,
+        s -> {
+          s.pass(12_000); // until no lease changes any more
+          List<Message> attempts = new ArrayList<>();
+          s.cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                if (message instanceof Message.Forward) {
+                  attempts.add(message);
+                }
+              });
+          s.cluster.network.cutOneWay(s.c.machine, s.a.machine);
+          Operation write = s.begin(s.c, Kind.SET, "2");
+          s.simulation.runUntil("it is repeated", LONG_ENOUGH, write::isDone);
+          s.done(s.a, Kind.SET, "3");
+          s.a.receive(s.c.id(), attempts.get(0), reply -> {});
+          s.pass(100);
+          assertThat(s.get(s.a)).isEqualTo("3");
+        });
+  }
+
   /** The client's node may have repeated the command meanwhile. */
   @Test
   void commandThatWaitedInAPauseIsNotPassedOn() {

@@ -52,8 +52,11 @@ final class Operation {
     return endedNanos;
   }
 
-  /** It changed a row. */
+  /** It changed a row. A repetition that arrives after the reply writes equal contents. */
   void wrote(Dot dot, @Nullable Entry before) {
+    if (isDone()) {
+      return;
+    }
     dots.add(dot);
     base = before == null ? VectorClock.EMPTY : before.clock();
   }
