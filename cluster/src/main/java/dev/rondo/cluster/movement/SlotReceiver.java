@@ -41,6 +41,12 @@ public final class SlotReceiver {
   private MoveProgress last = MoveProgress.NONE;
 
   /**
+   * The slots that this node is to gain, until their old rows may be dropped: a hint may still need
+   * them, as after two rings have merged. Guarded by this.
+   */
+  private List<SlotRun> toBeCleared = List.of();
+
+  /**
    * The parts that this class uses.
    *
    * @param state says which nodes can be reached
@@ -81,10 +87,8 @@ public final class SlotReceiver {
     }
     leftovers.add(earlyWrites.superfluous(now));
     Plan plan = now.plan();
-    if (plan != null && plan.phase() == Phase.PREPARE) {
-      clearing.clear(now.toBeGained(self));
-    }
     synchronized (this) {
+      toBeCleared = List.of();
       if (fetching != null) {
         fetching.stop();
         last = fetching.progress();
@@ -92,6 +96,7 @@ public final class SlotReceiver {
       }
       if (plan != null && plan.phase() == Phase.PREPARE) {
         last = MoveProgress.NONE;
+        toBeCleared = now.toBeGained(self);
       }
       List<Movement> gains = now.gains(self);
       if (plan != null && !gains.isEmpty()) {
@@ -112,10 +117,14 @@ public final class SlotReceiver {
   }
 
   /**
-   * No write from this node is under way, and no hint is kept here: rows of lost slots can be
-   * dropped.
+   * No write from this node is under way, and no hint is kept here: rows of lost slots, and old
+   * rows of new ones, can be dropped.
    */
   public void hintsAreDelivered(Topology now) {
+    synchronized (this) {
+      clearing.clear(toBeCleared);
+      toBeCleared = List.of();
+    }
     if (!leftovers.isEmpty() && clearing.isDone()) {
       clearing.clear(leftovers.next(now));
     }
@@ -134,8 +143,8 @@ public final class SlotReceiver {
   }
 
   /** Whether no rows remain of slots that do not belong to this node. */
-  public boolean isCleared() {
-    return leftovers.isEmpty() && clearing.isDone();
+  public synchronized boolean isCleared() {
+    return toBeCleared.isEmpty() && leftovers.isEmpty() && clearing.isDone();
   }
 
   /** Whether a slot's rows are being dropped. */

@@ -199,18 +199,17 @@ final class RingPart {
             before == null
                 || !before.ring().preferenceList(slot).equals(after.ring().preferenceList(slot)));
     if (!rings.isDeclaredLost()) {
+      if (before != null && !after.follows(before)) {
+        changedWithoutPlan(before, after); // first: no row is dropped while it transfers them
+      }
       receiver.follow(before, after);
     }
-    if (before == null) {
-      return;
-    }
-    if (after.follows(before)) {
+    if (before != null && after.follows(before)) {
       planWentOn(before, after);
-      return;
     }
-    if (rings.isDeclaredLost()) {
-      return;
-    }
+  }
+
+  private void changedWithoutPlan(Topology before, Topology after) {
     transfer.ringChanged(before.ring(), after.ring());
     if (before.ring().contains(self)
         && after.ring().contains(self)

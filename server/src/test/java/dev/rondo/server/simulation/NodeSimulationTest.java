@@ -336,6 +336,7 @@ final class NodeSimulationTest {
           simulation.runFor(Duration.ofSeconds(3));
           cluster.heal();
           cluster.history.checkAllAnswered();
+          cluster.history.checkNothingIsLost(cluster);
           cluster.history.checkReplicasAreEqual(cluster);
         });
   }
