@@ -306,11 +306,7 @@ final class SimMember implements Inbox {
   private void breakIfUnanswered(Message.Timed request, NodeAddress to) {
     if (awaited.remove(request.id())) {
       node().members().members().stream()
-          .filter(
-              member ->
-                  request instanceof Message.Relay relay
-                      ? member.id().equals(relay.to())
-                      : member.busAddress().equals(to))
+          .filter(member -> member.busAddress().equals(to))
           .forEach(member -> disconnected(member.id(), member.busAddress()));
     }
   }
