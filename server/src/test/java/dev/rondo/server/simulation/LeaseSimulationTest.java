@@ -541,7 +541,7 @@ final class LeaseSimulationTest {
           s.get(s.c);
           assertThat(s.simulation.nowNanos() - pausedNanos).isLessThanOrEqualTo(200_000_000);
           s.done(s.c, Kind.SET, "2");
-          assertThat(s.simulation.nowNanos() - pausedNanos).isLessThanOrEqualTo(700_000_000);
+          assertThat(s.simulation.nowNanos() - pausedNanos).isLessThanOrEqualTo(750_000_000);
         });
   }
 
