@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,8 @@ class DrainTest {
         LocalNode other = new LocalNode(directory)) {
       other.start("--seeds", other.address());
       stopping.start("--seeds", other.address(), "--shutdown-drain-time", "3000");
-      await().atMost(LIMIT).until(() -> stopping.send("SET k v").startsWith("+OK"));
+      // a node drains only if another one is up
+      await().atMost(LIMIT).until(() -> nodesUp(stopping) == 2);
 
       long begunNanos = System.nanoTime();
       CompletableFuture<Void> stop =
@@ -33,6 +35,13 @@ class DrainTest {
 
       assertThat(accepting).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
     }
+  }
+
+  private static long nodesUp(LocalNode node) throws IOException {
+    return Pattern.compile("state\\n\\$2\\nup\\n")
+        .matcher(node.send("CLUSTER MEMBERS"))
+        .results()
+        .count();
   }
 
   private static boolean accepts(LocalNode node) {
