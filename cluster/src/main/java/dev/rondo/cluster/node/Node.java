@@ -348,7 +348,7 @@ public final class Node implements Inbox {
   /** Fails the requests to a node, and those that it relays. */
   private void endRequests(NodeId node) {
     requests.disconnected(node);
-    transport.relayedBy(node).forEach(requests::disconnected);
+    transport.forEachRelayedBy(node, requests::abandoned);
   }
 
   @Override
@@ -359,7 +359,8 @@ public final class Node implements Inbox {
   @Override
   public void abandoned(NodeId node, long lastId) {
     requests.abandoned(node, lastId);
-    transport.relayedBy(node).forEach(other -> requests.abandoned(other, lastId));
+    transport.forEachRelayedBy(
+        node, (other, last) -> requests.abandoned(other, Math.min(last, lastId)));
   }
 
   // Used by the server module.

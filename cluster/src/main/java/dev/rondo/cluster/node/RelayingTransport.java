@@ -11,7 +11,9 @@ import dev.rondo.cluster.transport.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,11 @@ final class RelayingTransport implements Transport {
     final NodeId node;
     final NodeAddress address;
     volatile @Nullable Member relay;
+
+    /** Stays when the direct link is used again, because relayed requests may still be open. */
+    volatile @Nullable NodeId lastRelay;
+
+    final AtomicLong lastRelayedId = new AtomicLong();
     volatile boolean hasSent;
     volatile boolean wasAnswered;
 
@@ -73,6 +80,9 @@ final class RelayingTransport implements Transport {
       path.hasSent = true;
     }
     Member relay = path.relay;
+    if (relay != null && message instanceof Message.Request request) {
+      path.lastRelayedId.accumulateAndGet(request.id(), Math::max);
+    }
     return relay == null
         ? direct.send(to, connectionClass, message)
         : direct.send(
@@ -144,16 +154,20 @@ final class RelayingTransport implements Transport {
   void relay(Member member, @Nullable Member relay) {
     Path path = byNode.get(member.id());
     if (path != null) {
+      if (relay != null) {
+        path.lastRelay = relay.id();
+      }
       path.relay = relay;
     }
   }
 
-  /** The nodes whose messages pass a relay. */
-  List<NodeId> relayedBy(NodeId relay) {
-    return byNode.values().stream()
-        .filter(path -> !relay.equals(path.node) && relay.equals(path.firstHop()))
-        .map(path -> path.node)
-        .toList();
+  /** Passes each node whose last relay this is, with the id of the last relayed request. */
+  void forEachRelayedBy(NodeId relay, ObjLongConsumer<NodeId> action) {
+    for (Path path : byNode.values()) {
+      if (relay.equals(path.lastRelay)) {
+        action.accept(path.node, path.lastRelayedId.get());
+      }
+    }
   }
 
   /** Whether a member's messages are relayed. */

@@ -10,6 +10,7 @@ import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,30 @@ final class InterruptionSimulationTest {
           simulation.runFor(Duration.ofSeconds(3));
 
           assertThat(failed(write(cluster, cluster.running(), Level.Named.QUORUM, 30))).isEmpty();
+        });
+  }
+
+  /** A transaction has no deadline, so only the failure of its relay can end it. */
+  @Test
+  void requestEndsWhenItsRelayFailsAndTheLinkWorksAgain() {
+    Seeds.run(
+        Seeds.count(8),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          SimMember asked = cluster.member(0);
+          Key key = new Key(0, SimCommand.bytes(cluster.keyOf(cluster.member(1), "k")));
+          cluster.network.cut(asked.machine, cluster.member(1).machine);
+          simulation.runFor(Duration.ofSeconds(2));
+          cluster.network.heal();
+          simulation.runFor(Duration.ofMillis(1400 + simulation.seed() % 8 * 100));
+          cluster.network.cut(asked.machine, cluster.member(2).machine);
+
+          SimCommand command = new SimCommand(1, Kind.GET_AND_SET, key, "v", Level.Named.QUORUM);
+          Operation write = cluster.history.begin(command, asked, ended -> {});
+          asked.run(command, write);
+
+          simulation.runUntil(
+              "it ends", Duration.ofSeconds(5), () -> write.outcome() != Answer.Outcome.UNDER_WAY);
         });
   }
 
