@@ -201,7 +201,8 @@ public final class Writes {
 
   private Decision decide(Request request) {
     int slot = request.slot();
-    if (request.isForAny(state::isSwitching)) {
+    // until SWITCH ends, a node may not know that slots are kept together, and read them one by one
+    if (request.slots() != null ? state.isSwitching() : state.isSwitching(slot)) {
       return new Decision.Wait(
           HANDOVER_MILLIS, ClusterException.unavailable("the slot has been moving for too long"));
     }

@@ -123,6 +123,14 @@ final class NodeState implements ClusterState {
   }
 
   @Override
+  public boolean isSeparatingSlots() {
+    Topology topology = rings.topology();
+    return topology != null
+        && topology.origin().keepsTogether()
+        && !topology.ring().keepsTogether();
+  }
+
+  @Override
   public boolean isSwitching() {
     Topology topology = rings.topology();
     return topology != null && topology.isSwitching();

@@ -206,13 +206,22 @@ public final class ReplicatedKeyspace implements Keyspace {
     if (named.isEmpty()) {
       local.keyspace().transact(named, Consistency.ONE, work, done);
     } else if (work.kind().onlyReads()) {
-      readAll(named, consistency, work, done);
+      afterSeparation(waitPolicy.deadline(), () -> readAll(named, consistency, work, done));
     } else if (needsClaims(named, consistency.write(), work.kind())) {
       transactClaimed(named, consistency, Claims.Kind.COMMAND, work, done);
     } else if (named.size() == 1) {
       coordinated.transact(requestOf(named, consistency), work, done);
     } else {
       transactAsCoordinator(named, consistency, work, done);
+    }
+  }
+
+  /** Waits while another node may still run transactions over several slots. */
+  private void afterSeparation(long untilNanos, Runnable read) {
+    if (state.isSeparatingSlots() && requests.deadlineIn(0) - untilNanos < 0) {
+      requests.later(WaitPolicy.RECHECK_MILLIS, () -> afterSeparation(untilNanos, read));
+    } else {
+      read.run();
     }
   }
 

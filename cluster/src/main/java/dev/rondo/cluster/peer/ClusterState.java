@@ -66,6 +66,11 @@ public interface ClusterState {
     return Placement.of(replicas(slot));
   }
 
+  /** Whether slots are not kept together any more, but other nodes may not know that yet. */
+  default boolean isSeparatingSlots() {
+    return false;
+  }
+
   /** Whether {@link #isSwitching(int)} is true for any slot. */
   default boolean isSwitching() {
     return false;
