@@ -60,7 +60,9 @@ public final class ReplyWriter {
 
   /** Changes the version, as {@code HELLO} does. */
   public void version(RespVersion newVersion) {
-    version = newVersion;
+    if (version != newVersion) { // the collector makes the store cost more than the test
+      version = newVersion;
+    }
   }
 
   /** {@code +OK}. */

@@ -3,6 +3,7 @@ package dev.rondo.resp;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the bytes a client sends into requests: a state machine with one method a state.
@@ -42,7 +43,7 @@ public final class RequestDecoder implements AutoCloseable {
   private static final int GROWTH = 16;
 
   /** A request may take this much without a reservation, and reserves in steps of this size. */
-  static final int UNRESERVED_BYTES = 8 << 10;
+  public static final int UNRESERVED_BYTES = 8 << 10;
 
   /** The array header plus its reference in the argument list, on a 64-bit JVM. */
   private static final int ARGUMENT_OVERHEAD_BYTES = 24;
@@ -130,7 +131,11 @@ public final class RequestDecoder implements AutoCloseable {
    */
   public void decode(ByteBuf in, RequestSink sink) {
     try {
-      while (step(in, sink)) {}
+      // a local variable, because the collector makes each store of a reference in a field costly
+      State present = state;
+      for (State next = step(present, in, sink); next != null; next = step(present, in, sink)) {
+        present = next;
+      }
     } catch (ProtocolException e) {
       close();
       throw e;
@@ -141,49 +146,55 @@ public final class RequestDecoder implements AutoCloseable {
   @Override
   public void close() {
     clear();
+    largeBulk = NO_BYTES;
+    largeBulkReceived = 0;
     releaseReservation();
     state = State.CLOSED;
   }
 
-  /** Takes the next step; false when it needs more input, or when the sink paused. */
-  private boolean step(ByteBuf in, RequestSink sink) {
-    return switch (state) {
-      case START -> readStart(in);
-      case LENGTH -> readLength(in);
-      case BULK -> readBulk(in);
-      case LARGE_BULK -> readLargeBulk(in);
-      case LARGE_BULK_END -> readLargeBulkEnd(in);
-      case COMPLETE -> handOver(sink);
-      case CLOSED -> discard(in);
-    };
+  /**
+   * Takes a step, and returns the next state; null when it needs more input, or the sink paused.
+   */
+  private @Nullable State step(State present, ByteBuf in, RequestSink sink) {
+    State next =
+        switch (present) {
+          case START -> readStart(in);
+          case LENGTH -> readLength(in);
+          case BULK -> readBulk(in);
+          case LARGE_BULK -> readLargeBulk(in);
+          case LARGE_BULK_END -> readLargeBulkEnd(in);
+          case COMPLETE -> handOver(sink);
+          case CLOSED -> discard(in);
+        };
+    if (next == null && present != State.COMPLETE) {
+      state = present;
+    }
+    return next;
   }
 
-  private boolean readStart(ByteBuf in) {
+  private @Nullable State readStart(ByteBuf in) {
     if (!in.isReadable()) {
-      return false;
+      return null;
     }
     return in.getByte(in.readerIndex()) == '*' ? readCount(in) : readInline(in);
   }
 
-  private boolean readInline(ByteBuf in) {
+  private @Nullable State readInline(ByteBuf in) {
     int length = lineLength(in, '\n', 0, "too big inline request");
     if (length < 0) {
-      return false;
+      return null;
     }
     byte[] line = new byte[length];
     in.readBytes(line).skipBytes(1);
     // The splitter treats a carriage return at the end as a blank.
     arguments = InlineArguments.split(line);
-    if (arguments.length > 0) {
-      state = State.COMPLETE;
-    }
-    return true;
+    return arguments.length > 0 ? State.COMPLETE : State.START;
   }
 
-  private boolean readCount(ByteBuf in) {
+  private @Nullable State readCount(ByteBuf in) {
     int length = lineLength(in, '\r', 1, "too big mbulk count string");
     if (length < 0) {
-      return false;
+      return null;
     }
     long count = readNumber(in, length, "invalid multibulk length");
     if (count > limits.get().maxArguments()) {
@@ -192,18 +203,18 @@ public final class RequestDecoder implements AutoCloseable {
     if (count > MAX_UNAUTHENTICATED_ARGUMENTS && !authenticated) {
       throw ProtocolException.malformed("unauthenticated multibulk length");
     }
-    if (count > 0) {
-      expectedArguments = (int) count;
-      arguments = new byte[Math.min(expectedArguments, INITIAL_ARGUMENTS)][];
-      state = State.LENGTH;
+    if (count <= 0) {
+      return State.START;
     }
-    return true;
+    expectedArguments = (int) count;
+    arguments = new byte[Math.min(expectedArguments, INITIAL_ARGUMENTS)][];
+    return State.LENGTH;
   }
 
-  private boolean readLength(ByteBuf in) {
+  private @Nullable State readLength(ByteBuf in) {
     int length = lineLength(in, '\r', 1, "too big bulk count string");
     if (length < 0) {
-      return false;
+      return null;
     }
     byte type = in.getByte(in.readerIndex());
     if (type != '$') {
@@ -222,62 +233,58 @@ public final class RequestDecoder implements AutoCloseable {
       throw ProtocolException.requestTooLarge();
     }
     bulkBytes = (int) bytes;
-    state = bulkBytes < LARGE_BULK_BYTES ? State.BULK : State.LARGE_BULK;
-    return true;
+    return bulkBytes < LARGE_BULK_BYTES ? State.BULK : State.LARGE_BULK;
   }
 
-  private boolean readBulk(ByteBuf in) {
+  private @Nullable State readBulk(ByteBuf in) {
     if (in.readableBytes() < bulkBytes + LINE_END_BYTES) {
-      return false;
+      return null;
     }
     countAllocation(bulkBytes + ARGUMENT_OVERHEAD_BYTES);
     byte[] bulk = new byte[bulkBytes];
     in.readBytes(bulk).skipBytes(LINE_END_BYTES);
-    addArgument(bulk);
-    return true;
+    return addArgument(bulk);
   }
 
-  private boolean readLargeBulk(ByteBuf in) {
+  private @Nullable State readLargeBulk(ByteBuf in) {
     int available = Math.min(in.readableBytes(), bulkBytes - largeBulkReceived);
     if (largeBulkReceived + available < FIRST_PIECE_BYTES) {
-      return false;
+      return null;
     }
     growLargeBulk(largeBulkReceived + available);
     in.readBytes(largeBulk, largeBulkReceived, available);
     largeBulkReceived += available;
-    if (largeBulkReceived < bulkBytes) {
-      return false;
-    }
-    state = State.LARGE_BULK_END;
-    return true;
+    return largeBulkReceived < bulkBytes ? null : State.LARGE_BULK_END;
   }
 
-  private boolean readLargeBulkEnd(ByteBuf in) {
+  private @Nullable State readLargeBulkEnd(ByteBuf in) {
     if (in.readableBytes() < LINE_END_BYTES) {
-      return false;
+      return null;
     }
     in.skipBytes(LINE_END_BYTES);
     byte[] bulk = largeBulk;
     largeBulk = NO_BYTES;
     largeBulkReceived = 0;
-    addArgument(bulk);
-    return true;
+    return addArgument(bulk);
   }
 
-  private boolean handOver(RequestSink sink) {
+  private @Nullable State handOver(RequestSink sink) {
     byte[][] complete = arguments;
     clear();
-    state = State.START;
+    if (state != State.START) {
+      state = State.START;
+    }
     try {
-      return sink.onRequest(complete);
+      // the sink may close this decoder
+      return sink.onRequest(complete) ? state : null;
     } finally {
       releaseReservation();
     }
   }
 
-  private static boolean discard(ByteBuf in) {
+  private static @Nullable State discard(ByteBuf in) {
     in.skipBytes(in.readableBytes());
-    return false;
+    return null;
   }
 
   /**
@@ -331,13 +338,13 @@ public final class RequestDecoder implements AutoCloseable {
     return negative ? sum : -sum;
   }
 
-  private void addArgument(byte[] argument) {
+  private State addArgument(byte[] argument) {
     if (receivedArguments == arguments.length) {
       int capacity = (int) Math.min(expectedArguments, 2L * arguments.length);
       arguments = Arrays.copyOf(arguments, capacity);
     }
     arguments[receivedArguments++] = argument;
-    state = receivedArguments == expectedArguments ? State.COMPLETE : State.LENGTH;
+    return receivedArguments == expectedArguments ? State.COMPLETE : State.LENGTH;
   }
 
   /** Grows the array to hold the first {@code arrived} bytes, plus proportional spare capacity. */
@@ -368,8 +375,6 @@ public final class RequestDecoder implements AutoCloseable {
     receivedArguments = 0;
     arguments = NO_ARGUMENTS;
     bulkBytes = 0;
-    largeBulk = NO_BYTES;
-    largeBulkReceived = 0;
     announcedBytes = 0;
     allocatedBytes = 0;
   }

@@ -161,7 +161,7 @@ public final class CoordinatedWrites {
           request, repeating, (lease, guard, ended) -> write.run(request, lease, guard, ended));
       return;
     }
-    request.keys().forEach(key -> local.prefetch(key, needsElements));
+    request.keys().forEach(key -> local.preload(key, needsElements));
     writes.run(
         request,
         Completions.orElseOn(

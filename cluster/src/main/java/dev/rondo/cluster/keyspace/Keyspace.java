@@ -63,6 +63,9 @@ public interface Keyspace {
     read(key, true, consistency, simple);
   }
 
+  /** Commands on some keys run next; see {@link dev.rondo.storage.store.Store#prefetch}. */
+  default void prefetch(List<Key> keys, boolean withContents) {}
+
   /** Runs work that may wait for the disk, such as reading a pinned collection. */
   default <T> void execute(Supplier<T> work, Completion<T> done) {
     done.failure(new UnsupportedOperationException("this keyspace has no threads"));

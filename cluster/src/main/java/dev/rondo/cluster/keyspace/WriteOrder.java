@@ -24,19 +24,35 @@ public final class WriteOrder {
 
   /** The place of one write; must be ended. */
   public final class Turn {
-    private volatile boolean isDue;
-    private volatile boolean isEnded;
+    /** Whether it was not due from the beginning; only then {@link #hasBecomeDue} is used. */
+    private final boolean follows;
+
+    private volatile boolean hasBecomeDue;
+
+    /** Changed under the order's lock. */
+    private boolean isEnded;
+
     private @Nullable Runnable waiting;
+
+    private Turn(boolean follows) {
+      this.follows = follows;
+    }
+
+    private void becomeDue() {
+      if (follows) {
+        hasBecomeDue = true;
+      }
+    }
 
     /** Whether all earlier writes have taken effect or failed. */
     public boolean isDue() {
-      return isDue;
+      return !follows || hasBecomeDue;
     }
 
     /** Runs a task as soon as it {@link #isDue}, instead of one that was given before. */
     public void whenDue(Runnable task) {
       synchronized (WriteOrder.this) {
-        if (!isDue) {
+        if (!isDue()) {
           waiting = task;
           return;
         }
@@ -47,16 +63,14 @@ public final class WriteOrder {
     /** The write has taken effect or failed; later ones may run on this thread. Idempotent. */
     public void end() {
       if (!isEnded) {
-        isEnded = true;
-        advance();
+        advance(this);
       }
     }
   }
 
   /** The turn of the client's next write. */
   public synchronized Turn next() {
-    Turn turn = new Turn();
-    turn.isDue = open.isEmpty();
+    Turn turn = new Turn(!open.isEmpty());
     open.add(turn);
     return turn;
   }
@@ -67,31 +81,37 @@ public final class WriteOrder {
   }
 
   /** A loop on one thread, because each of a thousand writes may end at once. */
-  private void advance() {
-    for (Runnable task = nextTask(false); task != null; task = nextTask(true)) {
+  private void advance(Turn ended) {
+    for (Runnable task = nextTask(ended); task != null; task = nextTask(null)) {
       task.run();
-    }
-    if (isIdle()) {
-      whenIdle.run();
     }
   }
 
-  private synchronized @Nullable Runnable nextTask(boolean continues) {
-    if (isAdvancing && !continues) {
-      return null;
+  /**
+   * @param ended null if the calling thread is advancing already
+   */
+  private @Nullable Runnable nextTask(@Nullable Turn ended) {
+    synchronized (this) {
+      if (ended != null) {
+        ended.isEnded = true;
+        if (isAdvancing) {
+          return null;
+        }
+      }
+      Turn first = open.peek();
+      while (first != null && first.isEnded) {
+        open.remove().becomeDue();
+        first = open.peek();
+      }
+      Runnable task = first == null ? null : first.waiting;
+      isAdvancing = task != null;
+      if (first != null) {
+        first.becomeDue();
+        first.waiting = null;
+        return task;
+      }
     }
-    Turn first = open.peek();
-    while (first != null && first.isEnded) {
-      open.remove();
-      first.isDue = true;
-      first = open.peek();
-    }
-    Runnable task = first == null ? null : first.waiting;
-    if (first != null) {
-      first.isDue = true;
-      first.waiting = null;
-    }
-    isAdvancing = task != null;
-    return task;
+    whenIdle.run();
+    return null;
   }
 }

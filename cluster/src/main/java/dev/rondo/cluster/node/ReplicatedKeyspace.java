@@ -46,6 +46,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -165,6 +166,18 @@ public final class ReplicatedKeyspace implements Keyspace {
               done, deadline, then -> read(key, needsElements, consistency, then))
           .failure(claimed);
     }
+  }
+
+  /** Most commands on other keys run on other nodes. */
+  @Override
+  public void prefetch(List<Key> keys, boolean withContents) {
+    List<Key> held = new ArrayList<>(keys.size());
+    for (Key key : keys) {
+      if (leases.isSettled(key.slot())) {
+        held.add(key);
+      }
+    }
+    local.store().prefetch(held, withContents);
   }
 
   /** A write that changes nothing lets the coordinator store a tombstone, if that is needed. */

@@ -68,11 +68,16 @@ final class LocalKeyspace implements Keyspace {
   }
 
   @Override
+  public void prefetch(List<Key> keys, boolean withContents) {
+    store.prefetch(keys, withContents);
+  }
+
+  @Override
   public <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
     WriteOrder.Turn turn = update.turn();
     if (turn != null && !turn.isDue()) {
-      replica.prefetch(key, update.needsElements());
+      replica.preload(key, update.needsElements());
       turn.whenDue(() -> update(key, consistency, update, done));
     } else if (satisfiable(consistency.write(), "write", done)) {
       RowWrite<T> write =
@@ -95,7 +100,7 @@ final class LocalKeyspace implements Keyspace {
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
     WriteOrder.Turn turn = work.turn();
     if (turn != null && !turn.isDue()) {
-      keys.forEach(key -> replica.prefetch(key, true));
+      keys.forEach(key -> replica.preload(key, true));
       turn.whenDue(() -> transact(keys, consistency, work, done));
     } else if (satisfiable(consistency.read(), "read", done)
         && satisfiable(consistency.write(), "write", done)) {

@@ -160,7 +160,7 @@ public final class Replica {
   /**
    * Brings a row into memory for a write that waits for its turn, and that will report a failure.
    */
-  public void prefetch(Key key, boolean needsElements) {
+  public void preload(Key key, boolean needsElements) {
     store.read(key, needsElements, Completions.<@Nullable Entry>of(entry -> {}, cause -> {}));
   }
 

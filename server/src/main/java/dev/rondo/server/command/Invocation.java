@@ -122,11 +122,7 @@ public final class Invocation {
 
   /** How many bytes the arguments have. */
   public long requestBytes() {
-    long bytes = 0;
-    for (byte[] argument : arguments()) {
-      bytes += argument.length;
-    }
-    return bytes;
+    return command.sizeBytes();
   }
 
   /** How many bytes the reply has; known when it was written. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.net;
 
-import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.session.ClientConnection;
@@ -40,18 +39,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private final ConnectionInput input;
   private final ConnectionOutput output;
 
-  Connection(NetworkContext context, Channel channel, int eventLoop, CommitGate gate) {
+  Connection(NetworkContext context, Channel channel, ClientLoop loop) {
     this.context = context;
     this.channel = channel;
-    this.eventLoop = eventLoop;
+    this.eventLoop = loop.number();
     this.remoteAddress = Addresses.remote(channel);
     this.session = context.newSession(this);
     ReceivedBytes received = new ReceivedBytes(channel.alloc(), context.waitingMemory());
     ReplyQueue replies = new ReplyQueue(channel.alloc(), context.waitingMemory(), session);
     ReplySender sender = new ReplySender(context, channel, session, this::socketIsFree);
     this.flow = new FlowControl(context, channel, session, received, replies, sender);
-    this.output = new ConnectionOutput(this, context, channel, gate, replies, sender, flow);
-    this.input = new ConnectionInput(this, context, channel, received, replies, flow, output);
+    this.output = new ConnectionOutput(this, context, channel, loop.gate(), replies, sender, flow);
+    this.input =
+        new ConnectionInput(
+            this, context, channel, received, replies, flow, output, loop.lookahead());
   }
 
   Session session() {
@@ -101,6 +102,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (cause instanceof IOException) {
+      input.resumeIfDecoded(); // a client may reset its connection right after its last write
+    }
     fail(cause);
   }
 

@@ -12,7 +12,9 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,18 +38,24 @@ final class ConnectionInput implements RequestSink {
   private final ReplyQueue replies;
   private final FlowControl flow;
   private final ConnectionOutput output;
+  private final Lookahead lookahead;
   private final RequestDecoder decoder;
   private final PipelineOrder order;
 
-  /** A decoded request that must wait before it runs. */
-  private @Nullable Command waiting;
+  /** The requests that were decoded and have not started. */
+  private final Queue<Command> decoded = new ArrayDeque<>(2);
+
+  /** What is wrong with the input that follows them. */
+  private @Nullable ProtocolException violation;
+
+  private boolean awaitsLookahead;
 
   /** Whether decoding stopped before the end of the received bytes. */
   private boolean stopped;
 
   private boolean decoding;
 
-  /** Whether {@link #waiting} waits for the end of CLIENT PAUSE. */
+  /** Whether the first decoded request waits for the end of CLIENT PAUSE. */
   private boolean heldBack;
 
   /** Whether the client has closed its sending side. */
@@ -60,7 +68,9 @@ final class ConnectionInput implements RequestSink {
       ReceivedBytes received,
       ReplyQueue replies,
       FlowControl flow,
-      ConnectionOutput output) {
+      ConnectionOutput output,
+      Lookahead lookahead) {
+    this.lookahead = lookahead;
     this.connection = connection;
     this.context = context;
     this.channel = channel;
@@ -95,13 +105,17 @@ final class ConnectionInput implements RequestSink {
     stopped = false;
     decoder.authenticated(!session.access().mustAuthenticate());
     try {
+      if (!awaitsLookahead) {
+        startDecoded();
+      }
       for (ByteBuf next = received.next();
           next != null && !stopped;
           next = stopped ? null : received.more()) {
         decoder.decode(next, this);
       }
     } catch (ProtocolException e) {
-      refuse(e);
+      violation = e;
+      startDecoded();
     } finally {
       decoding = false;
     }
@@ -115,9 +129,6 @@ final class ConnectionInput implements RequestSink {
       flow.partReceived();
     }
     readOn();
-    if (waiting != null && !heldBack && replies.pending() == 0) {
-      channel.eventLoop().execute(this::resume);
-    }
     closeIfEnded();
   }
 
@@ -135,13 +146,58 @@ final class ConnectionInput implements RequestSink {
       return false;
     }
     Command command = context.dispatcher().table().command(arguments);
-    if (mayStart(command)) {
-      start(command);
-    } else {
-      waiting = command;
+    decoded.add(command);
+    if (!mayBeDeferred(command)
+        || !lookahead.add(this, command.keys(session.database()).get(0), command.spec())) {
+      lookahead.run();
+      startDecoded();
     }
-    stopped = waiting != null || !flow.mayRunMore();
     return !stopped;
+  }
+
+  /**
+   * Whether more may be decoded before a command runs. A command without keys may change how that
+   * is done, and the memory of a large one is reserved only while it is decoded.
+   */
+  private boolean mayBeDeferred(Command command) {
+    return !PipelineOrder.isBarrier(command.spec())
+        && command.hasArity()
+        && command.sizeBytes() < RequestDecoder.UNRESERVED_BYTES
+        && !command.keys(session.database()).isEmpty();
+  }
+
+  /** Returns false if this input is waiting for its {@link Lookahead} already. */
+  boolean awaitLookahead() {
+    boolean isNew = !awaitsLookahead;
+    awaitsLookahead = true;
+    return isNew;
+  }
+
+  void lookaheadEnded() {
+    try {
+      resumeIfDecoded();
+    } catch (RuntimeException | Error e) {
+      connection.fail(e); // and not the connection that is decoding
+    }
+  }
+
+  /** Runs the decoded requests without waiting for others. */
+  void resumeIfDecoded() {
+    awaitsLookahead = false;
+    if (!decoded.isEmpty()) {
+      resume();
+    }
+  }
+
+  /** Starts the decoded requests, until one must wait. */
+  private void startDecoded() {
+    for (Command next = decoded.peek(); next != null && mayStart(next); next = decoded.peek()) {
+      start(next);
+    }
+    if (violation != null && decoded.isEmpty() && !session.closing()) {
+      refuse(violation);
+    }
+    stopped = !decoded.isEmpty() || !flow.mayRunMore();
   }
 
   /** Continues if requests wait, or the socket is not read. */
@@ -156,28 +212,21 @@ final class ConnectionInput implements RequestSink {
     if (decoding || heldBack) {
       return;
     }
-    if (!flow.mayRunMore()) {
-      readOn(); // the requests may wait for the client by now, and the client for this node to read
-      return;
-    }
-    Command request = waiting;
-    if (request != null) {
-      if (!mayStart(request)) {
-        return;
-      }
-      waiting = null;
-      start(request);
-    }
-    if (waiting == null && flow.mayRunMore()) {
+    Command next = decoded.peek();
+    if (flow.mayRunMore() && (next == null || mayStart(next))) {
       decode();
     } else {
-      readOn();
+      stopped = true;
+      readOn(); // the requests may wait for the client by now, and the client for this node to read
     }
   }
 
-  /** Whether a request may run although earlier ones of this client are still open. */
+  /** Whether a request may run although earlier ones of this client may still be open. */
   private boolean mayStart(Command command) {
-    return replies.pending() == 0 || (flow.mayOverlap(command.spec()) && order.mayOverlap(command));
+    return !heldBack
+        && flow.mayRunMore()
+        && (replies.pending() == 0
+            || (flow.mayOverlap(command.spec()) && order.mayOverlap(command)));
   }
 
   private void start(Command command) {
@@ -186,10 +235,12 @@ final class ConnectionInput implements RequestSink {
     PendingReply reply = new PendingReply();
     if (context.dispatcher().dispatch(session, command, reply) == Dispatcher.Verdict.HELD_BACK) {
       session.replyMode(replyMode);
-      waiting = command;
       heldBack = true;
-      context.pause().whenOver(() -> connection.execute(this::resumeAfterPause));
-    } else if (!reply.delivered) {
+      context.pause().whenOver(() -> connection.executeLater(this::resumeAfterPause));
+      return;
+    }
+    decoded.poll();
+    if (!reply.delivered) {
       reserve(reply, command);
     }
     decoder.authenticated(!session.access().mustAuthenticate());
@@ -232,7 +283,7 @@ final class ConnectionInput implements RequestSink {
 
   /** Whether no request is open or paused. */
   boolean isIdle() {
-    return replies.pending() == 0 && !heldBack;
+    return replies.pending() == 0 && !heldBack && !awaitsLookahead;
   }
 
   boolean hasEnded() {
@@ -244,6 +295,7 @@ final class ConnectionInput implements RequestSink {
    * command, because it has most likely gone.
    */
   void end() {
+    resumeIfDecoded();
     ended = true;
     if (session.blocked()) {
       connection.closeUnanswered();
@@ -263,6 +315,7 @@ final class ConnectionInput implements RequestSink {
   }
 
   void release() {
+    decoded.clear();
     decoder.close();
     received.release();
   }
@@ -347,7 +400,7 @@ final class ConnectionInput implements RequestSink {
       }
       output.enterGate();
       if (place != null) {
-        resume();
+        resumeIfStopped();
       }
     }
   }

@@ -41,15 +41,12 @@ public final class Listener implements AutoCloseable {
           + " set protected-mode to no, to accept clients from other machines.";
   static final String TOO_MANY = "ERR max number of clients reached";
 
-  /** What the connections of an event loop share. */
-  private record Loop(int number, CommitGate gate) {}
-
   private final NetworkContext context;
   private final IntSupplier maxClients;
   private final BooleanSupplier isProtected;
   private final IntSupplier keepAliveSeconds;
   private final ServerSockets sockets;
-  private final Map<EventLoop, Loop> loops = new HashMap<>();
+  private final Map<EventLoop, ClientLoop> loops = new HashMap<>();
   private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
   private volatile boolean isFinishing;
 
@@ -79,7 +76,8 @@ public final class Listener implements AutoCloseable {
               CommitGate gate =
                   new CommitGate(
                       store::commit, eventLoop, eventLoop::executeAfterEventLoopIteration);
-              loops.put(eventLoop, new Loop(loops.size(), gate));
+              Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), eventLoop);
+              loops.put(eventLoop, new ClientLoop(loops.size(), lookahead, gate));
             });
   }
 
@@ -107,13 +105,13 @@ public final class Listener implements AutoCloseable {
       reject(channel, tls, TOO_MANY);
       return;
     }
-    Loop loop = loops.get(channel.eventLoop());
+    ClientLoop loop = loops.get(channel.eventLoop());
     if (loop == null) {
       throw new IllegalStateException("a channel on a foreign event loop");
     }
     KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     context.traffic().connected();
-    Connection connection = new Connection(context, channel, loop.number(), loop.gate());
+    Connection connection = new Connection(context, channel, loop);
     if (tls != null) {
       tls.acceptClient(channel, name -> context.certified(connection.session(), name));
     }

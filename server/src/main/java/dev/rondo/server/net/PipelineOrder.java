@@ -50,7 +50,8 @@ public final class PipelineOrder {
         && Collections.disjoint(keys, command.keys(session.database()));
   }
 
-  private static boolean isBarrier(CommandSpec spec) {
+  /** Whether a command overlaps with no other. */
+  static boolean isBarrier(CommandSpec spec) {
     return spec.keys().isEmpty()
         || spec.is(CommandFlag.WHOLE_KEYSPACE)
         || spec.is(CommandFlag.BLOCKING)

@@ -54,6 +54,11 @@ public final class ClusterKeyspace implements Keyspace {
   }
 
   @Override
+  public void prefetch(List<Key> keys, boolean withContents) {
+    coordinator.prefetch(keys, withContents);
+  }
+
+  @Override
   public <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
     coordinator.update(key, consistency, update, done);

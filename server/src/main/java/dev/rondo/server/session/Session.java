@@ -202,12 +202,11 @@ public final class Session {
 
   /** To be called before each command: CLIENT REPLY SKIP leaves out one answer only. */
   public void nextReply() {
-    replyMode =
-        switch (replyMode) {
-          case OFF -> ReplyMode.OFF;
-          case SKIP_NEXT -> ReplyMode.SKIP_THIS;
-          case ON, SKIP_THIS -> ReplyMode.ON;
-        };
+    if (replyMode == ReplyMode.SKIP_NEXT) {
+      replyMode = ReplyMode.SKIP_THIS;
+    } else if (replyMode == ReplyMode.SKIP_THIS) {
+      replyMode = ReplyMode.ON;
+    }
   }
 
   /** The client's last write, for WAIT. */

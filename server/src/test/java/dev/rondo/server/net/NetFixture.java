@@ -185,7 +185,12 @@ final class NetFixture implements AutoCloseable {
   /** A client and what it has received. */
   final class Client {
     final EmbeddedChannel channel = new EmbeddedChannel();
-    final Connection connection = new Connection(context, channel, 0, gate);
+    final Connection connection =
+        new Connection(
+            context,
+            channel,
+            new ClientLoop(
+                0, new Lookahead(context.dispatcher().keyspace(), channel.eventLoop()), gate));
 
     Client() {
       channel.pipeline().addLast(connection);

@@ -34,12 +34,17 @@ public final class Varint {
    * @throws java.nio.BufferUnderflowException when the bytes end within it
    */
   public static long read(ByteBuffer from) {
-    long value = 0;
-    for (int i = 0; i < MAX_BYTES; i++) {
+    byte first = from.get();
+    return first >= 0 ? first : readRest(first & 0x7F, from);
+  }
+
+  private static long readRest(long lowestBits, ByteBuffer from) {
+    long value = lowestBits;
+    for (int i = 1; i < MAX_BYTES; i++) {
       byte next = from.get();
       value |= (next & 0x7FL) << (7 * i);
       if (next >= 0) {
-        if ((next == 0 && i > 0) || (i == MAX_BYTES - 1 && next > 1)) {
+        if (next == 0 || (i == MAX_BYTES - 1 && next > 1)) {
           break;
         }
         return value;

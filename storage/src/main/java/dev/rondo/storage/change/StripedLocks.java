@@ -168,6 +168,6 @@ public final class StripedLocks {
   }
 
   public void endChange(int stripe) {
-    versions.incrementAndGet(stripe);
+    versions.setRelease(stripe, versions.getPlain(stripe) + 1); // only the lock's holder writes it
   }
 }

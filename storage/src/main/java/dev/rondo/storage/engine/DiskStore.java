@@ -111,6 +111,11 @@ public final class DiskStore implements Store {
   }
 
   @Override
+  public void prefetch(List<Key> keys, boolean withContents) {
+    parts.memory.prefetch(keys, parts.databases.current(), withContents);
+  }
+
+  @Override
   public <T extends @Nullable Object> void mutate(
       Key key, Mutation<T> mutation, Completion<T> done) {
     Work<T> anywhere = () -> rows.mutateAnywhere(key, mutation);

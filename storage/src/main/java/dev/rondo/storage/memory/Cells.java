@@ -34,6 +34,9 @@ final class Cells {
   private static final int MAX_CELL_BYTES = 16 << 10;
   private static final int ALIGNMENT = 8;
 
+  /** Of the processor's cache. */
+  private static final int LINE_BYTES = 64;
+
   /** In pages of 128 KB each size is a fortieth above the last; smaller pages have fewer sizes. */
   private static final int PAGE_BYTES_PER_STEP = 3200;
 
@@ -88,6 +91,9 @@ final class Cells {
 
   /** The array of each page, or its soft reference: a look-up mostly waits for memory. */
   private volatile @Nullable Object[] arrays = new Object[16];
+
+  /** The length of each page's cells, for the same reason. */
+  private volatile int[] capacities = new int[16];
 
   private final BitSet numbers = new BitSet();
 
@@ -214,6 +220,26 @@ final class Cells {
     return bytes;
   }
 
+  /** As {@link #array}, without the latch: the address may be stale. */
+  byte @Nullable [] guessArray(long address) {
+    int number = (int) (address >>> OFFSET_BITS);
+    return number < arrays.length ? arrayOf(number) : null;
+  }
+
+  /** Reads the beginning of a cell, from which the processor goes on by itself. */
+  int touch(long address) {
+    byte[] bytes = guessArray(address);
+    int at = offset(address);
+    return bytes == null || at + 2 * LINE_BYTES > bytes.length
+        ? 0
+        : bytes[at] + bytes[at + LINE_BYTES] + bytes[at + 2 * LINE_BYTES - ALIGNMENT];
+  }
+
+  /** The length of a cell. */
+  int capacity(long address) {
+    return capacities[(int) (address >>> OFFSET_BITS)];
+  }
+
   private byte @Nullable [] arrayOf(int number) {
     Object held = arrays[number];
     return (byte[]) (isLent && held != null ? ((SoftReference<?>) held).get() : held);
@@ -228,8 +254,10 @@ final class Cells {
     if (number == pages.length) {
       pages = Arrays.copyOf(pages, 2 * number);
       arrays = Arrays.copyOf(arrays, 2 * number);
+      capacities = Arrays.copyOf(capacities, 2 * number);
     }
     pages[number] = page;
+    capacities[number] = cellBytes;
     arrays[number] = isLent ? new SoftReference<>(bytes) : bytes;
     numbers.set(number);
     count(page.weightBytes());

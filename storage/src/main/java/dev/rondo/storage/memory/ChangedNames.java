@@ -3,8 +3,6 @@ package dev.rondo.storage.memory;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
 import java.util.Arrays;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +20,22 @@ final class ChangedNames {
 
   private static final long[] NONE = {};
 
-  /** Guarded by itself. */
+  private static final int MAX_NEW = 256;
+
   private static final class Range {
-    /** Ascending; replaced and never changed, because readers keep it. */
+    /** Ascending; replaced under this range's lock and never changed, because readers keep it. */
     long[] sorted = NONE;
 
     long[] added = NONE;
     int addedCount;
   }
 
-  private final AtomicReferenceArray<@Nullable Range> ranges = new AtomicReferenceArray<>(RANGES);
+  private final @Nullable Range[] ranges = new Range[RANGES];
+
+  // Rows that have no range yet. Distributing many at once waits less for memory.
+  private final long[] newPositions = new long[MAX_NEW];
+  private final int[] newNames = new int[MAX_NEW];
+  private int newCount;
 
   /** The range of a position, see {@link ScanPage#cursorAt}. */
   static int rangeOf(long position) {
@@ -51,37 +55,54 @@ final class ChangedNames {
     return (int) entry & Integer.MAX_VALUE;
   }
 
-  void add(long position, int name) {
-    int index = rangeOf(position);
-    Range range = ranges.get(index);
-    if (range == null) {
-      ranges.compareAndSet(index, null, new Range());
-      range = Objects.requireNonNull(ranges.get(index));
+  synchronized void add(long position, int name) {
+    newPositions[newCount] = position;
+    newNames[newCount++] = name;
+    if (newCount == MAX_NEW) {
+      distribute();
     }
-    synchronized (range) {
+  }
+
+  private void distribute() {
+    for (int i = 0; i < newCount; i++) {
+      int index = rangeOf(newPositions[i]);
+      Range range = ranges[index];
+      if (range == null) {
+        range = new Range();
+        ranges[index] = range;
+      }
       if (range.addedCount == range.added.length) {
         range.added = Arrays.copyOf(range.added, Math.max(8, 2 * range.addedCount));
       }
-      range.added[range.addedCount++] = groupAt(position) << RowTable.NAME_BITS | name;
+      range.added[range.addedCount++] =
+          groupAt(newPositions[i]) << RowTable.NAME_BITS | newNames[i];
     }
+    newCount = 0;
   }
 
   /** The entries of a range, ascending; must not be changed. */
   long[] sorted(int index) {
-    Range range = ranges.get(index);
+    Range range;
+    synchronized (this) {
+      distribute();
+      range = ranges[index];
+    }
     if (range == null) {
       return NONE;
     }
     synchronized (range) {
-      if (range.addedCount > 0) {
-        long[] added = Arrays.copyOf(range.added, range.addedCount);
-        Arrays.sort(added);
-        range.sorted = merge(range.sorted, added);
-        range.added = NONE;
-        range.addedCount = 0;
-      }
+      long[] added = takeAdded(range);
+      Arrays.sort(added);
+      range.sorted = merge(range.sorted, added);
       return range.sorted;
     }
+  }
+
+  private synchronized long[] takeAdded(Range range) {
+    long[] added = Arrays.copyOf(range.added, range.addedCount);
+    range.added = NONE;
+    range.addedCount = 0;
+    return added;
   }
 
   /** The entries of two ascending arrays; may be one of them. */

@@ -240,6 +240,11 @@ final class Contents {
     return bytes == null ? null : ByteBuffer.wrap(bytes, Cells.offset(address), length(handle));
   }
 
+  /** See {@link Cells#touch}; the handle may be any number. */
+  int touch(long handle) {
+    return isObject(handle) ? 0 : poolOf(handle).touch(handle & ADDRESS_MASK);
+  }
+
   /** The id of an unwritten body. */
   long idOf(long handle) {
     return BodyCodec.decodeId(Objects.requireNonNull(bytes(handle)));

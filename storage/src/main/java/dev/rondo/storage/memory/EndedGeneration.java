@@ -58,8 +58,13 @@ public final class EndedGeneration {
   public @Nullable ChangedRow peek() {
     while (taken.isEmpty() && (nextEntry < entries.length || nextRange < ChangedNames.RANGES)) {
       if (nextEntry < entries.length) {
-        take(ChangedNames.nameOf(entries[nextEntry]));
-        nextEntry++;
+        int[] names = new int[Math.min(Prefetcher.MAX_ROWS, entries.length - nextEntry)];
+        Arrays.setAll(names, i -> ChangedNames.nameOf(entries[nextEntry + i]));
+        nextEntry += names.length;
+        rows.prefetcher.prefetch(names, generation.bodyBytes() > 0);
+        for (int name : names) {
+          take(name);
+        }
       } else {
         entries = generation.names.sorted(nextRange);
         nextRange++;

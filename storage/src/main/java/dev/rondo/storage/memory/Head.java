@@ -147,7 +147,7 @@ final class Head {
   }
 
   int capacity() {
-    return heads.page(address).cellBytes;
+    return heads.capacity(address);
   }
 
   private int flags() {
@@ -174,6 +174,15 @@ final class Head {
   /** See {@link Contents}. */
   long contents() {
     return (long) LONG.get(bytes, at + CONTENTS);
+  }
+
+  /** As {@link #contents()}, without the latch: the result may be any number. */
+  static long guessContents(Cells heads, long address) {
+    byte[] bytes = heads.guessArray(address);
+    int at = Cells.offset(address);
+    return bytes == null || at + KEY > bytes.length
+        ? Contents.NONE
+        : (long) LONG.get(bytes, at + CONTENTS);
   }
 
   void contents(long handle) {

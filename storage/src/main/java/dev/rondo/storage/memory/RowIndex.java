@@ -13,6 +13,7 @@ final class RowIndex {
   static final int NOWHERE = -1;
 
   private static final int MIN_CAPACITY = 8;
+  private static final int GUESSED_PLACES = 8;
   private static final long ADDRESS_MASK = (1L << Cells.ADDRESS_BITS) - 1;
 
   /** Shared by all empty parts; never written. */
@@ -53,6 +54,25 @@ final class RowIndex {
       }
     }
     return NOWHERE;
+  }
+
+  /** Reads the place at which the search for a name begins; see {@link Prefetcher}. */
+  int touch(int name) {
+    long[] all = entries;
+    return (int) all[name & (all.length - 1)];
+  }
+
+  /** The likely address of a row with a name, found without the latch; else {@link Cells#NONE}. */
+  long guessAddress(int name) {
+    long[] all = entries;
+    long wanted = (long) name << Cells.ADDRESS_BITS;
+    for (int step = 0; step < GUESSED_PLACES; step++) {
+      long entry = all[(name + step) & (all.length - 1)];
+      if (entry == 0 || (entry & ~ADDRESS_MASK) == wanted) {
+        return entry & ADDRESS_MASK;
+      }
+    }
+    return Cells.NONE;
   }
 
   long address(int place) {

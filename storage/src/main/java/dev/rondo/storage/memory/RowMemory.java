@@ -1,6 +1,7 @@
 package dev.rondo.storage.memory;
 
 import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PageSources;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
@@ -103,6 +104,17 @@ public final class RowMemory {
   /** As {@link #get} with the contents, but the key does not count as used. */
   public @Nullable StoredRow peek(Key physical) {
     return current.rows.get(physical, true, 0);
+  }
+
+  /** See {@link dev.rondo.storage.store.Store#prefetch}. */
+  public void prefetch(List<Key> logical, DatabaseMap map, boolean withContents) {
+    RowTable rows = current.rows;
+    int[] names = new int[logical.size()];
+    for (int i = 0; i < names.length; i++) {
+      Key key = logical.get(i);
+      names[i] = rows.nameOf(key.inDatabase(map.physical(key.database())));
+    }
+    rows.prefetcher.prefetch(names, withContents);
   }
 
   /** Whether a row is newer than the table's. */

@@ -34,6 +34,7 @@ final class RowTable {
 
   final Cells heads;
   final Contents contents;
+  final Prefetcher prefetcher = new Prefetcher(this);
 
   private final long seed;
   private final RowIndex[] parts;

@@ -30,6 +30,12 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   void read(Key key, boolean needsElements, Completion<@Nullable Entry> done);
 
+  /**
+   * Brings the rows of some keys into the processor's cache, if they are in memory. Some ten keys
+   * that are used next are then found several times faster than one by one.
+   */
+  default void prefetch(List<Key> keys, boolean withContents) {}
+
   /** Changes one row under its lock. A mutation that throws changes nothing, and fails. */
   <T extends @Nullable Object> void mutate(Key key, Mutation<T> mutation, Completion<T> done);
 

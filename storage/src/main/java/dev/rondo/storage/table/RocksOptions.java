@@ -29,7 +29,13 @@ final class RocksOptions implements AutoCloseable {
 
   private static final int MAX_OPEN_FILES = 1024;
   private static final int BLOOM_BITS = 10;
-  private static final int LEVEL_0_FILES = 8;
+  private static final int LEVEL_0_FILES = 16;
+
+  /**
+   * The most that the first level holds. A file of level 0 has a few hundred kilobytes if the write
+   * buffers were full of bodies, and each compaction of these files rewrites the first level.
+   */
+  private static final long LEVEL_1_BYTES = 32 * MB;
 
   /**
    * A file is compacted at once if nearly all of so many neighbouring rows are deletions: a scan
@@ -39,6 +45,8 @@ final class RocksOptions implements AutoCloseable {
 
   /** Four sessions of 2 KB: with one or two in a block, compaction mostly handles blocks. */
   private static final long BLOCK_BYTES = 8 << 10;
+
+  private static final long REFERENCE_BLOCK_BYTES = 4 << 10;
 
   /** The allocator reuses blocks of this size; larger ones come from the system page by page. */
   private static final long ARENA_BLOCK_BYTES = 256 << 10;
@@ -89,7 +97,7 @@ final class RocksOptions implements AutoCloseable {
         // most look-ups in a write buffer are for keys that are not in it
         .setMemtablePrefixBloomSizeRatio(0.02)
         .setMemtableWholeKeyFiltering(true)
-        .setTableFormatConfig(table().setFilterPolicy(own(new BloomFilter(BLOOM_BITS))));
+        .setTableFormatConfig(filteredTable());
   }
 
   /** RocksDB's Java interface has this setting only in the options of a whole database. */
@@ -100,13 +108,17 @@ final class RocksOptions implements AutoCloseable {
             own(
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW, DELETION_WINDOW / 100 * 98, 0))));
-    return new ColumnFamilyOptions(all);
+    return new ColumnFamilyOptions(all).setMaxBytesForLevelBase(LEVEL_1_BYTES);
   }
 
   /** Bodies are in blob files, which compaction copies only as {@link BlobGarbage} decides. */
   private ColumnFamilyOptions bodyFamilyOptions(long memtableBytes) {
     return new ColumnFamilyOptions(columnFamily)
         .setOptimizeFiltersForHits(true)
+        .setMaxBytesForLevelBase(LEVEL_1_BYTES)
+        // the blocks have only references, which compress little, and a cold read needs one of them
+        .setCompressionType(CompressionType.NO_COMPRESSION)
+        .setTableFormatConfig(filteredTable().setBlockSize(REFERENCE_BLOCK_BYTES))
         .setEnableBlobFiles(true)
         .setMinBlobSize(0)
         .setBlobFileSize(2 * memtableBytes)
@@ -119,22 +131,24 @@ final class RocksOptions implements AutoCloseable {
   }
 
   private static ColumnFamilyOptions commonOptions(long memtableBytes) {
-    // with much memory a generation of changed rows fills several files, of which a read needs one
-    int files = memtableBytes == MEMTABLE_BYTES ? 2 * LEVEL_0_FILES : LEVEL_0_FILES;
     return new ColumnFamilyOptions()
         .setCompactionStyle(CompactionStyle.LEVEL)
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        // overwritten sessions are removed in the first level: a level twice as wide rewrites less
-        .setLevel0FileNumCompactionTrigger(files)
-        .setLevel0SlowdownWritesTrigger(files + 12)
-        .setLevel0StopWritesTrigger(files + 28)
-        .setMaxBytesForLevelBase(files * memtableBytes)
+        // a generation of changed rows fills several files, of which a read needs one
+        .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
+        .setLevel0SlowdownWritesTrigger(LEVEL_0_FILES + 12)
+        .setLevel0StopWritesTrigger(LEVEL_0_FILES + 28)
+        .setMaxBytesForLevelBase(LEVEL_0_FILES * memtableBytes)
         .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(4)
         .setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES, memtableBytes / 8))
         // a test suite flushes its databases thousands of times, each with a range deletion
         .setMemtableMaxRangeDeletions(1000);
+  }
+
+  private BlockBasedTableConfig filteredTable() {
+    return table().setFilterPolicy(own(new BloomFilter(BLOOM_BITS)));
   }
 
   private BlockBasedTableConfig table() {

@@ -53,6 +53,15 @@ public final class Command {
     return arguments;
   }
 
+  /** How many bytes the arguments have. */
+  public long sizeBytes() {
+    long bytes = 0;
+    for (byte[] argument : arguments) {
+      bytes += argument.length;
+    }
+    return bytes;
+  }
+
   public boolean is(CommandFlag flag) {
     return spec.is(flag);
   }
@@ -77,14 +86,21 @@ public final class Command {
     Keys known = keys;
     if (known == null || known.database() != database) {
       List<Integer> positions = spec.keyPositions(arguments);
-      List<Key> named = new ArrayList<>(positions.size());
-      for (int position : positions) {
-        named.add(new Key(database, arguments[position]));
-      }
-      known = new Keys(database, positions, named);
+      known = new Keys(database, positions, keysAt(database, positions));
       keys = known;
     }
     return known.named();
+  }
+
+  private List<Key> keysAt(int database, List<Integer> positions) {
+    if (positions.size() == 1) {
+      return List.of(new Key(database, arguments[positions.get(0)]));
+    }
+    List<Key> named = new ArrayList<>(positions.size());
+    for (int position : positions) {
+      named.add(new Key(database, arguments[position]));
+    }
+    return named;
   }
 
   /** As {@link #keys}, each also in the second database of a COPY or MOVE. */

@@ -1,0 +1,72 @@
+package dev.rondo.server.net;
+
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+
+/**
+ * Collects the commands that an event loop has decoded, and prefetches their rows before it runs
+ * them. So they wait for memory together, and not one after the other. They run when there are
+ * enough of them, or when the loop has read all sockets. Used only on its event loop.
+ */
+final class Lookahead {
+  /** More rows would displace each other from the processor's cache. */
+  static final int MAX_COMMANDS = 16;
+
+  private final Keyspace keyspace;
+  private final Executor afterReading;
+  private final Runnable last = this::runLast;
+  private final List<Key> keys = new ArrayList<>();
+  private final Queue<ConnectionInput> inputs = new ArrayDeque<>();
+  private boolean withContents;
+  private boolean isScheduled;
+
+  /**
+   * @param afterReading runs a task when the event loop has read its sockets
+   */
+  Lookahead(Keyspace keyspace, Executor afterReading) {
+    this.keyspace = keyspace;
+    this.afterReading = afterReading;
+  }
+
+  /**
+   * Notes a decoded command; its input is resumed soon.
+   *
+   * @return false if it is time to {@link #run}
+   */
+  boolean add(ConnectionInput input, Key key, CommandSpec spec) {
+    keys.add(key);
+    withContents |= spec.group() != CommandGroup.GENERIC;
+    if (input.awaitLookahead()) {
+      inputs.add(input);
+    }
+    if (!isScheduled) {
+      isScheduled = true;
+      afterReading.execute(last);
+    }
+    return keys.size() < MAX_COMMANDS;
+  }
+
+  private void runLast() {
+    isScheduled = false;
+    run();
+  }
+
+  /** Runs the commands of all inputs that are not decoding. */
+  void run() {
+    if (keys.size() > 1) {
+      keyspace.prefetch(keys, withContents);
+    }
+    keys.clear();
+    withContents = false;
+    for (int left = inputs.size(); left > 0 && !inputs.isEmpty(); left--) {
+      inputs.remove().lookaheadEnded();
+    }
+  }
+}

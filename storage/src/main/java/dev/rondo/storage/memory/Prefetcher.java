@@ -1,0 +1,46 @@
+package dev.rondo.storage.memory;
+
+/**
+ * Brings rows into the processor's cache before they are used.
+ *
+ * <p>A look-up mostly waits for memory: for the index, then for the head, then for the body. The
+ * processor can wait for many addresses at once, if no address depends on another. So each step is
+ * made for several rows before the next one.
+ *
+ * <p>No latch is held. What is read here may be stale, and only chooses further addresses.
+ */
+final class Prefetcher {
+  /** More rows would displace each other from the first level of the cache. */
+  static final int MAX_ROWS = 16;
+
+  private final RowTable rows;
+
+  /** The compiler would remove reads whose result is never used. */
+  @SuppressWarnings("UnusedVariable")
+  private int checksum;
+
+  Prefetcher(RowTable rows) {
+    this.rows = rows;
+  }
+
+  /** Prefetches the rows with some names. */
+  void prefetch(int[] names, boolean withBodies) {
+    int sum = 0;
+    for (int name : names) {
+      sum += rows.indexOf(name).touch(name);
+    }
+    long[] cells = new long[names.length];
+    for (int i = 0; i < names.length; i++) {
+      cells[i] = rows.indexOf(names[i]).guessAddress(names[i]);
+    }
+    for (long head : cells) {
+      sum += rows.heads.touch(head);
+    }
+    for (int i = 0; withBodies && i < cells.length; i++) {
+      sum += rows.contents.touch(Head.guessContents(rows.heads, cells[i]));
+    }
+    if (sum == Integer.MIN_VALUE) {
+      checksum = sum;
+    }
+  }
+}
