@@ -41,11 +41,11 @@ public final class ReplyBuffer {
    * An appended buffer of up to this length is copied, because a segment of its own would cost
    * more.
    */
-  private static final int COPY_BYTES = 1 << 10;
+  private static final int COPY_BYTES = 8 << 10;
 
   private static final int MIN_SEGMENT_BYTES = 512;
 
-  private final ByteBufAllocator allocator;
+  private final @Nullable ByteBufAllocator allocator;
   private final HeapUse heapUse;
 
   /** The segments before the tail, each with unread bytes. */
@@ -76,9 +76,10 @@ public final class ReplyBuffer {
   /**
    * Creates an empty buffer.
    *
+   * @param allocator null to use only the heap
    * @param heapUse is notified of what the replies occupy on the heap
    */
-  public ReplyBuffer(ByteBufAllocator allocator, HeapUse heapUse) {
+  public ReplyBuffer(@Nullable ByteBufAllocator allocator, HeapUse heapUse) {
     this.allocator = allocator;
     this.heapUse = heapUse;
   }
@@ -86,6 +87,11 @@ public final class ReplyBuffer {
   /** Creates an empty buffer for replies that belong to no connection yet. */
   public static ReplyBuffer pooled() {
     return new ReplyBuffer(ByteBufAllocator.DEFAULT);
+  }
+
+  /** Creates an empty buffer that need not be released. */
+  public static ReplyBuffer onHeap() {
+    return new ReplyBuffer(null, HeapUse.UNCOUNTED);
   }
 
   /** The bytes not yet polled. */
@@ -259,7 +265,7 @@ public final class ReplyBuffer {
   }
 
   private ByteBuf newSegment(int initialBytes) {
-    if (sealedBytes - sealedHeapBytes < MAX_DIRECT_BYTES) {
+    if (allocator != null && sealedBytes - sealedHeapBytes < MAX_DIRECT_BYTES) {
       return allocator.directBuffer(initialBytes, SEGMENT_BYTES);
     }
     heapUse.requireRoom();

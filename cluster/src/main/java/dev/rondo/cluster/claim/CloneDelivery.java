@@ -189,7 +189,7 @@ public final class CloneDelivery {
         unconfirmed.merged(key);
         offer.fetch(local, key, clone, Completions.after(() -> unconfirmed.merged(key), fetched));
       } else {
-        EncodedEntry row = new EncodedEntry(request.version(), offer.encode(), false);
+        EncodedEntry row = new EncodedEntry(request.version(), offer.encode());
         client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));
       }
     }
@@ -206,7 +206,7 @@ public final class CloneDelivery {
     }
 
     private synchronized void hasIt(NodeId node) {
-      quorum.answered(node, state.dataCentreOf(node));
+      quorum.answered(node, state);
     }
 
     private void end(boolean isDelivered) {

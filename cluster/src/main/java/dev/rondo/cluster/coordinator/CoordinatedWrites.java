@@ -20,10 +20,8 @@ import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replica.RowWrite;
-import dev.rondo.cluster.replication.EncodedEntry;
-import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.TransactionWriter;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -56,7 +54,6 @@ public final class CoordinatedWrites {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
-  private final ReplicaClient client;
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
   private final WaitPolicy waitPolicy;
@@ -67,7 +64,7 @@ public final class CoordinatedWrites {
   public CoordinatedWrites(
       ClusterState state,
       Requests requests,
-      ReplicaClient client,
+      Replica local,
       SlotLeases leases,
       UnconfirmedKeys unconfirmed,
       WaitPolicy waitPolicy,
@@ -75,9 +72,8 @@ public final class CoordinatedWrites {
       Writes writes,
       Replication replication) {
     this.state = state;
-    this.local = client.local();
+    this.local = local;
     this.requests = requests;
-    this.client = client;
     this.leases = leases;
     this.unconfirmed = unconfirmed;
     this.waitPolicy = waitPolicy;
@@ -240,15 +236,14 @@ public final class CoordinatedWrites {
               public void success(RowWrite<T> applied) {
                 Entry written = applied.written();
                 if (written == null) {
-                  open.end();
+                  open.end(false);
                   answerConfirmed(request, request.keys(), lease, false, applied.result(), done);
                   return;
                 }
                 open.applied(written.clock());
                 replication.replicate(
-                    client,
-                    key,
-                    replication.encoded(key, written, applied.delta()),
+                    WriteOperation.Part.all(
+                        WriteRecord.of(replication.rowOf(key, written, applied.delta()))),
                     request,
                     lease,
                     open,
@@ -258,7 +253,7 @@ public final class CoordinatedWrites {
 
               @Override
               public void failure(Throwable cause) {
-                open.end();
+                open.end(false);
                 done.failure(cause);
               }
             });
@@ -282,7 +277,7 @@ public final class CoordinatedWrites {
             (key, each) -> {
               Entry entry = applied.written().get(key);
               if (entry == null) {
-                each.end();
+                each.end(false);
               } else {
                 each.applied(entry.clock());
               }
@@ -295,45 +290,31 @@ public final class CoordinatedWrites {
 
       @Override
       public void failure(Throwable cause) {
-        open.values().forEach(UnconfirmedKeys.OpenWrite::end);
+        open.values().forEach(each -> each.end(false));
         done.failure(cause);
       }
     };
   }
 
-  /** Sends what a transaction did to the other replicas, to each in one message. */
+  /** Sends what a transaction did to the other replicas, as one record. */
   private <T extends @Nullable Object> void replicateAll(
       Writes.Request request,
       @Nullable Lease lease,
       AppliedTransaction<T> applied,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       Completion<T> done) {
-    Map<Key, EncodedEntry> written = replication.encoded(applied);
-    List<NodeId> flushing = applied.flushed().isEmpty() ? List.of() : otherReplicas(request);
-    TransactionWriter writer = new TransactionWriter(client, applied.flushed(), written);
-    AllOf<T> all = new AllOf<>(written.size() + flushing.size() + 1, applied.result(), done);
-    written.forEach(
-        (key, entry) ->
-            replication.replicate(
-                writer,
-                key,
-                entry,
-                request,
-                lease,
-                open.getOrDefault(key, UnconfirmedKeys.UNTRACKED),
-                all));
-    long number = WriteOperation.leaseNumber(lease, !request.level().isLocal());
-    writer.send(flushing, number, request.deadlineNanos(), all);
+    List<WriteOperation.Part> parts = replication.partsOf(applied);
+    AllOf<T> all = new AllOf<>(parts.size() + 1, applied.result(), done);
+    for (WriteOperation.Part part : parts) {
+      List<UnconfirmedKeys.OpenWrite> ofRows =
+          part.rows().stream()
+              .map(row -> open.getOrDefault(row.key(), UnconfirmedKeys.UNTRACKED))
+              .toList();
+      replication.replicate(part, request, lease, UnconfirmedKeys.together(ofRows), all);
+    }
     List<Key> onlyRead = new ArrayList<>(request.keys());
-    onlyRead.removeIf(written::containsKey);
-    answerConfirmed(
-        request, onlyRead, lease, !written.isEmpty() || !applied.flushed().isEmpty(), true, all);
-  }
-
-  private List<NodeId> otherReplicas(Writes.Request request) {
-    return state.replicas(request.slot()).stream()
-        .filter(node -> !node.equals(state.self()))
-        .toList();
+    onlyRead.removeIf(applied.written()::containsKey);
+    answerConfirmed(request, onlyRead, lease, !parts.isEmpty(), true, all);
   }
 
   /**

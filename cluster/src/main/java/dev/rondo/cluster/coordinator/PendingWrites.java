@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class PendingWrites {
   private final Map<Long, AtomicInteger> byEpoch = new ConcurrentHashMap<>();
 
+  /** The count of the epoch in which the last write began; saves the look-up. */
+  private volatile Count latest = new Count(-1, new AtomicInteger());
+
+  private record Count(long epoch, AtomicInteger open) {}
+
   /** An open write; must be ended once. */
   static final class PendingWrite {
     private final AtomicInteger count;
@@ -50,7 +55,12 @@ final class PendingWrites {
    * @param epoch of the ring in use
    */
   PendingWrite begin(long epoch) {
-    return new PendingWrite(byEpoch.computeIfAbsent(epoch, number -> new AtomicInteger()));
+    Count count = latest;
+    if (count.epoch() != epoch) {
+      count = new Count(epoch, byEpoch.computeIfAbsent(epoch, number -> new AtomicInteger()));
+      latest = count;
+    }
+    return new PendingWrite(count.open());
   }
 
   /** Whether all writes that began before an epoch have ended. */

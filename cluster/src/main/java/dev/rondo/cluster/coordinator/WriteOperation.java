@@ -1,6 +1,8 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
@@ -9,25 +11,22 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.Quorum;
 import dev.rondo.cluster.quorum.Requirement;
+import dev.rondo.cluster.replication.Batches;
 import dev.rondo.cluster.replication.Destination;
-import dev.rondo.cluster.replication.EncodedEntry;
-import dev.rondo.cluster.replication.Hints;
-import dev.rondo.cluster.replication.RowWriter;
+import dev.rondo.cluster.replication.Outgoing;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.replication.Written;
+import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one version of a key to its replicas, and completes when W of them have it. For an
+ * Sends the record of a write to its replicas, and completes when W of them have it. For an
  * unreachable replica, a fallback node of its data centre takes the write with a hint; if there is
  * none, this node keeps the hint. So every replica receives the write in the end.
  *
@@ -35,34 +34,41 @@ import org.jspecify.annotations.Nullable;
  * later quorum might not include that node. A lease shows that a majority could be reached a moment
  * ago, so a write under a lease waits for suspected replicas first.
  */
-final class WriteOperation {
+final class WriteOperation implements Outgoing {
   /**
-   * One version of a key.
-   *
-   * @param placement the nodes that must receive it
-   * @param lease under which it was made; null without one
-   * @param isOfClient false for a write at a LOCAL level, which no lease concerns
+   * A record, and those of its rows that have one placement. Each replica receives the whole
+   * record; fallback nodes and hints take the rows one by one.
    */
-  record Request(
-      Key key,
-      EncodedEntry entry,
-      Placement placement,
-      @Nullable Lease lease,
-      boolean isOfClient,
-      long deadlineNanos) {
-    /** As in {@link Message.Write}. */
-    private long leaseNumber() {
-      return WriteOperation.leaseNumber(lease, isOfClient);
+  record Part(WriteRecord record, List<KeyedRow> rows) {
+    static Part all(WriteRecord record) {
+      return new Part(record, record.rows());
+    }
+
+    boolean hasDelta() {
+      return rows.stream().anyMatch(row -> EntryDeltaCodec.isDelta(row.bytes()));
     }
   }
 
-  /** As in {@link Message.Write}. */
-  static long leaseNumber(@Nullable Lease lease, boolean isOfClient) {
-    if (lease != null) {
-      return lease.number();
-    }
-    return isOfClient ? Message.Write.WITHOUT_LEASE : Message.Write.NO_CLIENT;
-  }
+  /**
+   * What is sent, and how.
+   *
+   * @param slot one of those of the rows
+   * @param placement the nodes that must receive it
+   * @param epoch of the ring with that placement
+   * @param lease under which it was made; null without one
+   * @param isOfClient false for a write at a LOCAL level, which no lease concerns
+   * @param isSloppy whether fallback nodes are used
+   */
+  record Request(
+      Part part,
+      int slot,
+      Placement placement,
+      long epoch,
+      Requirement requirement,
+      @Nullable Lease lease,
+      boolean isOfClient,
+      boolean isSloppy,
+      long deadlineNanos) {}
 
   /** The pause before a replica that refused a valid lease, or was suspected, is asked again. */
   private static final long REFUSED_MILLIS = 20;
@@ -70,32 +76,29 @@ final class WriteOperation {
   /** So long before its deadline a write under a lease lets fallback nodes count. */
   private static final long FALLBACK_MILLIS = 500;
 
-  private final RowWriter writer;
+  private final Replication node;
   private final ClusterState state;
   private final Requests requests;
-  private final SlotLeases leases;
-  private final Hints hints;
-  private final boolean sloppy;
   private final Request request;
   private final Placement placement;
-  private final Requirement requirement;
   private final Quorum quorum;
   private final Completion<Boolean> done;
   private final UnconfirmedKeys.OpenWrite open;
   private final PendingWrites.PendingWrite delivery;
 
-  // Guarded by this.
+  // Guarded by this. The lists are replaced, because they nearly always stay empty.
 
-  private final Set<NodeId> asked = new HashSet<>();
-
-  /** The replicas that have the version themselves. */
-  private final Set<NodeId> written = new HashSet<>();
+  /** The nodes that were asked and are no replicas. */
+  private List<NodeId> asked = List.of();
 
   /** The unreachable replicas for which a fallback node has it. */
-  private final Map<NodeId, String> kept = new HashMap<>();
+  private List<NodeId> kept = List.of();
 
   /** The replicas that have refused the lease for good. */
-  private final List<NodeId> refused = new ArrayList<>();
+  private List<NodeId> refused = List.of();
+
+  /** How many replicas have the version themselves. */
+  private int written;
 
   private int outstanding;
   private boolean isConfirmed;
@@ -108,97 +111,131 @@ final class WriteOperation {
   private boolean holderHasIt;
 
   /**
-   * @param writer writes to the replicas; that of a transaction waits until it has all its rows
-   * @param requirement made of the request's placement
    * @param done receives true when the requirement is met, else a failure of kind TIMEOUT
    * @param open is notified when a majority of the replicas has the version
    * @param delivery ends when each replica has the version, or a hint is kept for it
    */
   WriteOperation(
-      RowWriter writer,
-      ClusterState state,
-      Requests requests,
-      SlotLeases leases,
-      Hints hints,
-      boolean sloppy,
+      Replication node,
       Request request,
-      Requirement requirement,
       Completion<Boolean> done,
       UnconfirmedKeys.OpenWrite open,
       PendingWrites.PendingWrite delivery) {
-    this.writer = writer;
-    this.state = state;
-    this.requests = requests;
-    this.leases = leases;
-    this.hints = hints;
-    this.sloppy = sloppy;
+    this.node = node;
+    this.state = node.state;
+    this.requests = node.requests;
     this.request = request;
     this.placement = request.placement();
-    this.requirement = requirement;
-    this.quorum = new Quorum(requirement);
+    this.quorum = new Quorum(request.requirement());
     this.done = done;
     this.open = open;
     this.delivery = delivery;
   }
 
-  /** Starts; this node has made the version, and has it. */
-  void start() {
+  @Override
+  public WriteRecord record() {
+    return request.part().record();
+  }
+
+  @Override
+  public long leaseNumber() {
+    Lease lease = request.lease();
+    if (lease != null) {
+      return lease.number();
+    }
+    return request.isOfClient() ? Message.Write.WITHOUT_LEASE : Message.Write.NO_CLIENT;
+  }
+
+  @Override
+  public long epoch() {
+    return request.epoch();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return request.deadlineNanos();
+  }
+
+  /** Starts; this node has made the version, and has committed it. */
+  void start(Batches batches) {
     synchronized (this) {
-      outstanding =
-          1; // this method itself, so that the operation does not end before all are asked
+      outstanding = 1; // this method, so that the operation does not end before all are asked
       hasIt(state.self());
     }
-    for (NodeId node : placement.replicas()) {
-      bringTo(node);
+    for (NodeId replica : placement.replicas()) {
+      bringTo(replica, batches);
     }
-    for (NodeId node : placement.others()) {
-      if (!placement.replicas().contains(node)) {
-        bringTo(node);
+    for (NodeId other : placement.others()) {
+      if (!placement.replicas().contains(other)) {
+        bringTo(other, batches);
       }
     }
     ended();
   }
 
-  private void hasIt(NodeId node) {
-    quorum.answered(node, state.dataCentreOf(node));
-    if (placement.replicas().contains(node)) {
-      written.add(node);
-    }
+  /** Ends instead of starting, because this node could not commit the version. */
+  void giveUp() {
+    open.end(false);
+    delivery.end();
+    done.failure(ClusterException.timeout("the disk has failed; the write may have been applied"));
   }
 
-  private void bringTo(NodeId node) {
-    if (node.equals(state.self())) {
+  private void hasIt(NodeId replica) {
+    quorum.answered(replica, state);
+    written += placement.replicas().contains(replica) ? 1 : 0;
+  }
+
+  private void bringTo(NodeId replica, Batches batches) {
+    if (replica.equals(state.self())) {
       return;
     }
-    if (state.isLive(node)) {
-      send(node, null);
+    if (state.isLive(replica)) {
+      asking(replica);
+      batches.add(replica, this);
     } else {
-      writeToFallback(node);
+      writeToFallback(replica);
       if (request.lease() != null && !canReachReplicas()) {
         synchronized (this) {
           outstanding++;
         }
-        awaitReturn(node);
+        awaitReturn(replica);
       }
     }
   }
 
-  private void send(NodeId node, @Nullable NodeId hintFor) {
-    synchronized (this) {
-      asked.add(node);
-      outstanding++;
-    }
-    Destination to = new Destination(node, hintFor, request.leaseNumber(), request.deadlineNanos());
-    if (hintFor == null) {
-      writer.write(to, request.key(), request.entry(), result -> answered(node, result));
-    } else if (request.entry().isDelta()) {
-      writer.writeOwn(to, request.key(), result -> keptFor(hintFor, result));
-    } else {
-      writer.write(to, request.key(), request.entry(), result -> keptFor(hintFor, result));
+  private synchronized void asking(NodeId other) {
+    outstanding++;
+    if (!placement.replicas().contains(other)) {
+      asked = with(asked, other);
     }
   }
 
-  private void answered(NodeId replica, Written result) {
+  private static List<NodeId> with(List<NodeId> nodes, NodeId more) {
+    return Stream.concat(nodes.stream(), Stream.of(more)).toList();
+  }
+
+  private void sendAlone(NodeId replica, long leaseNumber) {
+    Destination to = new Destination(replica, null, leaseNumber, request.deadlineNanos());
+    node.client.write(to, record(), result -> answered(replica, result));
+  }
+
+  /** A fallback node has no copy, so it needs whole entries. */
+  private void sendToFallback(NodeId fallback, NodeId replica) {
+    Destination to = new Destination(fallback, replica, leaseNumber(), request.deadlineNanos());
+    AllOf.each(
+        request.part().rows(),
+        (row, sent) -> {
+          if (EntryDeltaCodec.isDelta(row.bytes())) {
+            node.client.writeOwn(to, row.key(), Written.to(sent));
+          } else {
+            node.client.write(to, WriteRecord.of(row), Written.to(sent));
+          }
+        },
+        Completions.of(all -> keptFor(replica, true), cause -> keptFor(replica, false)));
+  }
+
+  @Override
+  public void answered(NodeId replica, Written result) {
     if (result.isDone()) {
       synchronized (this) {
         if (result != Written.YES) {
@@ -235,7 +272,7 @@ final class WriteOperation {
     boolean isLeftOut = isLeftOut(replica);
     synchronized (this) {
       if (isLeftOut) {
-        quorum.answered(replica, state.dataCentreOf(replica));
+        quorum.answered(replica, state);
       }
       isNeeded = !isLeftOut && !finished && !quorum.isReached();
       leftMillis = kept.isEmpty() ? 2 * REFUSED_MILLIS : FALLBACK_MILLIS;
@@ -245,7 +282,8 @@ final class WriteOperation {
         || requests.deadlineIn(leftMillis) - request.deadlineNanos() >= 0) {
       ended();
     } else if (state.isLive(replica)) {
-      send(replica, null);
+      asking(replica);
+      sendAlone(replica, leaseNumber());
       ended();
     } else {
       requests.later(REFUSED_MILLIS, () -> awaitReturn(replica));
@@ -253,31 +291,43 @@ final class WriteOperation {
   }
 
   /** Whether the slot stays where it was, and the node was to get it by a cancelled plan. */
-  private boolean isLeftOut(NodeId node) {
-    Placement now = state.placement(request.key().slot());
-    return !now.contains(node) && now.replicas().equals(placement.replicas());
+  private boolean isLeftOut(NodeId other) {
+    Placement now = state.placement(request.slot());
+    return !now.contains(other) && now.replicas().equals(placement.replicas());
   }
 
   /** Sends the write under the renewed lease, if this node held it all the time. */
   private void sendAgain(NodeId replica) {
     Lease made = request.lease();
-    Lease held = made == null ? null : leases.renewed(request.key().slot(), made);
+    Lease held = made == null ? null : renewed(made);
     if (held != null && requests.deadlineIn(0) - request.deadlineNanos() < 0) {
-      Destination to = new Destination(replica, null, held.number(), request.deadlineNanos());
-      writer.write(to, request.key(), request.entry(), result -> answered(replica, result));
+      sendAlone(replica, held.number());
     } else {
       synchronized (this) {
-        refused.add(replica);
+        refused = with(refused, replica);
       }
       ended();
     }
   }
 
+  /** The oldest of the present leases of all slots; null unless each was held all the time. */
+  private @Nullable Lease renewed(Lease made) {
+    Lease oldest = node.leases.renewed(request.slot(), made);
+    for (KeyedRow row : request.part().rows()) {
+      Lease held = node.leases.renewed(row.key().slot(), made);
+      if (held == null || oldest == null) {
+        return null;
+      }
+      oldest = held.number() < oldest.number() ? held : oldest;
+    }
+    return oldest;
+  }
+
   /** A fallback node has answered for a replica. */
-  private void keptFor(NodeId replica, Written result) {
-    if (result.isDone()) {
+  private void keptFor(NodeId replica, boolean isKept) {
+    if (isKept) {
       synchronized (this) {
-        kept.put(replica, state.dataCentreOf(replica));
+        kept = with(kept, replica);
       }
     } else {
       writeToFallback(replica);
@@ -291,22 +341,33 @@ final class WriteOperation {
    */
   private void writeToFallback(NodeId replica) {
     boolean isReplica = placement.replicas().contains(replica);
-    NodeId fallback = sloppy && isReplica && !keepsHintItself() ? nextFallback(replica) : null;
+    NodeId fallback =
+        request.isSloppy() && isReplica && !keepsHintItself() ? nextFallback(replica) : null;
     if (fallback != null) {
-      send(fallback, replica);
-    } else if (!replica.equals(state.self()) && hasWholeEntry()) {
-      // a dropped hint is counted where it is dropped, and anti-entropy repairs the replica
-      boolean kept =
-          hints.add(
-              replica,
-              request.key(),
-              placement.contains(state.self()) ? null : request.entry().bytes());
-      if (kept && !isReplica && placement.othersTakeHints()) {
+      sendToFallback(fallback, replica);
+    } else if (!replica.equals(state.self()) && keepHints(replica)) {
+      if (!isReplica && placement.othersTakeHints()) {
         synchronized (this) {
-          quorum.answered(replica, state.dataCentreOf(replica));
+          quorum.answered(replica, state);
         }
       }
     }
+  }
+
+  /**
+   * Returns false if a hint was dropped; anti-entropy then repairs the replica. A node that is no
+   * replica needs the whole entry for a hint, and does not have a large collection that it has
+   * copied.
+   */
+  private boolean keepHints(NodeId replica) {
+    boolean isHere = placement.contains(state.self());
+    boolean areKept = true;
+    for (KeyedRow row : request.part().rows()) {
+      areKept &=
+          (isHere || !EntryDeltaCodec.isDelta(row.bytes()))
+              && node.hints.add(replica, row.key(), isHere ? null : row.bytes());
+    }
+    return areKept;
   }
 
   /**
@@ -314,16 +375,8 @@ final class WriteOperation {
    * with each write. Nothing is lost as long as enough replicas are live.
    */
   private boolean keepsHintItself() {
-    return request.entry().isDelta()
-        && state.live(placement.replicas()).size() >= requirement.total();
-  }
-
-  /**
-   * A hint needs it. A node that is no replica does not have the large collection that it has
-   * copied.
-   */
-  private boolean hasWholeEntry() {
-    return placement.contains(state.self()) || !request.entry().isDelta();
+    return request.part().hasDelta()
+        && state.live(placement.replicas()).size() >= request.requirement().total();
   }
 
   private synchronized @Nullable NodeId nextFallback(NodeId replica) {
@@ -331,11 +384,13 @@ final class WriteOperation {
       return null;
     }
     String dataCentre = state.dataCentreOf(replica);
-    for (NodeId next : state.fallbacks(request.key().slot())) {
+    for (NodeId next : state.fallbacks(request.slot())) {
       if (!next.equals(state.self())
           && state.isLive(next)
           && state.dataCentreOf(next).equals(dataCentre)
-          && asked.add(next)) {
+          && !placement.replicas().contains(next)
+          && !asked.contains(next)) {
+        asking(next);
         return next;
       }
     }
@@ -354,24 +409,21 @@ final class WriteOperation {
       outstanding--;
       isLast = outstanding == 0;
       if (!kept.isEmpty() && (isLast || (request.lease() == null && !canReachReplicas()))) {
-        kept.forEach(quorum::answered);
-        kept.clear();
+        kept.forEach(replica -> quorum.answered(replica, state));
+        kept = List.of();
       }
-      isNewlyConfirmed = !isConfirmed && written.size() > placement.replicas().size() / 2;
+      isNewlyConfirmed = !isConfirmed && written > placement.replicas().size() / 2;
       isConfirmed |= isNewlyConfirmed;
-      reached = quorum.isReached() && !isSuperseded();
+      reached = !finished && quorum.isReached() && !isSuperseded();
       waits = reached && awaitsHolder;
       isDecided = !finished && (isLast || (reached && !awaitsHolder));
       finished |= isDecided;
       hasSucceeded |= isDecided && reached;
       // without a majority, the new holder may have gone on without it
-      missing = isLast && hasSucceeded && isConfirmed ? List.copyOf(refused) : List.of();
+      missing = isLast && hasSucceeded && isConfirmed ? refused : List.of();
     }
-    if (isNewlyConfirmed) {
-      open.reached();
-      open.end();
-    } else if (isLast && !isConfirmed) {
-      open.end();
+    if (isNewlyConfirmed || (isLast && !isConfirmed)) {
+      open.end(isNewlyConfirmed);
     }
     missing.forEach(this::writeToFallback); // the write has ended, so this keeps hints
     if (isLast) {
@@ -393,18 +445,22 @@ final class WriteOperation {
    */
   private boolean isSuperseded() {
     Lease lease = request.lease();
-    return lease != null && leases.isSuperseded(request.key().slot(), state.self(), lease.number());
+    if (lease == null) {
+      return false;
+    }
+    for (KeyedRow row : request.part().rows()) {
+      if (node.leases.isSuperseded(row.key().slot(), state.self(), lease.number())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the replicas that can be reached are enough without fallback nodes. */
   private boolean canReachReplicas() {
-    Quorum possible = new Quorum(requirement);
-    for (NodeId node : state.live(placement.replicas())) {
-      possible.answered(node, state.dataCentreOf(node));
-    }
-    for (NodeId node : state.live(placement.others())) {
-      possible.answered(node, state.dataCentreOf(node));
-    }
+    Quorum possible = new Quorum(request.requirement());
+    state.live(placement.replicas()).forEach(replica -> possible.answered(replica, state));
+    state.live(placement.others()).forEach(other -> possible.answered(other, state));
     return possible.isReached();
   }
 

@@ -5,6 +5,7 @@
  *   CoordinatedWrites -> Writes               waits for the slot, its lease and enough replicas
  *                     -> CoordinatorTakeover  merges what an earlier coordinator wrote
  *                     -> LocalWrites          makes the new version in this node's copy
+ *                     -> Replication          collects the writes of an iteration until its commit
  *                     -> WriteOperation       sends it until W replicas have it; hints for the rest
  * </pre>
  *

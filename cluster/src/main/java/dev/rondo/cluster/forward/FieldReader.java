@@ -80,6 +80,13 @@ public class FieldReader {
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
+  /** Passes over bytes with a length prefix. */
+  public void skipBytes() {
+    int length = varint(Integer.MAX_VALUE);
+    require(length);
+    at += length;
+  }
+
   /** Reads a UTF-8 string of at most {@code maxBytes} bytes. */
   public String text(int maxBytes) {
     int length = varint(maxBytes);

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.forward;
 
 import dev.rondo.storage.Completion;
+import java.util.List;
 
 /**
  * Runs commands that other nodes send through a {@link Forwarder}; implemented by the server
@@ -17,4 +18,7 @@ public interface ForwardHandler {
    * @param done receives the reply for the other node
    */
   void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done);
+
+  /** Some commands run next; see {@link dev.rondo.storage.store.Store#prefetch}. */
+  default void prefetch(List<byte[]> commands) {}
 }

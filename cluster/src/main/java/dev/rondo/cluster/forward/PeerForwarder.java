@@ -10,6 +10,8 @@ import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,19 @@ public final class PeerForwarder implements Forwarder {
       done.failure(ClusterException.unavailable("a node is stopping"));
     } else {
       handler.run(forward.command(), forward.timeoutMillis(), lateMillis(forward), done);
+    }
+  }
+
+  /** Prepares for the requests among some messages. */
+  public void prefetch(List<Message> messages) {
+    List<byte[]> commands = new ArrayList<>(messages.size());
+    for (Message message : messages) {
+      if (message instanceof Message.Forward forward) {
+        commands.add(forward.command());
+      }
+    }
+    if (commands.size() > 1) {
+      handler.prefetch(commands);
     }
   }
 

@@ -121,6 +121,9 @@ final class GrantedLeases {
   /** For each slot, the number of the request with which its holder took it from another node. */
   private final AtomicLongArray takenAt = new AtomicLongArray(Slots.COUNT);
 
+  /** The highest of these, which saves most writes the look-up. */
+  private volatile long lastTakenAt;
+
   GrantedLeases(long startedNanos) {
     this.silentUntilNanos = startedNanos + Terms.GRANTED_NANOS;
   }
@@ -170,6 +173,7 @@ final class GrantedLeases {
         granted.set(slot);
         if (isOther) {
           forget(last.node, slot);
+          lastTakenAt = Math.max(lastTakenAt, request.number());
           takenAt.set(slot, request.number());
         }
       }
@@ -277,7 +281,10 @@ final class GrantedLeases {
    */
   boolean isSuperseded(int slot, NodeId writer, long number, long nowNanos) {
     Grant grant = bySlot.get(slot);
-    if (grant != null && (grant.node.equals(writer) ? takenAt.get(slot) : grant.number) > number) {
+    if (grant != null
+        && (grant.node.equals(writer)
+            ? lastTakenAt > number && takenAt.get(slot) > number
+            : grant.number > number)) {
       return true;
     }
     Requester requester = requesters.get(writer);

@@ -3,7 +3,7 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.replication.ReplicaService;
+import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
@@ -85,7 +85,7 @@ public final class SlotSender {
       this.replyTo = replyTo;
       this.rows = page.rows();
       this.endCursor = page.nextCursor();
-      this.filled = new RowPage(entry -> ReplicaService.encode(entry, pull.kind(), local));
+      this.filled = new RowPage(entry -> ReadService.encode(entry, pull.kind(), local));
     }
 
     /** One turn for each row. */

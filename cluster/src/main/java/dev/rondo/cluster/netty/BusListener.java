@@ -18,8 +18,6 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +45,7 @@ public final class BusListener implements AutoCloseable {
   private @Nullable Channel listening;
 
   /** The arguments of {@link #start}. */
-  private record Service(
-      BusContext context, Inbox inbox, Map<EventLoop, CommitGate> gates, Sockets sockets) {}
+  private record Service(BusContext context, Inbox inbox, CommitGates gates, Sockets sockets) {}
 
   /**
    * @param loops shared with the rest of the server; all are {@link SingleThreadEventLoop}s
@@ -94,22 +91,15 @@ public final class BusListener implements AutoCloseable {
    * Starts to accept connections.
    *
    * @param inbox receives the messages, on the event loops
-   * @param committer called on the event loops before replies are sent
+   * @param gates commit before replies are sent
    */
-  public void start(BusContext context, Committer committer, Inbox inbox) {
+  public void start(BusContext context, CommitGates gates, Inbox inbox) {
     if (listening == null || service != null) {
       throw new IllegalStateException("must be bound first, and started once");
     }
-    Map<EventLoop, CommitGate> gates = new HashMap<>();
-    loops.forEach(loop -> gates.put((EventLoop) loop, gate(committer, (EventLoop) loop)));
-    gates.put(gossipLoop, gate(committer, gossipLoop));
+
     service = new Service(context, inbox, gates, new Sockets(loops, context.limits()));
     listening.config().setAutoRead(true);
-  }
-
-  private static CommitGate gate(Committer committer, EventLoop loop) {
-    SingleThreadEventLoop eventLoop = (SingleThreadEventLoop) loop;
-    return new CommitGate(committer, eventLoop, eventLoop::executeAfterEventLoopIteration);
   }
 
   private void admit(Channel channel) {
@@ -147,10 +137,7 @@ public final class BusListener implements AutoCloseable {
       handshakes.decrementAndGet();
       boolean gossip = remote.connectionClass() == ConnectionClass.GOSSIP;
       EventLoop loop = gossip ? gossipLoop : channel.eventLoop();
-      CommitGate gate = to.gates.get(loop);
-      if (gate == null) {
-        throw new IllegalStateException("a channel on a foreign event loop");
-      }
+      CommitGate gate = to.gates.of(loop);
       ServedConnection connection =
           new ServedConnection(
               channel, loop, remote, to.context, to.inbox, gate, connections::remove);

@@ -24,6 +24,9 @@ public final class CommitGate implements Runnable {
 
   /** A connection with replies to send. */
   public interface Sender {
+    /** The commit begins. */
+    default void seal() {}
+
     /** Sends the replies now. */
     void leave();
 
@@ -76,6 +79,7 @@ public final class CommitGate implements Runnable {
   public void run() {
     List<Sender> leaving = entered;
     entered = new ArrayList<>(leaving.size());
+    leaving.forEach(Sender::seal);
     Group group = new Group();
     Store.Commit commit;
     try {
@@ -111,7 +115,7 @@ public final class CommitGate implements Runnable {
       group.answers.forEach(Held::leave);
     } else {
       LOG.error(
-          "a commit failed, so {} connections are closed without a reply",
+          "a commit failed, so {} replies and batches are dropped",
           group.answers.size(),
           group.failure);
       group.answers.forEach(Held::drop);

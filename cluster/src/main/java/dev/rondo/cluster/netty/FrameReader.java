@@ -20,7 +20,8 @@ final class FrameReader {
   private final int maxFrameBytes;
   private final Sink sink;
 
-  private GrowingBytes header = new GrowingBytes(HEADER_BYTES);
+  // A frame of which only a part has arrived.
+  private @Nullable GrowingBytes header;
   private @Nullable GrowingBytes head;
   private @Nullable GrowingBytes tail;
 
@@ -36,26 +37,57 @@ final class FrameReader {
    *     used any more
    */
   void read(ByteBuf in) {
-    while (header.fill(in)) {
-      if (head == null || tail == null) {
-        begin(ByteBuffer.wrap(header.array()));
-        continue;
+    while (in.isReadable()) {
+      if (header != null || !readWhole(in)) {
+        readPart(in);
       }
-      if (!head.fill(in) || !tail.fill(in)) {
-        return;
-      }
+    }
+  }
+
+  /** Returns false, and reads nothing, unless all of the frame has arrived. */
+  private boolean readWhole(ByteBuf in) {
+    if (in.readableBytes() < HEADER_BYTES) {
+      return false;
+    }
+    int headLength = in.getInt(in.readerIndex());
+    int tailLength = in.getInt(in.readerIndex() + Integer.BYTES);
+    check(headLength, tailLength);
+    if (in.readableBytes() - HEADER_BYTES < headLength + tailLength) {
+      return false;
+    }
+    byte[] headBytes = new byte[headLength];
+    byte[] tailBytes = new byte[tailLength];
+    in.skipBytes(HEADER_BYTES).readBytes(headBytes).readBytes(tailBytes);
+    sink.frame(headBytes, tailBytes);
+    return true;
+  }
+
+  private void readPart(ByteBuf in) {
+    if (header == null) {
+      header = new GrowingBytes(HEADER_BYTES);
+    }
+    if (!header.fill(in)) {
+      return;
+    }
+    if (head == null || tail == null) {
+      ByteBuffer lengths = ByteBuffer.wrap(header.array());
+      int headLength = lengths.getInt();
+      int tailLength = lengths.getInt();
+      check(headLength, tailLength);
+      head = new GrowingBytes(headLength);
+      tail = new GrowingBytes(tailLength);
+    }
+    if (head.fill(in) && tail.fill(in)) {
       byte[] headBytes = head.array();
       byte[] tailBytes = tail.array();
-      header = new GrowingBytes(HEADER_BYTES);
+      header = null;
       head = null;
       tail = null;
       sink.frame(headBytes, tailBytes);
     }
   }
 
-  private void begin(ByteBuffer lengths) {
-    int headLength = lengths.getInt();
-    int tailLength = lengths.getInt();
+  private void check(int headLength, int tailLength) {
     if (headLength < 0 || tailLength < 0 || (long) headLength + tailLength > maxFrameBytes) {
       throw new TooLongFrameException(
           "a frame of %s + %s bytes, but the limit is %d"
@@ -64,7 +96,5 @@ final class FrameReader {
                   Integer.toUnsignedString(tailLength),
                   maxFrameBytes));
     }
-    head = new GrowingBytes(headLength);
-    tail = new GrowingBytes(tailLength);
   }
 }

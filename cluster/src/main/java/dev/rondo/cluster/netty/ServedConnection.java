@@ -13,6 +13,7 @@ import dev.rondo.cluster.transport.MessageCodec;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.CorruptedFrameException;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -72,6 +73,11 @@ final class ServedConnection implements Wire.Owner {
     } else {
       inbox.receive(remote.node(), message, ServedConnection::refuseReply);
     }
+  }
+
+  @Override
+  public void prefetch(List<Message> messages) {
+    inbox.prefetch(messages);
   }
 
   /** Refuses a command whose sender has timed out; see {@code PROTOCOL.md}. */

@@ -12,13 +12,17 @@ import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.PeerCopies;
+import dev.rondo.cluster.replication.PreviousRecords;
 import dev.rondo.cluster.replication.RangeService;
-import dev.rondo.cluster.replication.ReplicaService;
+import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
 import java.util.BitSet;
+import java.util.List;
 
 /** The parts of a node that serve requests for keys: its own clients', and those of other nodes. */
 final class DataPath {
@@ -30,7 +34,8 @@ final class DataPath {
 
   private final UnconfirmedKeys unconfirmed;
   private final CopyComparison copies;
-  private final ReplicaService service;
+  private final ReadService reads;
+  private final WriteService writes;
   private final RangeService ranges;
 
   /**
@@ -64,6 +69,7 @@ final class DataPath {
             state,
             local,
             requests,
+            world.iterations(),
             forwarder,
             hints,
             settings,
@@ -72,18 +78,34 @@ final class DataPath {
             unconfirmed);
     local.others(new PeerCopies(state, local, requests, timeoutMillis));
     this.hintDelivery = new HintDelivery(state, local, world.hints(), requests, timeoutMillis);
-    this.service =
-        new ReplicaService(
-            state, local, requests, hints, node.receiver()::writtenEarly, leases, unconfirmed);
+    this.reads = new ReadService(state, local, leases);
+    this.writes =
+        new WriteService(
+            state,
+            local,
+            requests,
+            world.iterations(),
+            hints,
+            node.receiver()::writtenEarly,
+            leases,
+            unconfirmed);
     this.ranges = new RangeService(local, world.nanoClock());
   }
 
   private ForwardHandler withClaims(ForwardHandler commands) {
-    return (request, timeoutMillis, lateMillis, done) -> {
-      if (ClaimService.isRequest(request)) {
-        keyspace.claims().answer(request, done);
-      } else {
-        commands.run(request, timeoutMillis, lateMillis, done);
+    return new ForwardHandler() {
+      @Override
+      public void run(byte[] request, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
+        if (ClaimService.isRequest(request)) {
+          keyspace.claims().answer(request, done);
+        } else {
+          commands.run(request, timeoutMillis, lateMillis, done);
+        }
+      }
+
+      @Override
+      public void prefetch(List<byte[]> requests) {
+        commands.prefetch(requests);
       }
     };
   }
@@ -97,11 +119,14 @@ final class DataPath {
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(Message.Read.class, service::read)
-        .on(Message.ReadChanges.class, (from, read, replyTo) -> service.readChanges(read, replyTo))
+        .on(Message.Read.class, reads::read)
+        .on(Message.ReadChanges.class, (from, read, replyTo) -> reads.readChanges(read, replyTo))
         .on(Message.ReadRanges.class, this::readRanges)
-        .on(Message.Write.class, service::write)
-        .on(Message.WriteAll.class, service::writeAll)
+        .on(Message.Batch.class, writes::write)
+        .on(Message.Write.class, writes::write)
+        .on(
+            Message.WriteAll.class,
+            (from, write, replyTo) -> PreviousRecords.receive(writes, from, write, replyTo))
         .on(Message.Forward.class, forwarder::run)
         .on(Message.LeaseRequest.class, leases::answer);
   }
@@ -117,7 +142,7 @@ final class DataPath {
     leases.tick();
     copies.tick();
     unconfirmed.tick(nowNanos);
-    service.tick(nowNanos);
+    writes.tick(nowNanos);
     keyspace.tick(nowNanos);
   }
 

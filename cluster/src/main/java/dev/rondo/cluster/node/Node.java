@@ -24,6 +24,7 @@ import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
@@ -88,6 +89,7 @@ public final class Node implements Inbox {
    * What a node uses.
    *
    * @param transport sends messages; delivers to this node
+   * @param iterations of the event loops on which the transport delivers
    * @param scheduler runs the node's timers
    * @param nanoClock never goes back
    * @param clock the time that the node uses; set with the help of the others
@@ -100,6 +102,7 @@ public final class Node implements Inbox {
    */
   public record World(
       Transport transport,
+      Iterations iterations,
       Scheduler scheduler,
       LongSupplier nanoClock,
       ClusterClock clock,
@@ -317,6 +320,11 @@ public final class Node implements Inbox {
     } else {
       handlers.handle(from, message, replyTo);
     }
+  }
+
+  @Override
+  public void prefetch(List<Message> messages) {
+    data.forwarder.prefetch(messages);
   }
 
   private Handlers<Message, NodeId, ReplyTo> handlers() {

@@ -40,6 +40,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -90,12 +91,13 @@ public final class ReplicatedKeyspace implements Keyspace {
 
   /**
    * @param replicas N
-   * @param unconfirmed shared with {@link ReplicaService}
+   * @param unconfirmed shared with {@link dev.rondo.cluster.replication.WriteService}
    */
   public ReplicatedKeyspace(
       ClusterState state,
       Replica local,
       Requests requests,
+      Iterations iterations,
       Forwarder forwarder,
       Hints hints,
       RequestSettings settings,
@@ -131,10 +133,11 @@ public final class ReplicatedKeyspace implements Keyspace {
             new CoordinatorTakeover(state, local, leases, unconfirmed, client, reads::read),
             waitPolicy);
     this.replication =
-        new Replication(state, requests, local, hints, settings.sloppy(), availability, leases);
+        new Replication(
+            state, requests, iterations, client, hints, settings.sloppy(), availability, leases);
     this.coordinated =
         new CoordinatedWrites(
-            state, requests, client, leases, unconfirmed, waitPolicy, reads, writes, replication);
+            state, requests, local, leases, unconfirmed, waitPolicy, reads, writes, replication);
     this.cloneDelivery =
         new CloneDelivery(state, requests, client, unconfirmed, availability, waitPolicy);
     this.claimService = new ClaimService(local, requests, waitPolicy, reads, writes, coordinated);

@@ -144,6 +144,13 @@ public interface ClusterState {
     return false;
   }
 
+  /**
+   * Whether this node has no copy of a slot in its ring, which is as new as a sender's or newer.
+   */
+  default boolean isNoReplica(long senderEpoch, int slot) {
+    return senderEpoch <= epoch() && !placement(slot).contains(self());
+  }
+
   /** The live ones of some nodes; the list belongs to the caller. */
   default List<NodeId> live(List<NodeId> nodes) {
     List<NodeId> live = new ArrayList<>();

@@ -16,25 +16,25 @@ final class InFlight {
   }
 
   /**
-   * Reserves room for a request. One request may exceed the limit of bytes; otherwise a large one
-   * might never be sent while small ones are.
+   * Reserves room for a message. The last one may exceed the limits; otherwise a large one might
+   * never be sent while small ones are.
    *
    * @return false when there is no room
    */
-  boolean tryEnter(long requestBytes) {
-    if (requests.incrementAndGet() <= maxRequests) {
+  boolean tryEnter(int count, long requestBytes) {
+    if (requests.getAndAdd(count) < maxRequests) {
       if (bytes.getAndAdd(requestBytes) < maxBytes) {
         return true;
       }
       bytes.addAndGet(-requestBytes);
     }
-    requests.decrementAndGet();
+    requests.addAndGet(-count);
     return false;
   }
 
-  void leave(long requestBytes) {
+  void leave(int count, long requestBytes) {
     bytes.addAndGet(-requestBytes);
-    requests.decrementAndGet();
+    requests.addAndGet(-count);
   }
 
   /**

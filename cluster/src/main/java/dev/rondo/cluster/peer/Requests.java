@@ -104,7 +104,10 @@ public final class Requests {
     }
 
     boolean isWrite() {
-      return message instanceof Message.Write || message instanceof Message.RepairRow;
+      return message instanceof Message.Write
+          || message instanceof Message.Batch
+          || message instanceof Message.WriteAll
+          || message instanceof Message.RepairRow;
     }
   }
 
@@ -171,7 +174,7 @@ public final class Requests {
     Message.Request request = message.apply(id);
     long bytes = bytesOf(request);
     Peer peer = peer(node);
-    if (!enter(peer, bytes)) {
+    if (!enter(peer, countOf(request), bytes)) {
       outcome.failed(Failure.OVERLOADED);
       return;
     }
@@ -209,15 +212,16 @@ public final class Requests {
   }
 
   private Peer peer(NodeId node) {
-    return peers.computeIfAbsent(node, id -> new Peer(limits));
+    Peer known = peers.get(node);
+    return known != null ? known : peers.computeIfAbsent(node, id -> new Peer(limits));
   }
 
-  private boolean enter(Peer peer, long bytes) {
-    if (!all.tryEnter(bytes)) {
+  private boolean enter(Peer peer, int count, long bytes) {
+    if (!all.tryEnter(count, bytes)) {
       return false;
     }
-    if (!peer.inFlight.tryEnter(bytes)) {
-      all.leave(bytes);
+    if (!peer.inFlight.tryEnter(count, bytes)) {
+      all.leave(count, bytes);
       return false;
     }
     return true;
@@ -233,7 +237,15 @@ public final class Requests {
     return peer(node).inFlight.requests() > 0;
   }
 
+  /** Each record of a batch counts as a request, because its write stays in memory. */
+  private static int countOf(Message request) {
+    return request instanceof Message.Batch batch ? batch.count() : 1;
+  }
+
   private static long bytesOf(Message request) {
+    if (request instanceof Message.Batch batch) {
+      return OVERHEAD_BYTES * batch.count() + batch.records().length;
+    }
     if (request instanceof Message.Relay relay) {
       return bytesOf(relay.message());
     }
@@ -365,8 +377,9 @@ public final class Requests {
   private boolean remove(long id, Pending request) {
     boolean removed = pending.remove(id, request);
     if (removed) {
-      all.leave(request.bytes);
-      peer(request.node).inFlight.leave(request.bytes);
+      int count = countOf(request.message);
+      all.leave(count, request.bytes);
+      peer(request.node).inFlight.leave(count, request.bytes);
     }
     return removed;
   }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.quorum;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
 import java.util.List;
 
 /** Counts answers until a {@link Requirement} is met. No I/O; not thread-safe. */
@@ -46,6 +47,13 @@ public final class Quorum {
       }
     }
     return wasMissing;
+  }
+
+  /** As the other method, with the replica's own data centre. */
+  public boolean answered(NodeId replica, ClusterState state) {
+    boolean isAnywhere =
+        parts.size() == 1 && parts.get(0).dataCentre().equals(Requirement.ANYWHERE);
+    return answered(replica, isAnywhere ? Requirement.ANYWHERE : state.dataCentreOf(replica));
   }
 
   /** Whether no answer is missing. */

@@ -29,7 +29,9 @@ public final class ReplicaAvailability {
   }
 
   public Requirement requirement(Level level, List<NodeId> all) {
-    return Requirement.of(level, all, state::dataCentreOf, state.dataCentreOf(state.self()));
+    return level.isLocal() || level == Level.Named.EACH_QUORUM
+        ? Requirement.of(level, all, state::dataCentreOf, state.dataCentreOf(state.self()))
+        : Requirement.anywhere(level.required(all.size()));
   }
 
   /** The requirement of a level for a write; while the slot moves, for both rings. */
@@ -122,7 +124,7 @@ public final class ReplicaAvailability {
   private boolean isMet(Requirement requirement, Iterable<NodeId> by) {
     Quorum quorum = new Quorum(requirement);
     for (NodeId node : by) {
-      quorum.answered(node, state.dataCentreOf(node));
+      quorum.answered(node, state);
     }
     return quorum.isReached();
   }

@@ -189,7 +189,7 @@ final class ReadOperation {
       if (!resolved) {
         answers.put(node, Answer.of(stored));
         holders.answered(node, stored);
-        quorum.answered(node, state.dataCentreOf(node));
+        quorum.answered(node, state);
       }
       tooLate = answers.containsKey(node) ? null : late;
     }

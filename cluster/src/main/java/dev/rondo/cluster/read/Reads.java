@@ -168,8 +168,7 @@ public final class Reads {
       List<NodeId> replicas = state.replicas(request.slot());
       if (mayAnswerAlone
           && state.isAnsweredByHolder(request.level(), replicas)
-          && leases.isSettled(request.slot())
-          && leases.held(request.slot()) != null) {
+          && leases.isSettled(request.slot())) {
         readAsHolder();
       } else {
         askAll();

@@ -10,6 +10,7 @@ import dev.rondo.cluster.replica.IncomingRow;
 import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
@@ -18,16 +19,21 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
-import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads and writes one replica's copy of a key, on this node or another. Thread-safe. */
-public final class ReplicaClient implements RowWriter {
+public final class ReplicaClient {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaClient.class);
+
   /** After this time another replica is probably faster. */
   private static final long MAX_FETCH_MILLIS = 300;
 
@@ -57,7 +63,7 @@ public final class ReplicaClient implements RowWriter {
 
   /** A whole entry as other replicas receive it. */
   public EncodedEntry encode(Entry entry) {
-    return EncodedEntry.whole(entry, local);
+    return new EncodedEntry(entry, local.encoding().encode(entry));
   }
 
   /** A replica cannot read its row, and does not know whether it has an entry. */
@@ -133,7 +139,7 @@ public final class ReplicaClient implements RowWriter {
                     : EntryCodec.decodeRowOrOffer(row));
   }
 
-  @Override
+  /** Merges an entry into a copy, on this node or another. */
   public void write(Destination to, Key key, EncodedEntry entry, Consumer<Written> result) {
     if (!to.node().equals(state.self())) {
       send(to, key, entry.bytes(), () -> writeOwn(to, key, result), result);
@@ -141,17 +147,34 @@ public final class ReplicaClient implements RowWriter {
     }
     Completion<Boolean> here =
         Completions.of(
-            fits -> result.accept(fits ? Written.YES : Written.FAILED),
-            cause -> result.accept(Written.FAILED));
-    if (entry.isDelta()) {
-      local.merges().merge(key, EntryDeltaCodec.decode(entry.bytes()), here);
+            changed -> result.accept(Written.YES), cause -> result.accept(Written.FAILED));
+    local.runBySize(
+        entry.bytes().length,
+        () -> mergeHere(key, entry.entry(), to.deadlineNanos(), here),
+        here::failure);
+  }
+
+  /** Sends a record to another node by itself, which takes as long as it needs. */
+  public void write(Destination to, WriteRecord record, Consumer<Written> result) {
+    KeyedRow row = record.onlyRow();
+    Runnable needsEntry = () -> writePresent(to, record, result);
+    if (row != null) {
+      send(to, row.key(), row.bytes(), needsEntry, result); // a large value is not copied
+    } else if (state.isUpgraded(to.node())) {
+      byte[] bytes = BatchCodec.encode(List.of(new BatchCodec.Item(to.lease(), record)));
+      send(to, id -> new Message.Batch(id, state.epoch(), 1, bytes), needsEntry, result);
     } else {
-      local.runBySize(
-          entry.bytes().length,
-          () ->
-              mergeHere(
-                  key, entry.entry(), to.deadlineNanos(), Completions.map(here, changed -> true)),
-          here::failure);
+      send(to, id -> PreviousRecords.message(id, state.epoch(), to, record), needsEntry, result);
+    }
+  }
+
+  /** Sends this node's present entries instead of a record whose deltas a replica cannot use. */
+  void writePresent(Destination to, WriteRecord record, Consumer<Written> result) {
+    KeyedRow row = record.onlyRow();
+    if (row != null) {
+      writeOwn(to, row.key(), result);
+    } else {
+      new TransactionResend(this, to, record, result).start();
     }
   }
 
@@ -160,8 +183,10 @@ public final class ReplicaClient implements RowWriter {
     local.merges().merge(key, entry, merged -> until(deadlineNanos, merged), done);
   }
 
-  /** If only some recent changes are missing on the other node, only these are sent. */
-  @Override
+  /**
+   * Merges this node's present copy into that of another node. If only some recent changes are
+   * missing there, only these are sent.
+   */
   public void writeOwn(Destination to, Key key, Consumer<Written> result) {
     if (to.hintFor() != null) {
       writeWhole(to, key, result);
@@ -323,17 +348,18 @@ public final class ReplicaClient implements RowWriter {
         result);
   }
 
-  /**
-   * Merges what a transaction has written into the copies of another replica, all of it or nothing.
-   *
-   * @param encoded the same changes; they are encoded once for all replicas
-   */
-  void writeAll(Destination to, TransactionRows changes, byte[] encoded, Consumer<Written> result) {
-    send(
-        to,
-        id -> new Message.WriteAll(id, state.epoch(), to.lease(), encoded),
-        () -> new TransactionResend(this, to, changes, result).start(),
-        result);
+  /** The status of each record that a reply is for. */
+  static Status[] statusesIn(Message.Reply reply, int records) {
+    if (reply instanceof Message.BatchReply batch) {
+      try {
+        return BatchCodec.decode(batch, records);
+      } catch (IllegalArgumentException e) {
+        LOG.warn("the reply to a batch cannot be decoded", e);
+      }
+    }
+    Status[] all = new Status[records];
+    Arrays.fill(all, reply instanceof Message.WriteReply one ? one.status() : Status.FAILED);
+    return all;
   }
 
   /**
@@ -353,16 +379,11 @@ public final class ReplicaClient implements RowWriter {
         new Requests.Outcome() {
           @Override
           public void replied(Message.Reply reply) {
-            switch (reply instanceof Message.WriteReply written
-                ? written.status()
-                : Status.FAILED) {
-              case OK -> result.accept(Written.YES);
-              case OK_HOLDER -> result.accept(Written.BY_HOLDER);
-              case OK_LEASED -> result.accept(Written.BESIDE_LEASE);
-              case SUPERSEDED -> result.accept(Written.SUPERSEDED);
-              case NEEDS_ENTRY -> needsEntry.run();
-              case NOT_MINE, OVERLOADED, NOT_READY, FAILED, UNREADABLE, TOO_LONG ->
-                  result.accept(Written.FAILED);
+            Status status = statusesIn(reply, 1)[0];
+            if (status == Status.NEEDS_ENTRY) {
+              needsEntry.run();
+            } else {
+              result.accept(Written.of(status));
             }
           }
 

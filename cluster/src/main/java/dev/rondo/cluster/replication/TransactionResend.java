@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 final class TransactionResend {
   private final ReplicaClient client;
   private final Destination to;
-  private final TransactionRows changes;
+  private final WriteRecord changes;
   private final Consumer<Written> result;
   private final List<KeyedRow> rows = new ArrayList<>();
 
   TransactionResend(
-      ReplicaClient client, Destination to, TransactionRows changes, Consumer<Written> result) {
+      ReplicaClient client, Destination to, WriteRecord changes, Consumer<Written> result) {
     this.client = client;
     this.to = to;
     this.changes = changes;
@@ -42,8 +42,7 @@ final class TransactionResend {
   }
 
   private void send() {
-    TransactionRows present = new TransactionRows(changes.flushed(), rows);
-    client.writeAll(to, present, present.encode(), result);
+    client.write(to, new WriteRecord(changes.flushed(), rows), result);
   }
 
   private void prepare(KeyedRow sent, Completion<KeyedRow> done) {

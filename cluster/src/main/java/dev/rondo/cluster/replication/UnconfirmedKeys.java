@@ -83,11 +83,12 @@ public final class UnconfirmedKeys {
     /** The write was applied, and made this version. */
     void applied(VectorClock version);
 
-    /** A majority has the version. */
-    void reached();
-
-    /** Nothing more will happen. */
-    void end();
+    /**
+     * Nothing more will happen.
+     *
+     * @param hasMajority whether a majority has the version
+     */
+    void end(boolean hasMajority);
   }
 
   /** A write that no reader of this node alone can see. */
@@ -97,16 +98,25 @@ public final class UnconfirmedKeys {
         public void applied(VectorClock version) {}
 
         @Override
-        public void reached() {}
-
-        @Override
-        public void end() {}
+        public void end(boolean hasMajority) {}
       };
+
+  /** The writes of a transaction's keys as one; each knows its version already. */
+  public static OpenWrite together(List<OpenWrite> writes) {
+    return new OpenWrite() {
+      @Override
+      public void applied(VectorClock version) {}
+
+      @Override
+      public void end(boolean hasMajority) {
+        writes.forEach(write -> write.end(hasMajority));
+      }
+    };
+  }
 
   private final class TrackedWrite implements OpenWrite {
     private final Key key;
     private long time;
-    private boolean hasReached;
 
     TrackedWrite(Key key) {
       this.key = key;
@@ -118,18 +128,14 @@ public final class UnconfirmedKeys {
     }
 
     @Override
-    public void reached() {
-      hasReached = true;
-      change(key, progress -> progress.reached = Math.max(progress.reached, time));
-    }
-
-    @Override
-    public void end() {
+    public void end(boolean hasMajority) {
       change(
           key,
           progress -> {
             progress.openWrites--;
-            if (time > 0 && !hasReached) {
+            if (hasMajority) {
+              progress.reached = Math.max(progress.reached, time);
+            } else {
               progress.doubtfulUpTo = Math.max(progress.doubtfulUpTo, time);
             }
           });

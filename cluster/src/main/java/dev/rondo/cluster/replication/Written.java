@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import java.util.function.Consumer;
 
@@ -18,6 +19,18 @@ public enum Written {
   SUPERSEDED,
 
   FAILED;
+
+  /** What a replica means by a status. */
+  static Written of(Status status) {
+    return switch (status) {
+      case OK -> YES;
+      case OK_HOLDER -> BY_HOLDER;
+      case OK_LEASED -> BESIDE_LEASE;
+      case SUPERSEDED -> SUPERSEDED;
+      case NOT_MINE, OVERLOADED, NOT_READY, FAILED, NEEDS_ENTRY, UNREADABLE, TOO_LONG, SLOW ->
+          FAILED;
+    };
+  }
 
   /** Whether the copy has it. */
   public boolean isDone() {

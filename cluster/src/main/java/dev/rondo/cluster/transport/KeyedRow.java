@@ -20,6 +20,11 @@ public record KeyedRow(Key key, byte[] bytes) {
     return (long) HEAD_BYTES + key.bytes().length + bytes.length;
   }
 
+  public void writeTo(ByteBuffer out) {
+    byte[] name = key.bytes();
+    out.put((byte) key.database()).putInt(name.length).put(name).putInt(bytes.length).put(bytes);
+  }
+
   public void writeTo(ByteArrayOutputStream out) {
     byte[] name = key.bytes();
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES + name.length);

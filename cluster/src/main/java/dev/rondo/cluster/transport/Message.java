@@ -226,12 +226,41 @@ public sealed interface Message {
   }
 
   /**
-   * Merges what a transaction has written into a replica's copies, all of it or nothing; answered
-   * by a {@link WriteReply}.
+   * The records of writes that the sender has coordinated, to be merged in their order.
+   *
+   * @param epoch the sender's ring
+   * @param count how many records there are
+   * @param records as {@code dev.rondo.cluster.replication.BatchCodec} encodes them
+   */
+  record Batch(long id, long epoch, int count, byte[] records) implements Request {
+    static final MessageType<Batch> TYPE =
+        new MessageType<>(
+            16,
+            (m, type) -> type.frame(m.records, m.id, m.epoch, m.count),
+            in -> new Batch(in.number(), in.number(), in.integer(), in.tail()));
+  }
+
+  /**
+   * Confirms all records of a {@link Batch} as a {@link WriteReply} would, with some exceptions.
+   *
+   * @param exceptions the records whose status is not OK, as {@code
+   *     dev.rondo.cluster.replication.BatchCodec} encodes them
+   */
+  record BatchReply(long id, byte[] exceptions) implements Reply {
+    static final MessageType<BatchReply> TYPE =
+        new MessageType<>(
+            17,
+            (m, type) -> type.frame(m.exceptions, m.id),
+            in -> new BatchReply(in.number(), in.tail()));
+  }
+
+  /**
+   * The record of a transaction, to or from a node of the previous release; answered by a {@link
+   * WriteReply}.
    *
    * @param epoch the sender's ring
    * @param lease as in {@link Write}
-   * @param changes as {@code dev.rondo.cluster.replication.TransactionRows} encodes them
+   * @param changes as {@code dev.rondo.cluster.replication.WriteRecord} encodes them
    */
   record WriteAll(long id, long epoch, long lease, byte[] changes) implements Request {
     static final MessageType<WriteAll> TYPE =
@@ -691,6 +720,8 @@ public sealed interface Message {
     /** The write was carried out; it had no lease, and the receiver has it. */
     OK_HOLDER,
     /** The reply to a forwarded read does not fit one message; nothing was done. */
-    TOO_LONG
+    TOO_LONG,
+    /** A record of a batch takes longer than the others; it may be merged later. */
+    SLOW
   }
 }

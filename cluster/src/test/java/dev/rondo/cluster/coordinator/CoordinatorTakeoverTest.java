@@ -76,7 +76,7 @@ class CoordinatorTakeoverTest {
   }
 
   private void answerWrites(List<TestPeers.Sent> writes) {
-    assertThat(writes).hasSize(2).allMatch(sent -> sent.message() instanceof Message.Write);
+    assertThat(writes).hasSize(2).allMatch(sent -> sent.message() instanceof Message.Batch);
     writes.forEach(write -> peers.answerWrite(write, Message.Status.OK));
   }
 

@@ -8,12 +8,11 @@ import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.Destination;
-import dev.rondo.cluster.replication.EncodedEntry;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.TransactionRows;
-import dev.rondo.cluster.replication.TransactionWriter;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
@@ -26,8 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -63,15 +60,15 @@ class ManyKeysTest {
   private List<KeyedRow> answer(Message.Status status) {
     List<Sent> sent = Awaitility.await().until(peers::takeSent, taken -> !taken.isEmpty());
     assertThat(sent).hasSize(1);
-    Message.WriteAll write = (Message.WriteAll) sent.get(0).message();
+    Message.Batch write = (Message.Batch) sent.get(0).message();
     peers.requests.replied(OTHER, new Message.WriteReply(write.id(), status));
-    return TransactionRows.decode(write.changes()).rows();
+    return BatchCodec.decode(write).get(0).record().rows();
   }
 
   @Test
   void everyMessageHasAllRows() {
     Entry stored = TestPeers.written(1, 10, "value");
-    EncodedEntry entry = EncodedEntry.whole(stored, peers.replica);
+    byte[] row = client().encode(stored).bytes();
     for (Key key : KEYS) {
       CompletableFuture<Boolean> merged = new CompletableFuture<>();
       peers
@@ -80,24 +77,17 @@ class ManyKeysTest {
           .merge(key, stored, Completions.of(merged::complete, merged::completeExceptionally));
       merged.join();
     }
-    TransactionWriter writer =
-        new TransactionWriter(
-            client(), Map.of(), KEYS.stream().collect(Collectors.toMap(key -> key, key -> entry)));
-    List<Boolean> outcomes = new ArrayList<>();
-    Completion<Boolean> noted = Completions.of(outcomes::add, cause -> outcomes.add(false));
-    long deadline = peers.requests.deadlineIn(1_000);
-    Consumer<Key> write =
-        key ->
-            writer.write(new Destination(OTHER, null, 5, deadline), key, entry, Written.to(noted));
-
-    write.accept(KEYS.get(0)); // the replica is suspected before the other rows are written
-    writer.send(List.of(), 5, deadline, noted);
-    assertThat(answer(Message.Status.FAILED)).hasSameSizeAs(KEYS);
-
-    KEYS.subList(0, 2).forEach(write); // it has returned
+    WriteRecord record =
+        new WriteRecord(Map.of(), KEYS.stream().map(key -> new KeyedRow(key, row)).toList());
+    List<Written> outcomes = new ArrayList<>();
+    client()
+        .write(
+            new Destination(OTHER, null, 5, peers.requests.deadlineIn(1_000)),
+            record,
+            outcomes::add);
     assertThat(answer(Message.Status.NEEDS_ENTRY)).hasSameSizeAs(KEYS);
     assertThat(answer(Message.Status.OK)).hasSameSizeAs(KEYS);
-    assertThat(outcomes).containsExactly(false, true, true);
+    assertThat(outcomes).containsExactly(Written.YES);
   }
 
   private CompletableFuture<Boolean> takeOver(CoordinatorTakeover.Reader reader) {

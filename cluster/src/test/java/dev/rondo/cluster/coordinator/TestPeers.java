@@ -9,8 +9,12 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.ImmediateIterations;
+import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
@@ -53,10 +57,15 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public IntPredicate handedOver = slot -> false;
 
   public final List<Sent> sent = new ArrayList<>();
+
+  /** The target and key of each hint that the coordinator has kept. */
+  public final List<String> hints = new ArrayList<>();
+
   public final DiskStore store;
   public final Replica replica;
   public final Requests requests;
   public long nowMillis;
+  public Iterations iterations = new ImmediateIterations();
 
   public TestPeers(Path directory, InFlightLimits limits) {
     InstantSource clock = InstantSource.system();
@@ -99,11 +108,15 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   /** The entry that a write carries. */
   public static Entry entryOf(Sent request) {
-    return EntryCodec.decode(ByteBuffer.wrap(((Message.Write) request.message()).row())).entry();
+    byte[] row =
+        request.message() instanceof Message.Batch batch
+            ? BatchCodec.decode(batch).get(0).record().rows().get(0).bytes()
+            : ((Message.Write) request.message()).row();
+    return EntryCodec.decode(ByteBuffer.wrap(row)).entry();
   }
 
   public void answerWrite(Sent request, Message.Status status) {
-    Message.Write write = (Message.Write) request.message();
+    Message.Request write = (Message.Request) request.message();
     requests.replied(request.to(), new Message.WriteReply(write.id(), status));
   }
 
@@ -181,16 +194,30 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
     return new Key(0, name.getBytes(StandardCharsets.US_ASCII));
   }
 
+  /** What merges the writes of other nodes here. */
+  public WriteService writeService(SlotLeases leases) {
+    return new WriteService(
+        this,
+        replica,
+        requests,
+        iterations,
+        (target, key, row) -> true,
+        (slot, epoch) -> {},
+        leases,
+        new UnconfirmedKeys(replica, leases));
+  }
+
   /** A coordinator on this node, without leases, fallback nodes and retries. */
   public ReplicatedKeyspace coordinator(int replicaCount, int hedgePercent, InFlightLimits limits) {
     return new ReplicatedKeyspace(
         this,
         replica,
         requests,
+        iterations,
         (to, command, done) -> {
           throw new AssertionError("nothing is claimed here");
         },
-        (target, key, row) -> true,
+        (target, key, row) -> hints.add(target + " " + key),
         new RequestSettings(2000, false, hedgePercent, 0, limits),
         replicaCount,
         SlotLeases.NONE,

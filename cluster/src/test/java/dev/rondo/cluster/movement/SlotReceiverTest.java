@@ -1,5 +1,7 @@
 package dev.rondo.cluster.movement;
 
+import dev.rondo.cluster.transport.ImmediateIterations;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.KeptInMemory;
@@ -7,8 +9,8 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
-import dev.rondo.cluster.replication.ReplicaService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
@@ -43,7 +45,7 @@ class SlotReceiverTest {
   @TempDir Path directory;
   private TestPeers peers;
   private SlotReceiver receiver;
-  private ReplicaService service;
+  private WriteService service;
 
   private static RingNode node(NodeId id) {
     return new RingNode(id, 1, "", "");
@@ -66,10 +68,11 @@ class SlotReceiverTest {
                 new KeptInMemory(),
                 1 << 20));
     service =
-        new ReplicaService(
+        new WriteService(
             peers,
             peers.replica,
             peers.requests,
+            new ImmediateIterations(),
             (target, key, row) -> false,
             receiver::writtenEarly,
             SlotLeases.NONE,

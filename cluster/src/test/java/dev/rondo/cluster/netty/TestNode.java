@@ -143,7 +143,7 @@ final class TestNode implements AutoCloseable, Inbox {
             () -> with.nanoClock.getAsLong() + skippedNanos.get());
     transport = new NettyTransport(loops, gossip.next(), context);
     transport.start(this);
-    listener.start(context, with.committer, this);
+    listener.start(context, new CommitGates(loops, gossip.next(), with.committer), this);
   }
 
   private static void echo(TestNode self, NodeId from, Message message, ReplyTo replyTo) {

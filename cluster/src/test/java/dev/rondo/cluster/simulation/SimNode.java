@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNode {
   private static final long FIRST_WALL_MILLIS = 1_700_000_000_000L;
-  private static final int LOOPS = 2;
+  public static final int LOOPS = 2;
 
   private final Simulation simulation;
   private final SimNetwork network;
@@ -192,7 +192,7 @@ public final class SimNode {
   }
 
   /** The event loop that runs; timers use the first. */
-  int loop() {
+  public int loop() {
     return loop;
   }
 

@@ -76,7 +76,9 @@ final class MessageCodecTest {
         new Golden(new LeaseRequest(1, 2, 300, 5, ascii("s")), "010c0102ac0205/73"),
         new Golden(new LeaseReply(1, 300, 4, ascii("s")), "010d01ac0204/73"),
         new Golden(new WriteAll(1, 300, 4, ascii("r")), "010e01ac0204/72"),
-        new Golden(new WriteReply(1, Status.SUPERSEDED), "01050107/"),
+        new Golden(new Message.Batch(1, 300, 2, ascii("r")), "011001ac0202/72"),
+new Golden(new Message.BatchReply(1, ascii("x")), "011101/78"),
+new Golden(new WriteReply(1, Status.SUPERSEDED), "01050107/"),
         new Golden(new WriteReply(1, Status.OK_LEASED), "01050108/"),
         new Golden(new WriteReply(1, Status.OK_HOLDER), "01050109/"),
         new Golden(new WriteReply(128, Status.NOT_MINE), "0105800101/"),
@@ -155,7 +157,7 @@ final class MessageCodecTest {
     assertThat(Arrays.toString(Status.values()))
         .isEqualTo(
             "[OK, NOT_MINE, OVERLOADED, NOT_READY, FAILED, NEEDS_ENTRY, UNREADABLE, SUPERSEDED,"
-                + " OK_LEASED, OK_HOLDER, TOO_LONG]");
+                + " OK_LEASED, OK_HOLDER, TOO_LONG, SLOW]");
     assertThat(Arrays.toString(Message.ReadKind.values()))
         .isEqualTo("[FULL, VERSION, FULL_OR_OFFER]");
     assertThat(Arrays.toString(ConnectionClass.values())).isEqualTo("[DATA, GOSSIP, BULK]");

@@ -3,12 +3,12 @@ package dev.rondo.server.net;
 import dev.rondo.cluster.netty.BusContext;
 import dev.rondo.cluster.netty.BusLimits;
 import dev.rondo.cluster.netty.BusListener;
+import dev.rondo.cluster.netty.CommitGates;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.netty.NettyTransport;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Transport;
-import dev.rondo.storage.store.Store;
 import java.net.BindException;
 import java.security.SecureRandom;
 
@@ -19,6 +19,7 @@ import java.security.SecureRandom;
 public final class ClusterBus implements AutoCloseable {
   private final BusListener listener;
   private final BusContext context;
+  private final CommitGates gates;
   private final NettyTransport transport;
 
   /**
@@ -32,6 +33,7 @@ public final class ClusterBus implements AutoCloseable {
       throws BindException {
     this.listener = new BusListener(loops.group(), loops.gossip());
     var unused = listener.bind(host, self.address().port());
+    this.gates = loops.gates();
     this.context =
         new BusContext(
             self, BusLimits.defaults(), encryption, new SecureRandom(), System::nanoTime);
@@ -57,11 +59,10 @@ public final class ClusterBus implements AutoCloseable {
    * Starts to send and receive messages.
    *
    * @param inbox receives messages
-   * @param store commits before a reply is sent
    */
-  public void start(Inbox inbox, Store store) {
+  public void start(Inbox inbox) {
     transport.start(inbox);
-    listener.start(context, store::commit, inbox);
+    listener.start(context, gates, inbox);
   }
 
   /** Ends all connections. Not on an event loop. */

@@ -1,6 +1,9 @@
 package dev.rondo.server.net;
 
+import dev.rondo.cluster.netty.CommitGates;
 import dev.rondo.cluster.netty.CorrectedEpoll;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.storage.store.Store;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -19,20 +22,32 @@ public final class EventLoops implements AutoCloseable {
 
   private final EventLoopGroup group;
   private final EventLoopGroup gossip;
+  private final CommitGates gates;
 
   /**
    * @param count the number of event loops for clients and for data of other nodes; there is one
    *     more for gossip, which must not wait for them
+   * @param store is committed at the end of their iterations
    */
-  public EventLoops(int count) {
+  public EventLoops(int count, Store store) {
     IoHandlerFactory io =
         Epoll.isAvailable() ? CorrectedEpoll.newFactory() : NioIoHandler.newFactory();
     this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), io);
     this.gossip = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("rondo-gossip"), io);
+    this.gates = new CommitGates(group, gossip.next(), store::commit);
   }
 
   EventLoopGroup group() {
     return group;
+  }
+
+  CommitGates gates() {
+    return gates;
+  }
+
+  /** The same loops as the cluster's logic sees them. */
+  public Iterations iterations() {
+    return gates;
   }
 
   /** The event loop for gossip. */

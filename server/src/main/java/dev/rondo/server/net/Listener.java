@@ -4,13 +4,11 @@ import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.cluster.netty.KeepAlive;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.tls.Tls;
-import dev.rondo.storage.store.Store;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -58,7 +56,6 @@ public final class Listener implements AutoCloseable {
    */
   public Listener(
       NetworkContext context,
-      Store store,
       EventLoops eventLoops,
       IntSupplier maxClients,
       BooleanSupplier isProtected,
@@ -72,10 +69,8 @@ public final class Listener implements AutoCloseable {
         .group()
         .forEach(
             loop -> {
-              SingleThreadEventLoop eventLoop = (SingleThreadEventLoop) loop;
-              CommitGate gate =
-                  new CommitGate(
-                      store::commit, eventLoop, eventLoop::executeAfterEventLoopIteration);
+              EventLoop eventLoop = (EventLoop) loop;
+              CommitGate gate = eventLoops.gates().of(eventLoop);
               Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), eventLoop);
               loops.put(eventLoop, new ClientLoop(loops.size(), lookahead, gate));
             });

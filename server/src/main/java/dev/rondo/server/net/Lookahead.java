@@ -4,6 +4,7 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +17,6 @@ import java.util.concurrent.Executor;
  * enough of them, or when the loop has read all sockets. Used only on its event loop.
  */
 final class Lookahead {
-  /** More rows would displace each other from the processor's cache. */
-  static final int MAX_COMMANDS = 16;
 
   private final Keyspace keyspace;
   private final Executor afterReading;
@@ -50,7 +49,7 @@ final class Lookahead {
       isScheduled = true;
       afterReading.execute(last);
     }
-    return keys.size() < MAX_COMMANDS;
+    return keys.size() < Store.PREFETCHED_KEYS;
   }
 
   private void runLast() {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class ReplyQueue {
+  /** Longer replies that have to wait are put into buffers, which count their memory exactly. */
+  private static final int MAX_UNCOPIED_BYTES = 8 << 10;
+
   /** Encoded replies that leave together. */
   record Chunk(ReplyBuffer buffer) {
     void release() {
@@ -30,6 +33,9 @@ final class ReplyQueue {
     private boolean silent;
     private boolean given;
     private @Nullable ReplyBuffer early;
+
+    /** Instead of that, a short reply that another node has encoded. */
+    private @Nullable Reply encoded;
 
     /** Whether the reply comes in parts. */
     private boolean streams;
@@ -87,16 +93,21 @@ final class ReplyQueue {
       discard(reply);
     } else if (places.peek() == place) {
       write(reply, writer);
+    } else if (reply.encodedBytes() >= 0 && reply.encodedBytes() <= MAX_UNCOPIED_BYTES) {
+      place.encoded = reply;
+      countEarly(reply.encodedBytes(), reply.encodedBytes()); // it will be outside the heap soon
     } else {
       keepApart(place, reply);
     }
     for (Place head = places.peek(); head != null && head.given; head = places.peek()) {
       places.remove();
       if (head.early != null) {
-        earlyBytes -= head.early.readableBytes();
-        earlyDirectBytes -= head.early.directBytes();
+        countEarly(-head.early.readableBytes(), -head.early.directBytes());
         writer.buffer().appendAll(head.early);
         head.early = null;
+      } else if (head.encoded != null) {
+        countEarly(-head.encoded.encodedBytes(), -head.encoded.encodedBytes());
+        write(head.encoded, writer);
       }
     }
   }
@@ -198,8 +209,12 @@ final class ReplyQueue {
   private void keepApart(Place place, Reply reply) {
     ReplyBuffer early = encodeApart(reply);
     place.early = early;
-    earlyBytes += early.readableBytes();
-    earlyDirectBytes += early.directBytes();
+    countEarly(early.readableBytes(), early.directBytes());
+  }
+
+  private void countEarly(long bytes, long directBytes) {
+    earlyBytes += bytes;
+    earlyDirectBytes += directBytes;
   }
 
   private void write(Reply reply, ReplyWriter into) {

@@ -59,7 +59,6 @@ final class ClientPorts {
     this.listener =
         new Listener(
             network,
-            base.store(),
             base.loops(),
             () -> config.get(NetworkSettings.MAXCLIENTS),
             this::isProtected,

@@ -63,6 +63,7 @@ import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -187,9 +188,10 @@ final class ClusterMember implements OtherNodes {
         ClusterConfig.member(config, self, addresses, clock.millis()),
         config.get(ClusterSettings.SEEDS),
         base.replica(),
-        this::runForwarded,
+        new Forwards(),
         new Node.World(
             bus.transport(),
+            base.loops().iterations(),
             scheduler,
             System::nanoTime,
             clock,
@@ -347,7 +349,7 @@ final class ClusterMember implements OtherNodes {
             config.get(StorageSettings.DATABASES),
             new NetworkConfig(config).requestLimits(),
             routing);
-    bus.start(node, base.store());
+    bus.start(node);
     node.start();
     beginExpiry();
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
@@ -452,13 +454,24 @@ final class ClusterMember implements OtherNodes {
         ring != null && ring.nodes().stream().allMatch(each -> view.member(each.id()) != null));
   }
 
-  private void runForwarded(
-      byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
-    ForwardHandler handler = forwards;
-    if (handler == null) {
-      done.failure(new ClusterException(ClusterException.Kind.UNAVAILABLE, "still starting"));
-    } else {
-      handler.run(command, timeoutMillis, lateMillis, done);
+  /** The node is made before the service that it passes forwarded requests to. */
+  private final class Forwards implements ForwardHandler {
+    @Override
+    public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
+      ForwardHandler handler = forwards;
+      if (handler == null) {
+        done.failure(ClusterException.unavailable("still starting"));
+      } else {
+        handler.run(command, timeoutMillis, lateMillis, done);
+      }
+    }
+
+    @Override
+    public void prefetch(List<byte[]> commands) {
+      ForwardHandler handler = forwards;
+      if (handler != null) {
+        handler.prefetch(commands);
+      }
     }
   }
 }

@@ -59,11 +59,12 @@ record NodeBase(
     ClientLimit.enforce(config, ProcessProbe.maxOpenFiles(), isCluster);
 
     InstantSource clock = isCluster ? new ClusterClock(machine, System::nanoTime) : machine;
+    NodeData data = NodeData.open(config, memory, clock, resources);
     return new NodeBase(
         config,
         memory,
         clock,
-        NodeData.open(config, memory, clock, resources),
+        data,
         TlsSettings.isUsed(config) ? resources.add(Tls.open(config, clock), Tls::close) : null,
         resources.add(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-background")),
@@ -71,7 +72,9 @@ record NodeBase(
         resources.add(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-large-values")),
             NodeBase::stop),
-        resources.add(new EventLoops(new NetworkConfig(config).eventLoops()), EventLoops::close),
+        resources.add(
+            new EventLoops(new NetworkConfig(config).eventLoops(), data.store()),
+            EventLoops::close),
         resources);
   }
 

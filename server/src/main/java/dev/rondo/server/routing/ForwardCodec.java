@@ -1,12 +1,15 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.forward.FieldReader;
 import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.transport.Declarations;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a {@link ForwardRequest} into bytes and back, each with its {@link RequestKind}. Pure. */
 final class ForwardCodec {
@@ -90,6 +93,32 @@ final class ForwardCodec {
     require(!hasPrefix || request instanceof ForwardRequest.OfClient, "a prefix without a command");
     in.end();
     return request;
+  }
+
+  /**
+   * The likely key of a command, without decoding all of it: its first argument. Null for other
+   * requests, and for those that {@link #decode} will refuse.
+   */
+  static @Nullable Key guessKey(byte[] request) {
+    FieldReader in = new FieldReader(request);
+    try {
+      int kind = in.u8() == VERSION ? in.u8() : 0;
+      if (kind == REPEATABLE) {
+        var unusedTime = in.i64();
+        kind = in.u8();
+      }
+      if (kind != ForwardRequest.Command.KIND.number()) {
+        return null;
+      }
+      int database = ForwardRequest.Caller.readDatabase(in);
+      if (in.varint() < 2) {
+        return null;
+      }
+      in.skipBytes();
+      return new Key(database, in.bytes(request.length));
+    } catch (MalformedForwardException reportedByDecode) {
+      return null;
+    }
   }
 
   private static void require(boolean holds, String otherwise) {

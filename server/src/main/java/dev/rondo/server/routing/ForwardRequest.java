@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.FieldReader;
 import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -135,6 +136,15 @@ sealed interface ForwardRequest {
           in.user,
           in.since,
           in.isRepeated);
+    }
+
+    /** Passes over a caller, and returns its database. */
+    static int readDatabase(FieldReader in) {
+      int database = in.u8();
+      var unusedRespAndLevels = in.u8() + in.u16();
+      in.skipBytes();
+      in.skipBytes();
+      return database;
     }
 
     private static int code(Level level) {

@@ -12,6 +12,7 @@ import dev.rondo.cluster.transport.Handlers.Handler;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;
+import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.ForeignAccounts;
 import dev.rondo.server.blocking.AwaitedKeys;
@@ -76,6 +77,10 @@ public final class ForwardService implements ForwardHandler {
   private static final long NO_CLIENT_ID = 0;
 
   private static final byte[] NOTHING = {};
+
+  /** Empty between two replies. */
+  private static final ThreadLocal<ReplyWriter> SCRATCH =
+      ThreadLocal.withInitial(() -> new ReplyWriter(ReplyBuffer.onHeap(), RespVersion.RESP2));
 
   private final Dispatcher coordinating;
   private final Dispatcher local;
@@ -162,6 +167,18 @@ public final class ForwardService implements ForwardHandler {
       LOG.warn("another node sent an invalid request: {}", e.getMessage());
       done.failure(unavailable("a node cannot decode the forwarded request"));
     }
+  }
+
+  @Override
+  public void prefetch(List<byte[]> commands) {
+    List<Key> keys = new ArrayList<>(commands.size());
+    for (byte[] command : commands) {
+      Key key = ForwardCodec.guessKey(command);
+      if (key != null && key.database() < databases) {
+        keys.add(key);
+      }
+    }
+    replica.store().prefetch(keys, true);
   }
 
   /**
@@ -367,16 +384,19 @@ public final class ForwardService implements ForwardHandler {
   }
 
   private byte[] encode(Reply reply, Session session) {
-    ReplyBuffer buffer = ReplyBuffer.pooled();
+    ReplyWriter out = SCRATCH.get();
+    out.version(session.respVersion());
+    ReplyBuffer buffer = out.buffer();
     try {
-      reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
+      reply.writeTo(out);
       if (buffer.readableBytes() > settings.maxReplyBytes()) {
         buffer.release();
-        new ReplyWriter(buffer, session.respVersion()).error(TOO_LONG);
+        out.error(TOO_LONG);
       }
-      return buffer.takeBytes();
-    } finally {
+      return buffer.takeReply();
+    } catch (RuntimeException | Error e) {
       buffer.release();
+      throw e;
     }
   }
 

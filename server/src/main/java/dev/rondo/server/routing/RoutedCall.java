@@ -125,13 +125,21 @@ sealed class RoutedCall permits RoutedTransaction {
   void answer(byte[] encoded, ReplyTarget target) {
     deliver(
         encoded,
-        out -> {
-          if (encoded.length == 0) {
-            out.nilArray();
-          } else {
-            out.encoded(encoded);
+        new Reply() {
+          @Override
+          public void writeTo(ReplyWriter out) {
+            if (encoded.length == 0) {
+              out.nilArray();
+            } else {
+              out.encoded(encoded);
+            }
+            dispatcher.ranElsewhere(command, session, encoded);
           }
-          dispatcher.ranElsewhere(command, session, encoded);
+
+          @Override
+          public int encodedBytes() {
+            return encoded.length;
+          }
         },
         target);
   }

@@ -15,9 +15,12 @@ import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.replication.ReplicaService;
+import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.ImmediateIterations;
+import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
@@ -199,7 +202,8 @@ final class FrontEnds implements AutoCloseable {
     final Replica replica;
     private final Requests requests;
     private final ReplicatedKeyspace coordinator;
-    private final ReplicaService replicaService;
+    private final ReadService reads;
+    private final WriteService writes;
     private final ForwardService forwardService;
     private final Dispatcher dispatcher;
 
@@ -220,6 +224,7 @@ final class FrontEnds implements AutoCloseable {
               this,
               replica,
               requests,
+              iterations,
               this,
               (target, key, row) -> true,
               RequestSettings.DEFAULT,
@@ -230,11 +235,13 @@ final class FrontEnds implements AutoCloseable {
       CommandTable table = new CommandTable(rows());
       ClusterRouting routing = new ClusterRouting(peers, replica);
       CommandObserver observer = observer();
-      replicaService =
-          new ReplicaService(
+      reads = new ReadService(this, replica, SlotLeases.NONE);
+      writes =
+          new WriteService(
               this,
               replica,
               requests,
+              iterations,
               (target, key, row) -> true,
               (slot, epoch) -> {},
               SlotLeases.NONE,
@@ -550,11 +557,11 @@ final class FrontEnds implements AutoCloseable {
         return false;
       }
       if (message instanceof Message.Read read) {
-        other.replicaService.read(id, read, reply -> requests.replied(other.id, reply));
-      } else if (message instanceof Message.WriteAll write) {
-        other.replicaService.writeAll(id, write, reply -> requests.replied(other.id, reply));
+        other.reads.read(id, read, reply -> requests.replied(other.id, reply));
+      } else if (message instanceof Message.Batch write) {
+        other.writes.write(id, write, reply -> requests.replied(other.id, reply));
       } else if (message instanceof Message.Write write) {
-        other.replicaService.write(id, write, reply -> requests.replied(other.id, reply));
+        other.writes.write(id, write, reply -> requests.replied(other.id, reply));
       } else {
         throw new IllegalArgumentException("not expected: " + message);
       }
@@ -567,6 +574,9 @@ final class FrontEnds implements AutoCloseable {
     @Override
     public void reset(NodeAddress node) {}
   }
+
+  /** One for all nodes, which call each other directly. */
+  private final Iterations iterations = new ImmediateIterations();
 
   static String encode(Reply reply, Session client) {
     ReplyBuffer buffer = ReplyBuffer.pooled();

@@ -231,7 +231,7 @@ final class ClaimSimulationTest {
           String key = s.cluster.keyOf(s.a, "k");
           s.done(s.a, "SADD " + key + " a b");
           s.pass(10);
-          s.afterNext(s.b, Message.WriteReply.class, () -> s.cutOff(s.a));
+          s.afterNext(s.b, Message.BatchReply.class, () -> s.cutOff(s.a));
           Duration far = Duration.ofMillis(20);
           s.cluster.network.setQuality(s.a.machine, s.c.machine, new LinkQuality(far, far, 0, 0));
           assertThat(s.await(s.begin(s.c, lines.formatted(key).split(";"))).outcome())

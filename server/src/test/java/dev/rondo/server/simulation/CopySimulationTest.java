@@ -57,6 +57,7 @@ final class CopySimulationTest {
       cluster.network.addTap(
           (from, to, connectionClass, message) -> {
             if (message instanceof Message.Write
+                || message instanceof Message.Batch
                 || message instanceof Message.ReadReply
                 || message instanceof Message.RangesReply) {
               int bytes = MessageCodec.frame(message).tail().length;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -396,8 +397,9 @@ final class LeaseSimulationTest {
         s -> {
           s.cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.Write write) {
-                  assertThat(write.lease()).isNotEqualTo(Message.Write.WITHOUT_LEASE);
+                if (message instanceof Message.Batch batch) {
+                  assertThat(BatchCodec.decode(batch))
+                      .noneMatch(item -> item.lease() == Message.Write.WITHOUT_LEASE);
                 }
               });
           s.cluster.network.breakConnections(s.a.machine, s.b.machine);

@@ -68,7 +68,7 @@ final class RangeSimulationTest {
       cluster.network.addTap(
           (from, to, connectionClass, message) -> {
             if (message instanceof Message.Write
-                || message instanceof Message.WriteAll
+                || message instanceof Message.Batch
                 || message instanceof Message.ReadReply
                 || message instanceof Message.RepairRow
                 || message instanceof Message.FetchRowsReply

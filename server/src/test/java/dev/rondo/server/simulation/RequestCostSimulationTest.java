@@ -50,7 +50,7 @@ final class RequestCostSimulationTest {
               (from, to, connectionClass, message) -> {
                 if (message instanceof Message.Forward
                     || message instanceof Message.Read
-                    || message instanceof Message.Write) {
+                    || message instanceof Message.Batch) {
                   sent.incrementAndGet();
                 }
               });

@@ -7,6 +7,7 @@ import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.node.NodeSettings;
+import dev.rondo.cluster.replica.Actors;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
@@ -27,11 +28,9 @@ import dev.rondo.storage.version.HybridClock;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,16 +44,11 @@ final class SimMember implements Inbox {
   /** One in so many answers waits for a burst to end. */
   private static final int BURST = 3;
 
-  /** How often one write may be waiting for its reply, in virtual nanoseconds. */
-  private static final long REPLY_NANOS = 5_000_000_000L;
-
   private static final int TICK_MILLIS = 200;
   private static final int SILENCE_MILLIS = 2200;
 
   /** So small that a dozen elements need several steps, and drafts. */
   private static final RangeLimits RANGES = new RangeLimits(0, 2, 4, 1000, 2500);
-
-  private record Sent(Key key, long atNanos) {}
 
   final SimNode machine;
   final SimDisk disk;
@@ -69,8 +63,7 @@ final class SimMember implements Inbox {
   private final String dataCentre;
   private final RandomGenerator random;
 
-  /** Writes that other nodes have not answered. */
-  private final Map<Long, Sent> unanswered = new TreeMap<>();
+  private final SentWrites writes;
 
   /** The open requests that have no deadline to speak of. */
   private final Set<Long> awaited = new HashSet<>();
@@ -79,6 +72,7 @@ final class SimMember implements Inbox {
   private @Nullable Node node;
   private @Nullable SimFrontEnd frontEnd;
   private @Nullable WatchedStore store;
+  private @Nullable SimIterations iterations;
   private @Nullable StoreProbe probe;
   private @Nullable ClusterClock clock;
 
@@ -105,6 +99,7 @@ final class SimMember implements Inbox {
     this.random = simulation.newRandom();
     this.disk = new SimDisk(machine.id().actor(), simulation.newRandom(), slowPercent);
     this.announced = machine.address();
+    this.writes = new SentWrites(simulation, history);
   }
 
   NodeId id() {
@@ -216,8 +211,8 @@ final class SimMember implements Inbox {
           DiskStore real = disk.open(time, threads);
           probe = new StoreProbe(real, threads);
           WatchedStore opened =
-              new WatchedStore(
-                  probe, disk, simulation, self.scheduler(), slowPercent, history.watcher(id()));
+              new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());
+          iterations = new SimIterations(self, opened, random);
           Replica replica =
               new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
           replica.encoding().rangeLimits(RANGES);
@@ -233,6 +228,7 @@ final class SimMember implements Inbox {
                       frontEnd().run(command, timeoutMillis, lateMillis, done),
                   new Node.World(
                       transport(self.transport(), opened),
+                      iterations,
                       self.scheduler(),
                       self.nanoClock(),
                       time,
@@ -247,6 +243,28 @@ final class SimMember implements Inbox {
           beginExpiry(real, time);
           return this;
         });
+  }
+
+  private WatchedStore.Watcher watcher() {
+    WatchedStore.Watcher ofHistory = history.watcher(id());
+    return new WatchedStore.Watcher() {
+      @Override
+      public void begins() {
+        ofHistory.begins();
+      }
+
+      @Override
+      public Runnable puts(Key key, @Nullable Entry before, Entry after) {
+        if (Actors.of(id()).madeLatest(after.clock())) {
+          writes.changed(key, writesWait());
+        }
+        return ofHistory.puts(key, before, after);
+      }
+    };
+  }
+
+  private boolean writesWait() {
+    return iterations != null && iterations.isOpen();
   }
 
   private Member member() {
@@ -272,9 +290,7 @@ final class SimMember implements Inbox {
       @Override
       public boolean send(NodeAddress to, ConnectionClass connectionClass, Message message) {
         opened.afterCommit(() -> {});
-        if (message instanceof Message.Write write) {
-          unanswered.put(write.id(), new Sent(write.key(), simulation.nowNanos()));
-        }
+        writes.sent(message);
         if (message instanceof Message.Timed timed && timed.timeoutMillis() > SILENCE_MILLIS) {
           var unused =
               machine.scheduler().schedule(SILENCE_MILLIS, () -> breakIfUnanswered(timed, to));
@@ -330,16 +346,11 @@ final class SimMember implements Inbox {
   }
 
   private void forgetProcess() {
-    Set<Key> keys = disk.loseProcess();
-    for (Sent sent : unanswered.values()) {
-      if (simulation.nowNanos() - sent.atNanos() < REPLY_NANOS) {
-        keys.add(sent.key());
-      }
-    }
-    history.onlyRepairFinds(keys);
+    history.onlyRepairFinds(disk.loseProcess());
+    writes.lose(writesWait());
+    iterations = null;
     busy.forEach(SimConnection::breakOff);
     busy.clear();
-    unanswered.clear();
     awaited.clear();
     node = null;
     frontEnd = null;
@@ -377,12 +388,7 @@ final class SimMember implements Inbox {
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
     if (message instanceof Message.Reply reply) {
       awaited.remove(reply.id());
-    }
-    if (message instanceof Message.WriteReply reply) {
-      Sent sent = unanswered.remove(reply.id());
-      if (sent != null && reply.status() == Message.Status.SUPERSEDED) {
-        history.onlyRepairFinds(List.of(sent.key())); // such a refusal leaves no hint
-      }
+      writes.received(reply);
     }
     node().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));
   }

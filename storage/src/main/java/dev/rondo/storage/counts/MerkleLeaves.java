@@ -100,7 +100,7 @@ public final class MerkleLeaves {
     int slot = physical.slot();
     synchronized (this) {
       long[] known = sums[slot];
-      Counting current = counting[slot];
+      Counting current = known == null ? counting[slot] : null;
       if (known == null && current == null) {
         return;
       }
@@ -118,7 +118,9 @@ public final class MerkleLeaves {
           sums[slot] = known;
         }
         known[SlotLeaves.leafOf(physical)] += more.hash() - less.hash();
-        tombstones[slot] += more.tombstones() - less.tombstones();
+        if (more.tombstones() != less.tombstones()) {
+          tombstones[slot] += more.tombstones() - less.tombstones();
+        }
       } else if (current != null) {
         current.change(physical, less, more);
         if (current.changed.size() > MAX_CHANGED) {

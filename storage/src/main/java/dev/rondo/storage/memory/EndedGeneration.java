@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,7 +59,7 @@ public final class EndedGeneration {
   public @Nullable ChangedRow peek() {
     while (taken.isEmpty() && (nextEntry < entries.length || nextRange < ChangedNames.RANGES)) {
       if (nextEntry < entries.length) {
-        int[] names = new int[Math.min(Prefetcher.MAX_ROWS, entries.length - nextEntry)];
+        int[] names = new int[Math.min(Store.PREFETCHED_KEYS, entries.length - nextEntry)];
         Arrays.setAll(names, i -> ChangedNames.nameOf(entries[nextEntry + i]));
         nextEntry += names.length;
         rows.prefetcher.prefetch(names, generation.bodyBytes() > 0);

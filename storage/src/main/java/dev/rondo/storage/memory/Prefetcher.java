@@ -10,8 +10,6 @@ package dev.rondo.storage.memory;
  * <p>No latch is held. What is read here may be stale, and only chooses further addresses.
  */
 final class Prefetcher {
-  /** More rows would displace each other from the first level of the cache. */
-  static final int MAX_ROWS = 16;
 
   private final RowTable rows;
 

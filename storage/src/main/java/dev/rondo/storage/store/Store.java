@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * To keep the order of a connection's commands, start each one when the previous one has completed.
  */
 public interface Store extends MerkleStore, AutoCloseable {
+  /** How many keys are worth a {@link #prefetch}: more displace each other from the cache. */
+  int PREFETCHED_KEYS = 16;
+
   /**
    * Reads a row as it is stored, also an expired entry or a tombstone.
    *
@@ -31,8 +34,8 @@ public interface Store extends MerkleStore, AutoCloseable {
   void read(Key key, boolean needsElements, Completion<@Nullable Entry> done);
 
   /**
-   * Brings the rows of some keys into the processor's cache, if they are in memory. Some ten keys
-   * that are used next are then found several times faster than one by one.
+   * Brings the rows of some keys into the processor's cache, if they are in memory. Keys that are
+   * used next are then found several times faster than one by one.
    */
   default void prefetch(List<Key> keys, boolean withContents) {}
 

@@ -7,4 +7,9 @@ import dev.rondo.server.command.CommandException;
 @FunctionalInterface
 public interface Reply {
   void writeTo(ReplyWriter out);
+
+  /** Its length if it is encoded already, and so may be written at any later time; else -1. */
+  default int encodedBytes() {
+    return -1;
+  }
 }

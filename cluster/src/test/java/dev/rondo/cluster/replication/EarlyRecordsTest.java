@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ten producers push to a list: their deltas reach a replica in any order. */
-class EarlyDeltasTest {
+class EarlyRecordsTest {
   private static final InFlightLimits LIMITS = new InFlightLimits(4, 1 << 20, 100, 1 << 20);
   private static final Key KEY = TestPeers.key("queue");
   private static final long WRITER = 1;
@@ -53,7 +53,7 @@ class EarlyDeltasTest {
     return versions;
   }
 
-  private void write(ReplicaService service, long id, byte[] row) {
+  private void write(WriteService service, long id, byte[] row) {
     service.write(new NodeId(WRITER), new Message.Write(id, 1, KEY, row, null), replies::add);
   }
 
@@ -66,15 +66,7 @@ class EarlyDeltasTest {
   void deltaWaitsForAnEarlierOneInsteadOfNeedingTheWholeEntry(@TempDir Path directory) {
     try (TestPeers peers = new TestPeers(directory, LIMITS)) {
       peers.replicas = List.of(TestPeers.SELF);
-      ReplicaService service =
-          new ReplicaService(
-              peers,
-              peers.replica,
-              peers.requests,
-              (target, key, row) -> true,
-              (slot, epoch) -> {},
-              SlotLeases.NONE,
-              new UnconfirmedKeys(peers.replica, SlotLeases.NONE));
+      WriteService service = peers.writeService(SlotLeases.NONE);
       List<Entry> versions = versions(5);
       write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
       write(service, 5, delta(versions, 3));
@@ -92,15 +84,7 @@ class EarlyDeltasTest {
   void deltaNeedsTheEntryWhenTheEarlierOneIsLost(@TempDir Path directory) {
     try (TestPeers peers = new TestPeers(directory, LIMITS)) {
       peers.replicas = List.of(TestPeers.SELF);
-      ReplicaService service =
-          new ReplicaService(
-              peers,
-              peers.replica,
-              peers.requests,
-              (target, key, row) -> true,
-              (slot, epoch) -> {},
-              SlotLeases.NONE,
-              new UnconfirmedKeys(peers.replica, SlotLeases.NONE));
+      WriteService service = peers.writeService(SlotLeases.NONE);
       List<Entry> versions = versions(5);
       write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
       write(service, 3, delta(versions, 1));

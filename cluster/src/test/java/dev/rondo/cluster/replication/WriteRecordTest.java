@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.key.Key;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -12,15 +13,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class TransactionRowsTest {
+class WriteRecordTest {
   private static final String BYTES =
       "01" // emptied databases
           + ("05" + "0000000000000102")
           + ("00" + "00000001" + "61" + "00000002" + "0a0b")
           + ("05" + "00000002" + "6262" + "00000000");
 
-  private static final TransactionRows ROWS =
-      new TransactionRows(
+  private static final WriteRecord ROWS =
+      new WriteRecord(
           Map.of(5, 0x102L), List.of(row(0, "a", new byte[] {10, 11}), row(5, "bb", new byte[0])));
 
   private static KeyedRow row(int database, String key, byte[] bytes) {
@@ -30,7 +31,7 @@ class TransactionRowsTest {
   @Test
   void bytesStayTheSame() {
     assertThat(HexFormat.of().formatHex(ROWS.encode())).isEqualTo(BYTES);
-    TransactionRows back = TransactionRows.decode(HexFormat.of().parseHex(BYTES));
+    WriteRecord back = WriteRecord.decode(ByteBuffer.wrap(HexFormat.of().parseHex(BYTES)));
     assertThat(back.flushed()).isEqualTo(ROWS.flushed());
     assertThat(back.rows()).usingRecursiveFieldByFieldElementComparator().isEqualTo(ROWS.rows());
   }
@@ -48,7 +49,7 @@ class TransactionRowsTest {
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
       if (length != betweenRows && length != 1 + 9) {
-        assertThatThrownBy(() -> TransactionRows.decode(cut))
+        assertThatThrownBy(() -> WriteRecord.decode(ByteBuffer.wrap(cut)))
             .isInstanceOf(IllegalArgumentException.class);
       }
     }

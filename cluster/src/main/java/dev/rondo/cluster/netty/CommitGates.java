@@ -1,0 +1,104 @@
+package dev.rondo.cluster.netty;
+
+import dev.rondo.cluster.transport.Iterations;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one {@link CommitGate} of each event loop. A store reports a failure once to each thread, so
+ * a second gate would send replies for lost changes. Thread-safe.
+ */
+public final class CommitGates implements Iterations {
+  private static final Logger LOG = LoggerFactory.getLogger(CommitGates.class);
+
+  private final EventLoop[] loops;
+  private final CommitGate[] gates;
+
+  /** The gossip loop has no number, because it serves no clients. */
+  private final Map<EventLoop, CommitGate> byLoop = new HashMap<>();
+
+  /**
+   * @param group all are {@link SingleThreadEventLoop}s, as is the gossip loop
+   */
+  public CommitGates(EventLoopGroup group, EventLoop gossipLoop, Committer committer) {
+    List<EventLoop> all = new ArrayList<>();
+    group.forEach(loop -> all.add((EventLoop) loop));
+    this.loops = all.toArray(EventLoop[]::new);
+    all.add(gossipLoop);
+    for (EventLoop loop : all) {
+      Executor atEnd = ((SingleThreadEventLoop) loop)::executeAfterEventLoopIteration;
+      byLoop.put(loop, new CommitGate(committer, loop, atEnd));
+    }
+    this.gates = Stream.of(loops).map(this::of).toArray(CommitGate[]::new);
+  }
+
+  /** The gate of an event loop. */
+  public CommitGate of(EventLoop loop) {
+    CommitGate gate = byLoop.get(loop);
+    if (gate == null) {
+      throw new IllegalStateException("a channel on a foreign event loop");
+    }
+    return gate;
+  }
+
+  @Override
+  public int loops() {
+    return loops.length;
+  }
+
+  @Override
+  public int currentLoop() {
+    for (int i = 0; i < loops.length; i++) {
+      if (loops[i].inEventLoop()) {
+        return i;
+      }
+    }
+    return NO_LOOP;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    try {
+      loops[(int) (Thread.currentThread().getId() % loops.length)].execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the event loops have ended before a write was sent");
+    }
+  }
+
+  @Override
+  public void atEnd(Departure departure) {
+    gates[currentLoop()].enter(new AtGate(departure));
+  }
+
+  private record AtGate(Departure departure) implements CommitGate.Sender, CommitGate.Held {
+    @Override
+    public void seal() {
+      departure.seal();
+    }
+
+    @Override
+    public CommitGate.Held hold() {
+      return this;
+    }
+
+    @Override
+    public void leave() {
+      departure.leave();
+    }
+
+    @Override
+    public void drop() {
+      departure.drop();
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.replica.IncomingRow;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the records with deltas in the order in which they were made. Each event loop has its own
+ * connection, and a row may be on the disk, so a later delta of a key can come first. It then waits
+ * a moment for the earlier one. Without that, the sender would have to send the whole entry,
+ * however large it is. Thread-safe.
+ */
+final class EarlyRecords {
+  /** An earlier record that takes longer than this is probably lost. */
+  private static final long WAIT_NANOS = 100_000_000;
+
+  private static final int MAX_WAITING = 10_000;
+
+  private final Replica local;
+
+  /** All that wait, the oldest first; those that have ended are removed by the next tick. */
+  private final Queue<Arrival> waiting = new ConcurrentLinkedQueue<>();
+
+  private final AtomicInteger waitingCount = new AtomicInteger();
+
+  /** The records of one row are tried again when it changes; transactions with each tick. */
+  private final Map<Key, Line> byKey = new ConcurrentHashMap<>();
+
+  EarlyRecords(Replica local) {
+    this.local = local;
+  }
+
+  /** The waiting deltas of a key, by the number of the latest write that they have seen. */
+  private static final class Line {
+    final ConcurrentSkipListMap<Long, Arrival> deltas = new ConcurrentSkipListMap<>();
+
+    /** Tries the deltas again; the later ones need the earlier ones. */
+    final Loop attempts =
+        new Loop(
+            loop -> {
+              for (Arrival next : deltas.values()) {
+                next.attempt();
+                if (!next.hasEnded()) {
+                  break;
+                }
+              }
+            });
+  }
+
+  /**
+   * Merges a transaction or a delta as soon as the earlier writes of its keys have been merged.
+   *
+   * @param done receives false if they did not come: whole entries are needed
+   */
+  void merge(IncomingRecord record, Completion<Boolean> done) {
+    new Arrival(record, done).attempt();
+  }
+
+  /** This node's entry has changed: the deltas that wait for that are merged. */
+  void merged(Key key) {
+    Line line = byKey.isEmpty() ? null : byKey.get(key);
+    if (line != null) {
+      line.attempts.next();
+    }
+  }
+
+  /** Tries transactions again, and ends long waits; called every few milliseconds. */
+  void tick(long nowNanos) {
+    waiting.removeIf(Arrival::hasEnded);
+    for (Arrival arrival : List.copyOf(waiting)) {
+      if (arrival.isLate(nowNanos)) {
+        arrival.end(false);
+      } else if (arrival.delta == null && !arrival.hasEnded()) {
+        arrival.attempt();
+      }
+    }
+  }
+
+  private final class Arrival implements Completion<Boolean> {
+    final IncomingRecord record;
+    final Completion<Boolean> done;
+
+    /** Null for a transaction. */
+    final @Nullable EntryDelta delta;
+
+    // Guarded by this.
+    private boolean waits;
+    private boolean hasEnded;
+
+    /** The first tick that found it waiting; null before that. */
+    private @Nullable Long sinceNanos;
+
+    Arrival(IncomingRecord record, Completion<Boolean> done) {
+      IncomingRow row = record.onlyRow();
+      this.record = record;
+      this.done = done;
+      this.delta = row == null ? null : row.delta();
+    }
+
+    private Key key() {
+      return record.rows().get(0).key();
+    }
+
+    void attempt() {
+      if (delta != null) {
+        local.merges().merge(key(), delta, this);
+      } else {
+        local.merges().mergeAll(record.flushed(), record.rows(), this);
+      }
+    }
+
+    @Override
+    public void success(Boolean merged) {
+      if (merged) {
+        end(true);
+        for (IncomingRow row : record.rows()) {
+          merged(row.key());
+        }
+      } else if (beginsToWait() && delta != null) {
+        attempt(); // the earlier delta may have been merged before this one was in the line
+      }
+    }
+
+    @Override
+    public void failure(Throwable cause) {
+      if (leave()) {
+        done.failure(cause);
+      }
+    }
+
+    private boolean beginsToWait() {
+      synchronized (this) {
+        if (waits) {
+          return false;
+        }
+        waits = true;
+      }
+      if (waitingCount.incrementAndGet() <= MAX_WAITING && (delta == null || enter(delta))) {
+        return waiting.add(this);
+      }
+      end(false);
+      return false;
+    }
+
+    private boolean enter(EntryDelta own) {
+      boolean[] entered = {false};
+      byKey.compute(
+          key(),
+          (same, present) -> {
+            Line line = present == null ? new Line() : present;
+            entered[0] = line.deltas.putIfAbsent(own.clock().latest(), this) == null;
+            return line;
+          });
+      return entered[0];
+    }
+
+    synchronized boolean isLate(long nowNanos) {
+      if (sinceNanos == null) {
+        sinceNanos = nowNanos;
+      }
+      return nowNanos - sinceNanos >= WAIT_NANOS;
+    }
+
+    synchronized boolean hasEnded() {
+      return hasEnded;
+    }
+
+    void end(boolean merged) {
+      if (leave()) {
+        done.success(merged);
+      }
+    }
+
+    /** Returns false if it has ended before. */
+    private boolean leave() {
+      synchronized (this) {
+        boolean hadEnded = hasEnded;
+        hasEnded = true;
+        if (hadEnded || !waits) {
+          return !hadEnded;
+        }
+      }
+      waitingCount.decrementAndGet();
+      if (delta != null) {
+        long latest = delta.clock().latest();
+        byKey.computeIfPresent(
+            key(),
+            (same, line) -> {
+              line.deltas.remove(latest, this);
+              return line.deltas.isEmpty() ? null : line;
+            });
+      }
+      return true;
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.version.VectorClock;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the reads of other nodes. Thread-safe. The transport commits before it sends a reply. */
+public final class ReadService {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
+
+  private final ClusterState state;
+  private final Replica local;
+  private final SlotLeases leases;
+  private final MissedChanges missed;
+
+  public ReadService(ClusterState state, Replica local, SlotLeases leases) {
+    this.state = state;
+    this.local = local;
+    this.leases = leases;
+    this.missed = new MissedChanges(local);
+  }
+
+  /** Answers a read. */
+  public void read(NodeId from, Message.Read read, ReplyTo replyTo) {
+    if (state.missedEpochJump(read.epoch()) || state.isNoReplica(read.epoch(), read.key().slot())) {
+      replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
+      return;
+    }
+    local.storedHere(
+        read.key(),
+        read.kind() != ReadKind.VERSION,
+        new Completion<>() {
+          @Override
+          public void success(@Nullable Entry stored) {
+            byte[] row;
+            try {
+              row = stored == null ? null : encode(stored, read.kind(), local);
+            } catch (StoreException missingPages) {
+              failure(missingPages);
+              return;
+            }
+            NodeId holder = leases.holderForReader(read.key().slot(), Entry.clockOf(stored));
+            replyTo.send(
+                new Message.ReadReply(
+                    read.id(), Status.OK, row, state.isUpgraded(from) ? holder : null));
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            replyTo.send(new Message.ReadReply(read.id(), statusOf(cause), null));
+          }
+        });
+  }
+
+  /** Answers what another replica's copy misses. */
+  public void readChanges(Message.ReadChanges read, ReplyTo replyTo) {
+    if (state.missedEpochJump(read.epoch()) || state.isNoReplica(read.epoch(), read.key().slot())) {
+      replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
+      return;
+    }
+    Completion<Optional<byte[]>> done =
+        Completions.of(
+            row -> replyTo.send(new Message.ReadReply(read.id(), Status.OK, row.orElse(null))),
+            cause -> replyTo.send(new Message.ReadReply(read.id(), statusOf(cause), null)));
+    VectorClock seen;
+    try {
+      seen =
+          read.version().length == 0
+              ? VectorClock.EMPTY
+              : EntryCodec.decodeVersion(ByteBuffer.wrap(read.version())).entry().clock();
+    } catch (StoreException malformed) {
+      done.failure(malformed);
+      return;
+    }
+    missed.since(read.key(), seen, done);
+  }
+
+  private static Status statusOf(Throwable cause) {
+    if (cause instanceof StoreException e && e.kind() == StoreException.Kind.UNREADABLE) {
+      return Status.UNREADABLE; // the store has logged it
+    }
+    LOG.warn("a read for another node failed", cause);
+    return Status.FAILED;
+  }
+
+  /** Encodes the part of an entry that another node has asked for. */
+  public static byte[] encode(Entry stored, ReadKind kind, Replica local) {
+    return switch (kind) {
+      case FULL -> local.encoding().encode(stored);
+      case FULL_OR_OFFER -> local.encoding().encodeOrOffer(stored);
+      case VERSION -> EntryCodec.encodeVersion(stored);
+    };
+  }
+}

@@ -1,0 +1,290 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.replica.IncomingRow;
+import dev.rondo.cluster.replica.Merges;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges the writes of other nodes into this node's copies: batches of records, and single rows for
+ * hints and repairs. Thread-safe. The transport commits before it sends a reply.
+ */
+public final class WriteService {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteService.class);
+
+  /**
+   * Is notified of writes to slots that belong to this node by a topology that it does not have
+   * yet.
+   */
+  public interface EarlyWrites {
+    /**
+     * A row is about to be written.
+     *
+     * @param epoch of the sender's topology
+     */
+    void add(int slot, long epoch);
+  }
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Requests requests;
+  private final Iterations iterations;
+  private final Hints hints;
+  private final EarlyWrites earlyWrites;
+  private final SlotLeases leases;
+  private final UnconfirmedKeys unconfirmed;
+  private final EarlyRecords early;
+
+  /**
+   * @param unconfirmed shared with the node's keyspace
+   */
+  public WriteService(
+      ClusterState state,
+      Replica local,
+      Requests requests,
+      Iterations iterations,
+      Hints hints,
+      EarlyWrites earlyWrites,
+      SlotLeases leases,
+      UnconfirmedKeys unconfirmed) {
+    this.state = state;
+    this.local = local;
+    this.requests = requests;
+    this.iterations = iterations;
+    this.hints = hints;
+    this.earlyWrites = earlyWrites;
+    this.leases = leases;
+    this.unconfirmed = unconfirmed;
+    this.early = new EarlyRecords(local);
+  }
+
+  /** Continues the records that wait for an earlier one; called every few milliseconds. */
+  public void tick(long nowNanos) {
+    early.tick(nowNanos);
+  }
+
+  /** Merges the records of a batch, in their order; on an event loop. */
+  public void write(NodeId from, Message.Batch batch, ReplyTo replyTo) {
+    List<IncomingRecord> records = new ArrayList<>();
+    try {
+      BatchCodec.decode(batch).forEach(item -> records.add(IncomingRecord.decode(item)));
+    } catch (StoreException | IllegalArgumentException corrupt) {
+      LOG.warn("node {} sent a batch that cannot be decoded", from, corrupt);
+      replyTo.send(new Message.WriteReply(batch.id(), Status.FAILED));
+      return;
+    }
+    Confirmation confirmation = new Confirmation(batch, replyTo);
+    for (int i = 0; i < records.size(); i++) {
+      if (i % Store.PREFETCHED_KEYS == 0 && i + 1 < records.size()) {
+        prefetch(records.subList(i, Math.min(records.size(), i + Store.PREFETCHED_KEYS)));
+      }
+      int index = i;
+      new Merge(from, batch.epoch(), records.get(i), status -> confirmation.ended(index, status))
+          .start(null);
+    }
+    confirmation.started(iterations, requests);
+  }
+
+  private void prefetch(List<IncomingRecord> records) {
+    List<Key> keys = new ArrayList<>(records.size());
+    boolean withContents = false;
+    for (IncomingRecord record : records) {
+      IncomingRow row = record.onlyRow();
+      if (row != null) {
+        keys.add(row.key());
+        withContents |= row.delta() != null && !row.delta().changed().isEmpty();
+      }
+    }
+    local.store().prefetch(keys, withContents);
+  }
+
+  /** Merges one row, or keeps it as a hint for another node. */
+  public void write(NodeId from, Message.Write write, ReplyTo replyTo) {
+    Consumer<Status> answer = status -> replyTo.send(new Message.WriteReply(write.id(), status));
+    local.runBySize(
+        write.row().length,
+        () -> writeRow(from, write, answer),
+        cause -> answer.accept(Status.FAILED));
+  }
+
+  private void writeRow(NodeId from, Message.Write write, Consumer<Status> answer) {
+    CloneOffer clone;
+    IncomingRow row;
+    try {
+      clone = CloneOffer.decode(write.row());
+      row =
+          clone == null
+              ? IncomingRow.decode(write.key(), write.row())
+              : new IncomingRow(write.key(), clone.version(), null);
+    } catch (StoreException corrupt) {
+      LOG.warn("node {} sent an entry that cannot be decoded", from, corrupt);
+      answer.accept(Status.FAILED);
+      return;
+    }
+    if (write.hintFor() == null || write.hintFor().equals(state.self())) {
+      IncomingRecord record = new IncomingRecord(write.lease(), Map.of(), List.of(row));
+      new Merge(from, write.epoch(), record, answer).start(clone);
+    } else if (state.refusesWrites(write.epoch(), write.key().slot())) {
+      answer.accept(Status.NOT_READY);
+    } else {
+      boolean kept =
+          row.entry() != null
+              && row.entry().isLoaded()
+              && hints.add(write.hintFor(), write.key(), write.row());
+      answer.accept(kept ? Status.OK : Status.OVERLOADED);
+    }
+  }
+
+  /** The merge of one record. It completes with false if a delta does not fit its row. */
+  private final class Merge implements Completion<Boolean> {
+    private final NodeId sender;
+    private final long epoch;
+    private final IncomingRecord record;
+    private final Consumer<Status> answer;
+    private long pauseMillis;
+
+    /**
+     * @param epoch of the sender's ring
+     */
+    Merge(NodeId sender, long epoch, IncomingRecord record, Consumer<Status> answer) {
+      this.sender = sender;
+      this.epoch = epoch;
+      this.record = record;
+      this.answer = answer;
+    }
+
+    /**
+     * @param clone the offer that the only row is the version of; null for none
+     */
+    void start(@Nullable CloneOffer clone) {
+      for (IncomingRow row : record.rows()) {
+        Status obstacle = obstacle(row.key().slot());
+        if (obstacle != null) {
+          answer.accept(obstacle);
+          return;
+        }
+      }
+      for (IncomingRow row : record.rows()) {
+        int slot = row.key().slot();
+        if (epoch > state.epoch() && !state.placement(slot).contains(state.self())) {
+          earlyWrites.add(slot, epoch);
+        }
+        unconfirmed.merged(row.key());
+      }
+      IncomingRow row = record.onlyRow();
+      pauseMillis = row == null ? 0 : local.store().pauseMillis(row.key());
+      Entry entry = row == null ? null : row.entry();
+      if (row == null || entry == null) {
+        early.merge(record, this);
+        return;
+      }
+      RemoteCopy copy =
+          new RemoteCopy(state, requests, sender, row.key(), RemoteCopy.Pace.UNLIMITED);
+      Completion<Boolean> merged =
+          Completions.then(
+              this,
+              changed -> {
+                early.merged(row.key());
+                success(true);
+              });
+      if (clone == null) {
+        copy.mergeInto(local, entry, Merges.NOT_COMPARED, merged);
+      } else {
+        clone.fetch(local, row.key(), copy.offered(clone.number()), merged);
+      }
+    }
+
+    private @Nullable Status obstacle(int slot) {
+      if (state.refusesWrites(epoch, slot)) {
+        return Status.NOT_READY;
+      }
+      if (state.isNoReplica(epoch, slot)) {
+        return Status.NOT_MINE;
+      }
+      if (state.isBeingCleared(slot)) {
+        return Status.NOT_READY;
+      }
+      return isSuperseded(slot) ? Status.SUPERSEDED : null;
+    }
+
+    private boolean isSuperseded(int slot) {
+      return record.lease() > Message.Write.WITHOUT_LEASE
+          && leases.isSuperseded(slot, sender, record.lease());
+    }
+
+    @Override
+    public void success(Boolean merged) {
+      // again: the lease may have been granted, or this node may have got it, meanwhile
+      for (IncomingRow row : record.rows()) {
+        unconfirmed.merged(row.key());
+      }
+      Status status = merged ? statusOfLeases() : Status.NEEDS_ENTRY;
+      if (merged && pauseMillis > 0) {
+        // Slows down the sender for the store. Only the reply waits, so deltas keep their order.
+        requests.later(pauseMillis, () -> answer.accept(status));
+      } else {
+        answer.accept(status);
+      }
+    }
+
+    @Override
+    public void failure(Throwable cause) {
+      if (cause instanceof ClusterException) {
+        // it needs other nodes, so the sender keeps its hint
+        LOG.debug("a write for another node has to wait", cause);
+        answer.accept(Status.NOT_READY);
+      } else {
+        LOG.warn("a write for another node failed", cause);
+        answer.accept(Status.FAILED);
+      }
+    }
+
+    /** OK, or what the sender has to know about leases. */
+    private Status statusOfLeases() {
+      Status all = Status.OK;
+      for (IncomingRow row : record.rows()) {
+        Status status = statusOfLease(row.key().slot());
+        if (status == Status.SUPERSEDED) {
+          return status;
+        }
+        all = status == Status.OK || all == Status.OK_LEASED ? all : status;
+      }
+      return all;
+    }
+
+    private Status statusOfLease(int slot) {
+      if (record.lease() != Message.Write.WITHOUT_LEASE) {
+        return isSuperseded(slot) ? Status.SUPERSEDED : Status.OK;
+      }
+      NodeId holder = leases.holder(slot);
+      if (holder == null) {
+        leases.writtenWithoutLease(slot);
+      }
+      if (holder == null || holder.equals(sender)) {
+        return Status.OK;
+      }
+      return holder.equals(state.self()) ? Status.OK_HOLDER : Status.OK_LEASED;
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package dev.rondo.cluster.transport;
+
+/**
+ * The iterations of a node's event loops. In each, a loop reads its sockets and runs what they have
+ * brought. Then it commits all changes at once, and sends what depends on them. Thread-safe.
+ */
+public interface Iterations {
+  /** The number of no event loop. */
+  int NO_LOOP = -1;
+
+  /** What leaves the node when the changes of an iteration are committed. Called on its loop. */
+  interface Departure {
+    /** The commit begins, and does not include later changes. */
+    default void seal() {}
+
+    /** The changes are committed. */
+    void leave();
+
+    /** The commit has failed, so the changes may be undone. */
+    void drop();
+  }
+
+  /** How many event loops there are. */
+  int loops();
+
+  /** The number of the calling thread's event loop, or {@link #NO_LOOP}. */
+  int currentLoop();
+
+  /** Runs a task on an event loop; all tasks of one thread on the same one. */
+  void execute(Runnable task);
+
+  /** Adds to the present iteration; on an event loop. */
+  void atEnd(Departure departure);
+}

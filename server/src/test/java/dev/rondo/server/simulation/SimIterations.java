@@ -1,0 +1,64 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.simulation.SimNode;
+import dev.rondo.cluster.transport.Iterations;
+import java.util.random.RandomGenerator;
+
+/**
+ * The iterations of a simulated process. Most end at once; some last a millisecond, so that several
+ * writes share a batch.
+ */
+final class SimIterations implements Iterations {
+  private static final int ONE_LONG_IN = 3;
+
+  private final SimNode machine;
+  private final WatchedStore store;
+  private final RandomGenerator random;
+  private int open;
+
+  SimIterations(SimNode machine, WatchedStore store, RandomGenerator random) {
+    this.machine = machine;
+    this.store = store;
+    this.random = random;
+  }
+
+  @Override
+  public int loops() {
+    return SimNode.LOOPS;
+  }
+
+  @Override
+  public int currentLoop() {
+    return machine.loop();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    task.run();
+  }
+
+  @Override
+  public void atEnd(Departure departure) {
+    int loop = machine.loop();
+    open++;
+    Runnable leave =
+        () -> {
+          open--;
+          machine.onLoop(loop, departure::leave);
+        };
+    var unused =
+        machine
+            .scheduler()
+            .schedule(
+                random.nextInt(ONE_LONG_IN) == 0 ? 1 : 0,
+                () -> {
+                  departure.seal();
+                  store.afterCommit(leave);
+                });
+  }
+
+  /** Whether something waits to leave. */
+  boolean isOpen() {
+    return open > 0;
+  }
+}
