@@ -36,6 +36,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,9 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   /** Which slots are changing hands. */
   public IntPredicate handedOver = slot -> false;
+
+  /** The nodes of the previous release. */
+  public Set<NodeId> previous = Set.of();
 
   public final List<Sent> sent = new ArrayList<>();
 
@@ -167,6 +171,11 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   @Override
   public boolean isLive(NodeId node) {
     return true;
+  }
+
+  @Override
+  public boolean isUpgraded(NodeId node) {
+    return !previous.contains(node);
   }
 
   @Override

@@ -77,8 +77,8 @@ final class MessageCodecTest {
         new Golden(new LeaseReply(1, 300, 4, ascii("s")), "010d01ac0204/73"),
         new Golden(new WriteAll(1, 300, 4, ascii("r")), "010e01ac0204/72"),
         new Golden(new Message.Batch(1, 300, 2, ascii("r")), "011001ac0202/72"),
-new Golden(new Message.BatchReply(1, ascii("x")), "011101/78"),
-new Golden(new WriteReply(1, Status.SUPERSEDED), "01050107/"),
+        new Golden(new Message.BatchReply(1, ascii("x")), "011101/78"),
+        new Golden(new WriteReply(1, Status.SUPERSEDED), "01050107/"),
         new Golden(new WriteReply(1, Status.OK_LEASED), "01050108/"),
         new Golden(new WriteReply(1, Status.OK_HOLDER), "01050109/"),
         new Golden(new WriteReply(128, Status.NOT_MINE), "0105800101/"),
@@ -233,7 +233,7 @@ new Golden(new WriteReply(1, Status.SUPERSEDED), "01050107/"),
         "0105ff/", // half a number
         "01058000/", // a number with a needless byte
         "0105ffffffffffffffffff02/", // a number of more than 64 bits
-        "0105010b/", // no such status
+        "0105010c/", // no such status
         "0105010000/", // a byte too many
         "01050100/00", // a tail where none belongs
         "0102010003026b/", // no such kind

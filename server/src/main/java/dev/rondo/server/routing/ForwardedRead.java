@@ -34,7 +34,6 @@ final class ForwardedRead implements Completion<byte[]> {
   }
 
   void start() {
-    peers.budget().earn();
     peers.forwarder().forwardRead(first, call.request(), this::isSlow, this);
   }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.session.Session.ReplyMode;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.Store.Commit;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +33,32 @@ final class ConnectionTest {
 
   private static String bulk(String text) {
     return "$" + text.length() + "\r\n" + text + "\r\n";
+  }
+
+  // Prefetching
+
+  @Test
+  void rowsOfAPipelineArePrefetchedInGroups() {
+    NetFixture.Client client = net.connect();
+    List<String> keys =
+        IntStream.range(0, Store.PREFETCHED_KEYS + 3).mapToObj(i -> "k" + i).toList();
+
+    client.send(keys.stream().map(key -> "FAST " + key).toArray(String[]::new));
+    net.endIteration();
+
+    assertThat(net.store.prefetches).containsExactly(Store.PREFETCHED_KEYS, 3);
+    assertThat(client.received())
+        .isEqualTo(String.join("", keys.stream().map(ConnectionTest::bulk).toList()));
+  }
+
+  @Test
+  void commandsThatWaitForAPrefetchRunBeforeALaterProtocolError() {
+    NetFixture.Client client = net.connect();
+
+    client.sendRaw("FAST a\r\nNOW b\r\nFAST c\r\n*x\r\n");
+    net.endIteration();
+
+    assertThat(client.received()).startsWith(bulk("a") + bulk("b") + bulk("c") + "-ERR Protocol");
   }
 
   // The gate

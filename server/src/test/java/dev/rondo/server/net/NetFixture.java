@@ -47,6 +47,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
@@ -240,6 +241,10 @@ final class NetFixture implements AutoCloseable {
 
     @Nullable StoreException failure;
     int commits;
+
+    /** How many keys each prefetch had. */
+    final List<Integer> prefetches = new ArrayList<>();
+
     final Deque<CommitListener> pending = new ArrayDeque<>();
 
     @Override
@@ -252,6 +257,11 @@ final class NetFixture implements AutoCloseable {
         pending.add(whenCommitted);
       }
       return outcome;
+    }
+
+    @Override
+    public void prefetch(List<Key> keys, boolean withContents) {
+      prefetches.add(keys.size());
     }
 
     @Override

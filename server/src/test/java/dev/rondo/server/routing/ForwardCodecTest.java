@@ -114,6 +114,19 @@ final class ForwardCodecTest {
   }
 
   @Test
+  void keyOfACommandIsGuessedWithoutDecodingIt() {
+    byte[] command = ForwardCodec.encode(COMMAND);
+    Key key = new Key(5, Bytes.of("k"));
+
+    assertThat(ForwardCodec.guessKey(command)).isEqualTo(key);
+    assertThat(ForwardCodec.guessKey(ForwardCodec.repeatable(command, 7))).isEqualTo(key);
+    assertThat(ForwardCodec.guessKey(ForwardCodec.encode(PUBLISH))).isNull();
+    for (int length = 0; length < command.length - 1; length++) {
+      assertThat(ForwardCodec.guessKey(Arrays.copyOf(command, length))).isNull();
+    }
+  }
+
+  @Test
   void goldenRequests() {
     assertThat(hex(ForwardCodec.encode(COMMAND))).isEqualTo("0101" + CALLER_HEX + SET_HEX);
     assertThat(hex(ForwardCodec.encode(TRANSACTION)))

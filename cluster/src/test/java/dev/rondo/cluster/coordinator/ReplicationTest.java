@@ -1,0 +1,261 @@
+package dev.rondo.cluster.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers.Sent;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.node.ReplicatedKeyspace;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.replication.BatchCodec;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.SteppedIterations;
+import dev.rondo.storage.key.Key;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a coordinator sends its writes in batches, and what it makes of the replies. */
+final class ReplicationTest {
+  private static final InFlightLimits LIMITS = new InFlightLimits(2000, 1 << 24, 4000, 1 << 25);
+  private static final NodeId B = new NodeId(1);
+  private static final NodeId C = new NodeId(2);
+
+  private final SteppedIterations loop = new SteppedIterations();
+  private final List<String> answers = new ArrayList<>();
+  private TestPeers peers;
+  private ReplicatedKeyspace coordinator;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    peers = new TestPeers(directory, LIMITS);
+    peers.replicas = List.of(TestPeers.SELF, B, C);
+    peers.iterations = loop;
+    coordinator = peers.coordinator(3, 0, LIMITS);
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  private void set(String... keys) {
+    for (String key : keys) {
+      set(key, 10, Level.Named.QUORUM);
+    }
+  }
+
+  private void set(String key, int bytes, Level level) {
+    int before = peers.sent.size();
+    coordinator.update(
+        TestPeers.key(key),
+        new Consistency(level, level),
+        (current, now) -> Change.putString(key, new byte[bytes]),
+        Completions.of(answers::add, cause -> answers.add(key + " failed")));
+    // without a lease the coordinator first asks what it has missed
+    while (peers.sent.size() > before) {
+      peers.answerRead(peers.sent.remove(before), null);
+    }
+  }
+
+  private List<Sent> commit() {
+    loop.commit();
+    return peers.takeSent();
+  }
+
+  private static List<Sent> to(NodeId node, List<Sent> sent) {
+    return sent.stream().filter(each -> each.to().equals(node)).toList();
+  }
+
+  /** The keys of a batch in brackets, or the key of a single write. */
+  private static String shown(Sent sent) {
+    if (sent.message() instanceof Message.Write write) {
+      return nameOf(write.key());
+    }
+    return BatchCodec.decode((Message.Batch) sent.message()).stream()
+        .map(item -> nameOf(item.record().rows().get(0).key()))
+        .toList()
+        .toString();
+  }
+
+  private static String nameOf(Key key) {
+    return new String(key.bytes(), StandardCharsets.US_ASCII);
+  }
+
+  private void confirm(Sent batch) {
+    reply(batch, new byte[0]);
+  }
+
+  private void confirmExcept(Sent batch, int record, Status status) {
+    byte code = (byte) List.of(Status.values()).indexOf(status);
+    reply(batch, ByteBuffer.allocate(5).putInt(record).put(code).array());
+  }
+
+  private void reply(Sent batch, byte[] exceptions) {
+    long id = ((Message.Batch) batch.message()).id();
+    peers.requests.replied(batch.to(), new Message.BatchReply(id, exceptions));
+  }
+
+  @Test
+  void writesOfAnIterationLeaveTogetherAfterItsCommit() {
+    set("a", "b", "c");
+    assertThat(peers.sent).isEmpty();
+
+    List<Sent> sent = commit();
+
+    assertThat(sent).map(Sent::to).containsExactly(B, C);
+    assertThat(sent).map(ReplicationTest::shown).containsOnly("[a, b, c]");
+    assertThat(answers).isEmpty();
+    confirm(sent.get(1));
+    assertThat(answers).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void noReplicaGetsAWriteThatTheCoordinatorCouldNotCommit() {
+    set("a", "b");
+
+    loop.failCommit();
+    peers.pass(3000);
+
+    assertThat(peers.sent).isEmpty();
+    assertThat(peers.hints).isEmpty();
+    assertThat(answers).containsExactly("a failed", "b failed");
+  }
+
+  @Test
+  void eachWriteOfABatchWaitsForItsOwnLevel() {
+    set("all", 10, Level.Named.ALL);
+    set("quorum", 10, Level.Named.QUORUM);
+    set("one", 10, Level.Named.ONE);
+
+    List<Sent> sent = commit();
+
+    assertThat(answers).containsExactly("one");
+    confirm(sent.get(0));
+    assertThat(answers).containsExactly("one", "quorum");
+    confirm(sent.get(1));
+    assertThat(answers).containsExactly("one", "quorum", "all");
+  }
+
+  @Test
+  void replyConfirmsNoEarlierBatch() {
+    set("lost");
+    commit();
+    set("arrived");
+
+    commit().forEach(this::confirm);
+
+    assertThat(answers).containsExactly("arrived");
+  }
+
+  @Test
+  void refusedRecordBecomesAHintAndTheOthersAreConfirmed() {
+    set("a", "b", "c");
+
+    confirmExcept(commit().get(0), 1, Status.NOT_READY);
+
+    assertThat(answers).containsExactly("a", "c");
+    assertThat(peers.hints).containsExactly(B + " " + TestPeers.key("b"));
+  }
+
+  @Test
+  void supersededRecordLeavesNoHint() {
+    set("a", "b");
+
+    commit().forEach(batch -> confirmExcept(batch, 0, Status.SUPERSEDED));
+    peers.pass(100);
+
+    assertThat(answers).containsExactly("b", "a failed");
+    assertThat(peers.hints).isEmpty();
+  }
+
+  @Test
+  void brokenConnectionLeavesAHintForEachRecord() {
+    set("a", "b");
+    confirm(commit().get(0));
+
+    peers.requests.disconnected(C);
+
+    assertThat(peers.hints)
+        .containsExactly(C + " " + TestPeers.key("a"), C + " " + TestPeers.key("b"));
+  }
+
+  @Test
+  void malformedReplyConfirmsNothing() {
+    set("a");
+
+    commit().forEach(batch -> confirmExcept(batch, 1, Status.OK_HOLDER));
+
+    assertThat(answers).containsExactly("a failed");
+  }
+
+  @Test
+  void slowRecordIsSentAgainAlone() {
+    set("a", "slow", "c");
+
+    confirmExcept(commit().get(0), 1, Status.SLOW);
+
+    assertThat(answers).containsExactly("a", "c");
+    List<Sent> again = peers.takeSent();
+    assertThat(again).map(ReplicationTest::shown).containsExactly("slow");
+    peers.answerWrite(again.get(0), Status.OK);
+    assertThat(answers).endsWith("slow");
+  }
+
+  @Test
+  void largeRecordTravelsAloneAndOvertakesNone() {
+    set("a");
+    set("large", 100_000, Level.Named.QUORUM);
+    set("c");
+
+    assertThat(to(B, commit())).map(ReplicationTest::shown).containsExactly("[a]", "large", "[c]");
+  }
+
+  @Test
+  void batchesAreBounded() {
+    IntStream.range(0, 600).forEach(i -> set("k" + i));
+
+    assertThat(to(B, commit()))
+        .map(batch -> ((Message.Batch) batch.message()).count())
+        .containsExactly(512, 88);
+  }
+
+  @Test
+  void stoppedReplicaDelaysNoReplyAndFillsNoMemory() {
+    int writes = 0;
+    while (writes < 3 * LIMITS.requestsPerNode()) {
+      for (int i = 0; i < 100; i++) {
+        set("k" + writes++, 10, Level.Named.ONE);
+      }
+      to(B, commit()).forEach(this::confirm);
+    }
+
+    assertThat(answers).hasSize(writes).noneMatch(answer -> answer.endsWith("failed"));
+    assertThat(peers.requests.inFlight()).isEqualTo(LIMITS.requestsPerNode());
+    peers.pass(3000);
+    assertThat(peers.hints).hasSize(writes);
+  }
+
+  @Test
+  void nodeOfThePreviousReleaseGetsSingleWrites() {
+    peers.previous = Set.of(C);
+    set("a", "b");
+
+    List<Sent> sent = commit();
+
+    assertThat(to(B, sent)).map(ReplicationTest::shown).containsExactly("[a, b]");
+    assertThat(to(C, sent)).map(ReplicationTest::shown).containsExactly("a", "b");
+  }
+}

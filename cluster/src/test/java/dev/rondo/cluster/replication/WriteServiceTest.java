@@ -1,0 +1,202 @@
+package dev.rondo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.transport.KeyedRow;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.SteppedIterations;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.version.VectorClock;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a replica merges and confirms a batch. */
+final class WriteServiceTest {
+  private static final NodeId SENDER = new NodeId(1);
+  private static final long LEASE = 5;
+
+  private final SteppedIterations loop = new SteppedIterations();
+  private final List<Message.Reply> replies = new ArrayList<>();
+  private TestPeers peers;
+  private WriteService service;
+
+  /** Whether the lease of a slot was granted to another node. */
+  private IntPredicate isSuperseded = slot -> false;
+
+  private @Nullable NodeId holder;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    peers.replicas = List.of(SENDER, TestPeers.SELF);
+    peers.iterations = loop;
+    InvocationHandler leases =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "isSuperseded" -> isSuperseded.test((Integer) arguments[0]);
+              case "holder" -> holder;
+              default -> method.invoke(SlotLeases.NONE, arguments);
+            };
+    service =
+        peers.writeService(
+            (SlotLeases)
+                Proxy.newProxyInstance(
+                    SlotLeases.class.getClassLoader(), new Class<?>[] {SlotLeases.class}, leases));
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  private static Entry version(long time) {
+    return TestPeers.written(SENDER.actor(), time, "v" + time);
+  }
+
+  private static KeyedRow row(String key, long time) {
+    return new KeyedRow(TestPeers.key(key), EntryCodec.encode(StoredRow.of(version(time))));
+  }
+
+  /** The change from a version to the next. */
+  private static KeyedRow delta(String key, long from) {
+    Entry before = version(from);
+    VectorClock clock = before.clock().advance(SENDER.actor(), from + 1);
+    Entry touched = new Entry(before.type(), clock, 1L << 42, 0, before.elements());
+    EntryDelta delta = Objects.requireNonNull(EntryDelta.between(before, touched));
+    return new KeyedRow(TestPeers.key(key), EntryDeltaCodec.encode(delta));
+  }
+
+  private static BatchCodec.Item item(KeyedRow... rows) {
+    return new BatchCodec.Item(LEASE, new WriteRecord(Map.of(), List.of(rows)));
+  }
+
+  private void receive(BatchCodec.Item... items) {
+    byte[] records = BatchCodec.encode(List.of(items));
+    service.write(SENDER, new Message.Batch(1, 1, items.length, records), replies::add);
+  }
+
+  private void assertReply(Status... statuses) {
+    assertThat(replies).hasSize(1);
+    assertThat(ReplicaClient.statusesIn(replies.remove(0), statuses.length)).isEqualTo(statuses);
+  }
+
+  /** The latest write that this node has of a key; 0 for none. */
+  private long latest(String key) {
+    CompletableFuture<Long> latest = new CompletableFuture<>();
+    peers.replica.stored(
+        TestPeers.key(key),
+        false,
+        Completions.of(
+            entry -> latest.complete(Entry.clockOf(entry).latest()),
+            latest::completeExceptionally));
+    return latest.join();
+  }
+
+  @Test
+  void recordsOfOneKeyAreMergedInOrder() {
+    receive(item(row("a", 1)), item(row("b", 7)), item(delta("a", 1)));
+
+    assertReply(Status.OK, Status.OK, Status.OK);
+    assertThat(List.of(latest("a"), latest("b"))).containsExactly(2L, 7L);
+  }
+
+  @Test
+  void recordThatWaitsHoldsUpNoOther() {
+    receive(item(row("a", 1)), item(delta("early", 1)), item(row("c", 1)));
+    loop.commit();
+    assertThat(replies).isEmpty();
+
+    peers.pass(Confirmation.SLOW_MILLIS);
+
+    assertReply(Status.OK, Status.SLOW, Status.OK);
+    receive(item(row("early", 1)));
+    assertReply(Status.OK);
+    assertThat(latest("early")).isEqualTo(2);
+  }
+
+  @Test
+  void lateReplyConfirmsNothingThatAFailedCommitHasUndone() {
+    receive(item(row("a", 1)), item(delta("early", 1)));
+
+    loop.failCommit();
+    peers.pass(Confirmation.SLOW_MILLIS);
+
+    assertReply(Status.FAILED, Status.FAILED);
+  }
+
+  @Test
+  void transactionIsRefusedWholeAndAlone() {
+    isSuperseded = slot -> slot == TestPeers.key("b").slot();
+
+    receive(item(row("a", 1), row("b", 1)), item(row("c", 1)));
+
+    assertReply(Status.SUPERSEDED, Status.OK);
+    assertThat(List.of(latest("a"), latest("b"), latest("c"))).containsExactly(0L, 0L, 1L);
+  }
+
+  @Test
+  void leaseIsCheckedAgainWhenTheRowIsVisible() {
+    AtomicInteger checks = new AtomicInteger();
+    isSuperseded = slot -> checks.incrementAndGet() > 1;
+
+    receive(item(row("a", 1)));
+
+    assertReply(Status.SUPERSEDED);
+  }
+
+  @Test
+  void writeWithoutALeaseLearnsOfTheHolder() {
+    BatchCodec.Item without =
+        new BatchCodec.Item(Message.Write.WITHOUT_LEASE, WriteRecord.of(row("a", 1)));
+
+    holder = TestPeers.SELF;
+    receive(without, item(row("b", 1)));
+    assertReply(Status.OK_HOLDER, Status.OK);
+
+    holder = new NodeId(2);
+    receive(without);
+    assertReply(Status.OK_LEASED);
+  }
+
+  @Test
+  void nothingOfAMalformedBatchIsMerged() {
+    receive(item(row("a", 1)), item(new KeyedRow(TestPeers.key("b"), new byte[] {-1})));
+
+    assertReply(Status.FAILED, Status.FAILED);
+    assertThat(latest("a")).isZero();
+  }
+
+  @Test
+  void transactionOfThePreviousReleaseIsABatchOfOne() {
+    byte[] record = item(row("a", 1), row("b", 2)).record().encode();
+
+    PreviousRecords.receive(
+        service, SENDER, new Message.WriteAll(3, 1, LEASE, record), replies::add);
+
+    assertThat(replies).containsExactly(new Message.WriteReply(3, Status.OK));
+    assertThat(List.of(latest("a"), latest("b"))).containsExactly(1L, 2L);
+  }
+}
