@@ -13,9 +13,11 @@ record LeaseAuthority(
     ClusterState state, SlotLeases leases, Writes writes, Writes.Request request, Lease lease)
     implements Authority {
 
+  /** While the write waited, this node may have returned the lease; that leaves a gap. */
   @Override
   public boolean allows(long hybridTime) {
-    return hybridTime <= lease.lastTime() || writes.isRenewed(request, lease, hybridTime);
+    return (hybridTime <= lease.lastTime() && leases.heldSince() < lease.number())
+        || writes.isRenewed(request, lease, hybridTime);
   }
 
   @Override

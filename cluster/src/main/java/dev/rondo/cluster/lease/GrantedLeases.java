@@ -82,10 +82,13 @@ final class GrantedLeases {
 
   /** A node that requests leases. */
   private static final class Requester {
-    final long incarnation;
+    long incarnation;
 
     /** Of the first request that this run has received from it. */
     final long firstNumber;
+
+    /** Of the latest request of this run. */
+    long lastNumber;
 
     /** Renewed for all slots at once. */
     final Grant grant;
@@ -108,6 +111,12 @@ final class GrantedLeases {
       this.changed = firstNumber;
       this.grant = new Grant(node, 0, 0, nowNanos);
       this.heardNanos = nowNanos;
+    }
+
+    /** A node also raises its incarnation to refute a suspicion. Then it remembers the answers. */
+    boolean hasRestarted(Request request) {
+      return request.incarnation() > incarnation
+          && (request.heard() < firstNumber || request.heard() > lastNumber);
     }
   }
 
@@ -135,7 +144,7 @@ final class GrantedLeases {
    */
   Answer request(NodeId from, Request request, long nowNanos, @Nullable IntPredicate isSwitching) {
     Requester requester = requesters.get(from);
-    if (requester == null || request.incarnation() > requester.incarnation) {
+    if (requester == null || requester.hasRestarted(request)) {
       if (requester != null) {
         requester.grant.untilNanos = nowNanos; // its former run has ended
       }
@@ -147,6 +156,8 @@ final class GrantedLeases {
       // overtaken by a later request on another connection: what that one got covers this one
       return new Answer(stillGranted(requester, request.slots()), 0, requester.changed);
     }
+    requester.incarnation = request.incarnation();
+    requester.lastNumber = Math.max(requester.lastNumber, request.number());
     takeBack(requester, request, nowNanos);
     if (!hearsAnswers(requester, request.heard(), nowNanos) || silentUntilNanos - nowNanos > 0) {
       return Answer.refusal(requester);

@@ -88,6 +88,22 @@ final class GrantedLeasesTest {
   }
 
   @Test
+  void refutedSuspicionEndsNoLeaseButARestartDoes() {
+    ask(A, 1, START, 1);
+
+    leases.request(
+        A,
+        new GrantedLeases.Request(2, number(START + 1), number(START), slots(1)),
+        nanos(START + 1),
+        null);
+    assertThat(leases.isSuperseded(1, A, number(START), nanos(START + 1))).isFalse();
+
+    leases.request(
+        A, new GrantedLeases.Request(3, number(START + 2), 0, slots(1)), nanos(START + 2), null);
+    assertThat(leases.isSuperseded(1, A, number(START + 1), nanos(START + 2))).isTrue();
+  }
+
+  @Test
   void leaseOfFormerRunEnds() {
     ask(A, 1, START, 1);
     ask(A, 2, START + 1); // it has started again, and wants nothing yet

@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimCommand.Kind;
@@ -125,6 +126,25 @@ final class InterruptionSimulationTest {
 
   private static List<Operation> failed(List<Operation> writes) {
     return writes.stream().filter(write -> !write.isDone()).toList();
+  }
+
+  /** The holder reads the other replicas first, and returns its leases meanwhile. */
+  @Test
+  void writeThatWaitsFollowsAReturnedLease() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          SimMember holder = cluster.member(0);
+          String key = cluster.keyOf(holder, "k");
+          LinkQuality slow = new LinkQuality(Duration.ofMillis(80), Duration.ofMillis(80), 0, 0);
+          cluster.network.setQuality(cluster.member(1).machine, holder.machine, slow);
+          cluster.network.setQuality(cluster.member(2).machine, holder.machine, slow);
+          holder.node().leases().unsettle(new Key(0, SimCommand.bytes(key)).slot());
+          simulation.after(Duration.ofMillis(5).toNanos(), "stop", holder.node()::announceStop);
+
+          assertThat(cluster.ask(holder, "INCR " + key).text()).isEqualTo("1");
+        });
   }
 
   private SimCluster formed(Simulation simulation, int nodes) {

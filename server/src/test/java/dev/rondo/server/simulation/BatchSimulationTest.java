@@ -1,0 +1,141 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.key.Key;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pipelines, whose commands share batches, while connections and nodes fail. */
+final class BatchSimulationTest {
+  private static final int CLIENTS = 6;
+  private static final int KEYS = 40;
+  private static final int SLOW_PERCENT = 20;
+
+  private final FormedRings rings = new FormedRings();
+
+  private SimCluster formed(Simulation simulation, int nodes) {
+    SimCluster cluster = rings.formed(new SimCluster(simulation, nodes, true, SLOW_PERCENT));
+    simulation.runFor(Duration.ofSeconds(2));
+    return cluster;
+  }
+
+  /** Sends a command for each key of each client to the first node, all at once. */
+  private static List<Answer> send(SimCluster cluster, String format) {
+    List<Answer> answers = new ArrayList<>();
+    for (int client = 0; client < CLIENTS; client++) {
+      SimConnection connection = cluster.member(0).connect(Witness.NONE, Level.Named.QUORUM);
+      for (int key = 0; key < KEYS; key++) {
+        connection.send(List.of(format.formatted(client + ":" + key)), answers::add);
+      }
+    }
+    return answers;
+  }
+
+  private static List<String> await(SimCluster cluster, List<Answer> answers) {
+    cluster.simulation.runUntil(
+        "all are answered", Duration.ofSeconds(10), () -> answers.size() == CLIENTS * KEYS);
+    return answers.stream().map(Answer::text).toList();
+  }
+
+  private static List<String> run(SimCluster cluster, String format) {
+    return await(cluster, send(cluster, format));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void writesShareBatchesAndReachAllReplicas(int nodes) {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation, nodes);
+          IntSummaryStatistics records = new IntSummaryStatistics();
+          cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                if (message instanceof Message.Batch batch) {
+                  records.accept(batch.count());
+                }
+              });
+
+          assertThat(run(cluster, "INCR %s")).containsOnly("1");
+
+          assertThat(records.getMax()).isGreaterThan(1);
+          simulation.runFor(Duration.ofMillis(500));
+          for (int key = 0; key < KEYS; key++) {
+            assertThat(cluster.copies(new Key(0, SimCommand.bytes("0:" + key))))
+                .hasSize(SimCluster.REPLICAS)
+                .doesNotContainNull();
+          }
+        });
+  }
+
+  /** Rows come from the disk, so records and forwarded commands step aside. */
+  @Test
+  void commandsOfAClientKeepTheirOrder() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          List<String> pipeline = new ArrayList<>();
+          for (int i = 0; i < 10 * KEYS; i++) {
+            pipeline.add("APPEND k" + i % KEYS + " " + i / KEYS);
+          }
+          pipeline.add("MGET " + String.join(" ", SimClient.keys("k", KEYS)));
+
+          String values = cluster.ask(cluster.member(0), Level.Named.QUORUM, pipeline).text();
+
+          assertThat(values.split(", ", -1)).hasSize(KEYS).containsOnly("0123456789");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneFailureFailsNoRepeatableCommandOfManyPipelines(boolean crashes) {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          assertThat(run(cluster, "SET %s old")).containsOnly("OK");
+
+          List<Answer> answers = send(cluster, "SET %s new");
+          simulation.runFor(Duration.ofMillis(simulation.seed() % 4));
+          if (crashes) {
+            cluster.member(1).crash();
+          } else {
+            cluster.network.breakConnections(cluster.member(0).machine, cluster.member(1).machine);
+          }
+
+          assertThat(await(cluster, answers)).containsOnly("OK");
+          assertThat(run(cluster, "GET %s")).containsOnly("new");
+        });
+  }
+
+  @Test
+  void brokenConnectionsDoubleNoIncrement() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+
+          List<Answer> answers = send(cluster, "INCR %s");
+          simulation.runFor(Duration.ofMillis(simulation.seed() % 4));
+          cluster.network.breakConnectionsOf(cluster.member(1).machine);
+
+          int done = Collections.frequency(await(cluster, answers), "1");
+          cluster.heal();
+          List<String> counts = run(cluster, "GET %s");
+          assertThat(counts).isSubsetOf("1", Answer.NIL);
+          assertThat(Collections.frequency(counts, "1")).isGreaterThanOrEqualTo(done);
+        });
+  }
+}
