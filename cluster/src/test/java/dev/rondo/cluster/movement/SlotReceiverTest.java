@@ -1,7 +1,5 @@
 package dev.rondo.cluster.movement;
 
-import dev.rondo.cluster.transport.ImmediateIterations;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.KeptInMemory;
@@ -16,6 +14,7 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.simulation.ImmediateIterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;

@@ -1,4 +1,6 @@
-package dev.rondo.cluster.transport;
+package dev.rondo.cluster.simulation;
+
+import dev.rondo.cluster.transport.Iterations;
 
 /** Event loops whose iteration ends as soon as something is to leave. */
 public final class ImmediateIterations implements Iterations {
