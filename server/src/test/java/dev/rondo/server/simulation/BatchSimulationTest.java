@@ -120,6 +120,28 @@ final class BatchSimulationTest {
         });
   }
 
+  /** The pause is about as long as a lease, and as the time until a node is suspected. */
+  @Test
+  void shortPauseOfANodeFailsNoWriteOfABulkLoad() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          SimConnection loader = cluster.member(0).connect(Witness.NONE, Level.Named.QUORUM);
+          long resumeNanos = Duration.ofMillis(500 + simulation.seed() * 37 % 300).toNanos();
+          simulation.after(Duration.ofMillis(50).toNanos(), "pause", cluster.member(1)::pause);
+          simulation.after(resumeNanos, "resume", cluster.member(1)::resume);
+
+          List<Answer> answers = new ArrayList<>();
+          for (int key = 0; key < CLIENTS * KEYS; key++) {
+            loader.send(List.of("SET " + key + " v"), answers::add);
+            simulation.runFor(Duration.ofMillis(4));
+          }
+
+          assertThat(await(cluster, answers)).containsOnly("OK");
+        });
+  }
+
   @Test
   void brokenConnectionsDoubleNoIncrement() {
     Seeds.run(
