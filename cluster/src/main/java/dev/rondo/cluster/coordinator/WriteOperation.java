@@ -211,7 +211,7 @@ final class WriteOperation implements Outgoing {
   }
 
   private static List<NodeId> with(List<NodeId> nodes, NodeId more) {
-    return Stream.concat(nodes.stream(), Stream.of(more)).toList();
+    return Stream.concat(nodes.stream(), Stream.of(more)).distinct().toList();
   }
 
   private void sendAlone(NodeId replica, long leaseNumber) {

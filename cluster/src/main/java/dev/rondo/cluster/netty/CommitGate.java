@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class CommitGate implements Runnable {
   private final Executor endOfIteration;
   private final Deque<Group> waiting = new ArrayDeque<>();
   private List<Sender> entered = new ArrayList<>();
+  private long failures;
 
   /**
    * @param loop runs tasks on the gate's event loop, from any thread
@@ -74,6 +76,14 @@ public final class CommitGate implements Runnable {
     entered.add(sender);
   }
 
+  /**
+   * How many commits have failed. If that changes while a request is open, it must get no reply:
+   * another thread may have made its change before the failure, and a later commit succeeds.
+   */
+  public long failures() {
+    return failures;
+  }
+
   /** The end of an iteration: commits, and sends or holds all replies. */
   @Override
   public void run() {
@@ -89,7 +99,7 @@ public final class CommitGate implements Runnable {
       group.failure = e;
     }
     if (commit == Store.Commit.DONE && group.failure == null && waiting.isEmpty()) {
-      leaving.forEach(Sender::leave);
+      forEach(leaving, Sender::leave);
       return;
     }
     for (Sender sender : leaving) {
@@ -103,6 +113,7 @@ public final class CommitGate implements Runnable {
 
   private void decide(Group group, @Nullable StoreException failure) {
     group.decided = true;
+    failures += failure == null ? 0 : 1;
     group.failure = failure;
     for (Group head = waiting.peek(); head != null && head.decided; head = waiting.peek()) {
       waiting.remove();
@@ -112,13 +123,24 @@ public final class CommitGate implements Runnable {
 
   private static void letOut(Group group) {
     if (group.failure == null) {
-      group.answers.forEach(Held::leave);
+      forEach(group.answers, Held::leave);
     } else {
       LOG.error(
           "a commit failed, so {} replies and batches are dropped",
           group.answers.size(),
           group.failure);
-      group.answers.forEach(Held::drop);
+      forEach(group.answers, Held::drop);
+    }
+  }
+
+  /** One that fails does not hold up the others. */
+  private static <T> void forEach(List<T> senders, Consumer<T> step) {
+    for (T sender : senders) {
+      try {
+        step.accept(sender);
+      } catch (RuntimeException e) {
+        LOG.error("a reply or a batch could not be sent", e);
+      }
     }
   }
 }

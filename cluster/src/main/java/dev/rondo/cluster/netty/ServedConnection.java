@@ -103,6 +103,7 @@ final class ServedConnection implements Wire.Owner {
   private final class Answer implements Inbox.ReplyTo {
     private final long id;
     private final AtomicBoolean given = new AtomicBoolean();
+    private final long failedCommits = gate.failures();
 
     Answer(long id) {
       this.id = id;
@@ -116,9 +117,17 @@ final class ServedConnection implements Wire.Owner {
         throw new IllegalStateException("request " + id + " is answered twice");
       }
       if (channel.eventLoop().inEventLoop()) {
+        enterGate(reply);
+      } else {
+        runOnLoop(() -> enterGate(reply));
+      }
+    }
+
+    private void enterGate(Reply reply) {
+      if (gate.failures() == failedCommits) {
         gate.enter(new GivenReply(reply));
       } else {
-        runOnLoop(() -> gate.enter(new GivenReply(reply)));
+        wire.closeNow();
       }
     }
   }

@@ -81,14 +81,7 @@ final class DataPath {
     this.reads = new ReadService(state, local, leases);
     this.writes =
         new WriteService(
-            state,
-            local,
-            requests,
-            world.iterations(),
-            hints,
-            node.receiver()::writtenEarly,
-            leases,
-            unconfirmed);
+            state, local, requests, hints, node.receiver()::writtenEarly, leases, unconfirmed);
     this.ranges = new RangeService(local, world.nanoClock());
   }
 

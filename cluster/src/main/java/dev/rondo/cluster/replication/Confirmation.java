@@ -2,7 +2,6 @@ package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import java.util.Arrays;
@@ -11,7 +10,7 @@ import java.util.Arrays;
  * The reply to a batch. It leaves when all records have a status, or without the slow ones after a
  * moment. The only record of a batch is never slow. Thread-safe.
  */
-final class Confirmation implements Iterations.Departure {
+final class Confirmation {
   /** Long enough for rows from the disk. */
   static final long SLOW_MILLIS = 10;
 
@@ -21,8 +20,6 @@ final class Confirmation implements Iterations.Departure {
   // Guarded by this.
   private final Status[] statuses;
   private int open;
-  private boolean mayLeave;
-  private boolean isOverdue;
   private boolean isSent;
 
   Confirmation(Message.Batch batch, ReplyTo replyTo) {
@@ -44,50 +41,22 @@ final class Confirmation implements Iterations.Departure {
         return;
       }
     }
-    sendIfDue();
+    send();
   }
 
-  /** All records were started; on the event loop that has received them. */
-  void started(Iterations iterations, Requests requests) {
-    boolean isLater;
+  /** All records were started. */
+  void started(Requests requests) {
     synchronized (this) {
-      isLater = open > 0 && statuses.length > 1;
-      mayLeave = !isLater;
+      if (isSent || statuses.length == 1) {
+        return;
+      }
     }
-    if (isLater) {
-      // The reply passes a later commit, which would not report the failure of this iteration's.
-      iterations.atEnd(this);
-      requests.later(SLOW_MILLIS, this::overdue);
-    }
-    sendIfDue();
+    requests.later(SLOW_MILLIS, this::send);
   }
 
-  private void overdue() {
+  private void send() {
     synchronized (this) {
-      isOverdue = true;
-    }
-    sendIfDue();
-  }
-
-  @Override
-  public void leave() {
-    synchronized (this) {
-      mayLeave = true;
-    }
-    sendIfDue();
-  }
-
-  @Override
-  public void drop() {
-    synchronized (this) {
-      isSent = true;
-    }
-    replyTo.send(new Message.WriteReply(id, Status.FAILED));
-  }
-
-  private void sendIfDue() {
-    synchronized (this) {
-      if (isSent || !mayLeave || (open > 0 && !isOverdue)) {
+      if (isSent) {
         return;
       }
       isSent = true;

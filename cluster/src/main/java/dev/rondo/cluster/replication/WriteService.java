@@ -10,7 +10,6 @@ import dev.rondo.cluster.replica.IncomingRow;
 import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
@@ -49,7 +48,6 @@ public final class WriteService {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
-  private final Iterations iterations;
   private final Hints hints;
   private final EarlyWrites earlyWrites;
   private final SlotLeases leases;
@@ -63,7 +61,6 @@ public final class WriteService {
       ClusterState state,
       Replica local,
       Requests requests,
-      Iterations iterations,
       Hints hints,
       EarlyWrites earlyWrites,
       SlotLeases leases,
@@ -71,7 +68,6 @@ public final class WriteService {
     this.state = state;
     this.local = local;
     this.requests = requests;
-    this.iterations = iterations;
     this.hints = hints;
     this.earlyWrites = earlyWrites;
     this.leases = leases;
@@ -84,7 +80,7 @@ public final class WriteService {
     early.tick(nowNanos);
   }
 
-  /** Merges the records of a batch, in their order; on an event loop. */
+  /** Merges the records of a batch, in their order. */
   public void write(NodeId from, Message.Batch batch, ReplyTo replyTo) {
     List<IncomingRecord> records = new ArrayList<>();
     try {
@@ -103,7 +99,7 @@ public final class WriteService {
       new Merge(from, batch.epoch(), records.get(i), status -> confirmation.ended(index, status))
           .start(null);
     }
-    confirmation.started(iterations, requests);
+    confirmation.started(requests);
   }
 
   private void prefetch(List<IncomingRecord> records) {

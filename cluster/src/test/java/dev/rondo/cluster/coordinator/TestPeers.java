@@ -209,7 +209,6 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
         this,
         replica,
         requests,
-        iterations,
         (target, key, row) -> true,
         (slot, epoch) -> {},
         leases,

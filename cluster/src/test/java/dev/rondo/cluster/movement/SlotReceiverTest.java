@@ -14,7 +14,6 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.ring.Topology;
-import dev.rondo.cluster.simulation.ImmediateIterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
@@ -71,7 +70,6 @@ class SlotReceiverTest {
             peers,
             peers.replica,
             peers.requests,
-            new ImmediateIterations(),
             (target, key, row) -> false,
             receiver::writtenEarly,
             SlotLeases.NONE,

@@ -87,6 +87,27 @@ final class CommitGateTest {
   }
 
   @Test
+  void senderThatThrowsHoldsUpNoOther() {
+    gate.enter(
+        new CommitGate.Sender() {
+          @Override
+          public void leave() {
+            throw new IllegalStateException("a bug");
+          }
+
+          @Override
+          public CommitGate.Held hold() {
+            return new Answer("held");
+          }
+        });
+    gate.enter(new Answer("a1"));
+
+    endIteration();
+
+    assertThat(events).containsExactly("commit", "a1");
+  }
+
+  @Test
   void repliesWaitForAPendingCommit() {
     commitsStayPending();
     gate.enter(new Answer("a1"));

@@ -10,6 +10,8 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Forward;
 import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Gossip;
@@ -31,6 +33,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -391,6 +394,37 @@ final class HostileBusTest {
     assertThat(one.received)
         .extracting(r -> ((ForwardReply) r.message()).id())
         .containsExactly(1L, 2L);
+  }
+
+  @Test
+  void requestThatWasOpenWhenACommitFailedGetsNoReply() {
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    Committer failingOnce =
+        listener -> {
+          if (hasFailed.getAndSet(true)) {
+            return Commit.DONE;
+          }
+          throw StoreException.io("broken", new IOException("disk"));
+        };
+    TestNode one = start(node(1).stoppedClock());
+    TestNode two = start(node(2).committer(failingOnce));
+    two.handler =
+        (self, from, message, replyTo) ->
+            self.gates.atEnd(
+                new Iterations.Departure() {
+                  @Override
+                  public void leave() {}
+
+                  @Override
+                  public void drop() {
+                    replyTo.send(new ForwardReply(1, Message.Status.OK, NOTHING));
+                  }
+                });
+
+    one.transport.send(two.address, ConnectionClass.DATA, forward(1, NOTHING));
+
+    await().until(() -> one.disconnected.contains(two.id) || !one.received.isEmpty());
+    assertThat(one.received).isEmpty();
   }
 
   @Test

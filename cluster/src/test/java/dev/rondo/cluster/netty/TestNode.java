@@ -102,6 +102,7 @@ final class TestNode implements AutoCloseable, Inbox {
   final MultiThreadIoEventLoopGroup gossip;
   final BusListener listener;
   final BusContext context;
+  final CommitGates gates;
   final NettyTransport transport;
 
   /** Moves the node's clock forward. */
@@ -143,7 +144,8 @@ final class TestNode implements AutoCloseable, Inbox {
             () -> with.nanoClock.getAsLong() + skippedNanos.get());
     transport = new NettyTransport(loops, gossip.next(), context);
     transport.start(this);
-    listener.start(context, new CommitGates(loops, gossip.next(), with.committer), this);
+    gates = new CommitGates(loops, gossip.next(), with.committer);
+    listener.start(context, gates, this);
   }
 
   private static void echo(TestNode self, NodeId from, Message message, ReplyTo replyTo) {

@@ -10,7 +10,6 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
-import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -38,7 +37,6 @@ final class WriteServiceTest {
   private static final NodeId SENDER = new NodeId(1);
   private static final long LEASE = 5;
 
-  private final SteppedIterations loop = new SteppedIterations();
   private final List<Message.Reply> replies = new ArrayList<>();
   private TestPeers peers;
   private WriteService service;
@@ -52,7 +50,6 @@ final class WriteServiceTest {
   void open(@TempDir Path directory) {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
     peers.replicas = List.of(SENDER, TestPeers.SELF);
-    peers.iterations = loop;
     InvocationHandler leases =
         (proxy, method, arguments) ->
             switch (method.getName()) {
@@ -126,7 +123,6 @@ final class WriteServiceTest {
   @Test
   void recordThatWaitsHoldsUpNoOther() {
     receive(item(row("a", 1)), item(delta("early", 1)), item(row("c", 1)));
-    loop.commit();
     assertThat(replies).isEmpty();
 
     peers.pass(Confirmation.SLOW_MILLIS);
@@ -135,16 +131,6 @@ final class WriteServiceTest {
     receive(item(row("early", 1)));
     assertReply(Status.OK);
     assertThat(latest("early")).isEqualTo(2);
-  }
-
-  @Test
-  void lateReplyConfirmsNothingThatAFailedCommitHasUndone() {
-    receive(item(row("a", 1)), item(delta("early", 1)));
-
-    loop.failCommit();
-    peers.pass(Confirmation.SLOW_MILLIS);
-
-    assertReply(Status.FAILED, Status.FAILED);
   }
 
   @Test

@@ -255,6 +255,8 @@ final class ConnectionInput implements RequestSink {
     ReplyQueue.Place place = new ReplyQueue.Place();
     reply.open = order.begin(command);
     reply.place = place;
+    reply.failedCommits =
+        command.is(CommandFlag.BLOCKING) ? Long.MAX_VALUE : output.failedCommits();
     reply.weight = flow.opened(command.arguments());
     output.awaitExec(command.is(CommandFlag.ENDS_TRANSACTION));
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
@@ -305,7 +307,7 @@ final class ConnectionInput implements RequestSink {
   }
 
   private void closeIfEnded() {
-    if (ended && !decoding && !stopped && !session.closing()) {
+    if (ended && !decoding && !stopped && decoded.isEmpty() && !session.closing()) {
       connection.closeAfterReplies();
     }
   }
@@ -328,6 +330,9 @@ final class ConnectionInput implements RequestSink {
     private PipelineOrder.@Nullable Open open;
     private long weight;
 
+    /** See {@link CommitGate#failures}. A blocking command may run long after it began. */
+    private long failedCommits = Long.MAX_VALUE;
+
     @Override
     public void deliver(Reply reply) {
       if (!channel.eventLoop().inEventLoop()) {
@@ -339,7 +344,9 @@ final class ConnectionInput implements RequestSink {
             "a request is answered twice: " + session.activity().lastCommand());
       }
       delivered = true;
-      if (channel.isActive()) {
+      if (output.failedCommits() > failedCommits) {
+        connection.closeNow();
+      } else if (channel.isActive()) {
         write(reply);
       }
     }

@@ -80,11 +80,23 @@ final class ConnectionOutput {
     }
   }
 
+  /** See {@link CommitGate#failures}. */
+  long failedCommits() {
+    return gate.failures();
+  }
+
   /** The replies written since the last flush, while they wait for the commit gate. */
   private final class Answers implements CommitGate.Sender {
     @Override
-    public void leave() {
+    public void seal() {
       atGate = false;
+    }
+
+    @Override
+    public void leave() {
+      if (atGate) {
+        return; // another sender has started a command of this client, which needs the next commit
+      }
       if (awaitsExec && !closeWhenSent && replies.readableBytes() <= FEW_BYTES) {
         waitForExec();
       } else if (channel.isActive()) {
@@ -95,7 +107,6 @@ final class ConnectionOutput {
 
     @Override
     public CommitGate.Held hold() {
-      atGate = false;
       ReplyQueue.Chunk chunk = sender.waitAtGate(replies.take());
       return new CommitGate.Held() {
         @Override

@@ -2,6 +2,7 @@ package dev.rondo.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.server.session.Session.ReplyMode;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.Store;
@@ -61,7 +62,60 @@ final class ConnectionTest {
     assertThat(client.received()).startsWith(bulk("a") + bulk("b") + bulk("c") + "-ERR Protocol");
   }
 
+  @Test
+  void commandsThatWaitForAPrefetchRunAfterTheClientHasEndedItsOutput() {
+    NetFixture.Client client = net.connect();
+    client.send("LATER a", "NOW b", "FAST c");
+    client.endOutput();
+
+    net.answerNext();
+    client.channel.runPendingTasks();
+    net.endIteration();
+
+    assertThat(client.received()).isEqualTo(bulk("a") + bulk("b") + bulk("c"));
+    assertThat(client.isOpen()).isFalse();
+  }
+
   // The gate
+
+  @Test
+  void replyThatIsGivenWhileOthersLeaveWaitsForTheNextCommit() {
+    NetFixture.Client client = net.connect();
+    net.gate.enter(
+        new CommitGate.Sender() {
+          @Override
+          public void leave() {
+            client.send("NOW b");
+          }
+
+          @Override
+          public CommitGate.Held hold() {
+            throw new AssertionError("the commit is done at once");
+          }
+        });
+    client.send("NOW a");
+
+    net.endIteration();
+    assertThat(client.received()).doesNotContain("b");
+    net.endIteration();
+    assertThat(client.received()).endsWith(bulk("b"));
+  }
+
+  @Test
+  void requestThatWasOpenWhenACommitFailedGetsNoReply() {
+    NetFixture.Client waiting = net.connect();
+    waiting.send("LATER a");
+    net.connect().send("NOW b");
+    net.store.failure = diskFailed();
+    net.endIteration();
+    net.store.failure = null;
+
+    net.answerNext();
+    net.endIteration();
+
+    assertThat(waiting.received()).isEmpty();
+    assertThat(waiting.isOpen()).isFalse();
+  }
 
   @Test
   void repliesLeaveAtTheEndOfTheIteration() {

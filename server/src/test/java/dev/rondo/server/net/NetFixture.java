@@ -75,8 +75,7 @@ final class NetFixture implements AutoCloseable {
   /** Never runs anything but the gate's decisions: the test is the end of its iterations. */
   private final DefaultEventLoop loop = new DefaultEventLoop();
 
-  private final CommitGate gate =
-      new CommitGate(store::commit, loop, loop::executeAfterEventLoopIteration);
+  final CommitGate gate = new CommitGate(store::commit, loop, loop::executeAfterEventLoopIteration);
   private final NetworkContext context;
 
   NetFixture() {

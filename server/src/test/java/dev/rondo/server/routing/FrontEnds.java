@@ -241,7 +241,6 @@ final class FrontEnds implements AutoCloseable {
               this,
               replica,
               requests,
-              iterations,
               (target, key, row) -> true,
               (slot, epoch) -> {},
               SlotLeases.NONE,
