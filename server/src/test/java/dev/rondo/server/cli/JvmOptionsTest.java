@@ -33,6 +33,7 @@ class JvmOptionsTest {
             "-XX:MaxDirectMemorySize=128m",
             "-Dio.netty.maxDirectMemory=134217728",
             "-XX:MaxMetaspaceSize=64m",
+            "-XX:MetaspaceSize=64m",
             "-XX:ReservedCodeCacheSize=64m",
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=10",
