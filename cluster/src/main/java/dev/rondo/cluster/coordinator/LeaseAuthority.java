@@ -13,11 +13,18 @@ record LeaseAuthority(
     ClusterState state, SlotLeases leases, Writes writes, Writes.Request request, Lease lease)
     implements Authority {
 
-  /** While the write waited, this node may have returned the lease; that leaves a gap. */
   @Override
   public boolean allows(long hybridTime) {
-    return (hybridTime <= lease.lastTime() && leases.heldSince() < lease.number())
+    return (hybridTime <= lease.lastTime() && !mayBeReturned())
         || writes.isRenewed(request, lease, hybridTime);
+  }
+
+  /**
+   * While the write waited, this node may have returned the lease, which leaves a gap. That does
+   * not matter in the phase SWITCH, which waits for the write and in which no node gets the lease.
+   */
+  private boolean mayBeReturned() {
+    return leases.heldSince() > lease.number() && !request.isForAny(state::isSwitching);
   }
 
   @Override
