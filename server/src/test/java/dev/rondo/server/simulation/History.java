@@ -248,7 +248,7 @@ final class History {
         before != null
             && seen.compare(before) != VectorClock.Order.AFTER
             && seen.compare(before) != VectorClock.Order.EQUAL;
-    if (lacksRead || !earlier.dots.stream().allMatch(seen::includes)) {
+    if (lacksRead || !earlier.isSeenBy(seen)) {
       throw new AssertionError(
           "a reader went back in time: %s saw %s, which misses something of %s (%s, %s)"
               .formatted(later, seen, earlier, before, earlier.dots));
@@ -263,7 +263,7 @@ final class History {
     checkPairs(
         Operation::base,
         (base, earlier, later) -> {
-          if (!earlier.dots.stream().allMatch(base::includes)) {
+          if (!earlier.isSeenBy(base)) {
             throw new AssertionError(
                 "%s was made from %s, which misses %s of %s"
                     .formatted(later, base, earlier.dots, earlier));
@@ -303,10 +303,7 @@ final class History {
       Key key = operation.command.key();
       List<Entry> copies = cluster.copies(key);
       long have =
-          copies.stream()
-              .filter(
-                  copy -> copy != null && operation.dots.stream().allMatch(copy.clock()::includes))
-              .count();
+          copies.stream().filter(copy -> copy != null && operation.isSeenBy(copy.clock())).count();
       if (have < copies.size() / 2 + 1) {
         throw new AssertionError(
             "an acknowledged write is lost: %s %s; the replicas have %s"

@@ -61,6 +61,11 @@ final class Operation {
     base = before == null ? VectorClock.EMPTY : before.clock();
   }
 
+  /** Whether a version has seen this write. Of a repeated one, an attempt may be lost. */
+  boolean isSeenBy(VectorClock version) {
+    return dots.isEmpty() || dots.stream().anyMatch(version::includes);
+  }
+
   /** The version that a write was made from; null when it changed nothing. */
   @Nullable VectorClock base() {
     return base;
