@@ -156,7 +156,10 @@ final class GrantedLeases {
       // overtaken by a later request on another connection: what that one got covers this one
       return new Answer(stillGranted(requester, request.slots()), 0, requester.changed);
     }
-    requester.incarnation = request.incarnation();
+    if (request.incarnation() > requester.incarnation) {
+      requester.incarnation = request.incarnation();
+      requester.changed++; // it was suspected, so it may have missed writes
+    }
     requester.lastNumber = Math.max(requester.lastNumber, request.number());
     takeBack(requester, request, nowNanos);
     if (!hearsAnswers(requester, request.heard(), nowNanos) || silentUntilNanos - nowNanos > 0) {

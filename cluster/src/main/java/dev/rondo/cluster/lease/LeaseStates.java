@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>One thread at a time sends events. {@link #round}, {@link #missingSinceNanos}, {@link
- * #returnedAt}, {@link #isSettled} and {@link #heldSince} may be called on any thread.
+ * #returnedAt}, {@link #isSettled}, {@link #gaps} and {@link #heldSince} may be called on any
+ * thread.
  */
 final class LeaseStates {
   private final IntFunction<List<NodeId>> replicas;
@@ -47,7 +48,7 @@ final class LeaseStates {
   private BitSet missing = new BitSet(Slots.COUNT);
 
   private final Map<NodeId, Heard> heard = new HashMap<>();
-  private long gaps;
+  private volatile long gaps;
   private volatile long heldSince = Long.MAX_VALUE;
 
   /** Replaced, never changed. */
@@ -152,7 +153,8 @@ final class LeaseStates {
   }
 
   private void noteGap(long hybridTime) {
-    gaps++;
+    long before = gaps;
+    gaps = before + 1;
     heldSince = hybridTime;
   }
 

@@ -132,7 +132,8 @@ public final class Leases implements SlotLeases {
   @Override
   public @Nullable Lease renewed(int slot, Lease earlier) {
     Lease held = held(slot);
-    if (held == null || held.term() == earlier.term()) {
+    // not the term of the round: its own answers may have shown a gap
+    if (held == null || states.gaps() == earlier.term()) {
       return held;
     }
     return held.number() <= earlier.lastTime() && states.returnedAt(slot) < earlier.number()

@@ -77,8 +77,8 @@ public interface SlotLeases {
    *
    * @param number a hybrid time; the next holder's number is higher than {@code lastTime}
    * @param lastTime the last hybrid time that its writes may have
-   * @param term the same in a renewed lease; another one if another node may have held the lease of
-   *     any slot in between
+   * @param term how many gaps this node's leases had before it; in a gap another node may have held
+   *     the lease of any slot
    */
   record Lease(long number, long lastTime, long term) {}
 

@@ -109,8 +109,12 @@ final class LeaseSimulationTest {
   }
 
   private static void play(int nodes, Consumer<Scene> events) {
+    play(nodes, 10, events);
+  }
+
+  private static void play(int nodes, int seeds, Consumer<Scene> events) {
     Seeds.run(
-        Seeds.count(10),
+        Seeds.count(seeds),
         simulation -> {
           Scene scene = new Scene(simulation, nodes);
           events.accept(scene);
@@ -452,6 +456,7 @@ final class LeaseSimulationTest {
   void waitingReadDoesNotReturnAWriteThatAnotherHolderHasReplaced() {
     play(
         3,
+        40, // rarely, the failed write is sent again just after A has got the lease back
         s -> {
           s.isolate(s.a);
           s.begin(s.a, Kind.SET, "7");
