@@ -29,9 +29,7 @@ public final class ReplicaAvailability {
   }
 
   public Requirement requirement(Level level, List<NodeId> all) {
-    return level.isLocal() || level == Level.Named.EACH_QUORUM
-        ? Requirement.of(level, all, state::dataCentreOf, state.dataCentreOf(state.self()))
-        : Requirement.anywhere(level.required(all.size()));
+    return Requirement.of(level, all, state::dataCentreOf, state.dataCentreOf(state.self()));
   }
 
   /** The requirement of a level for a write; while the slot moves, for both rings. */

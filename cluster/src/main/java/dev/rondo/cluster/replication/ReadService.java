@@ -13,6 +13,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public final class ReadService {
 
   /** Answers a read. */
   public void read(NodeId from, Message.Read read, ReplyTo replyTo) {
-    if (state.missedEpochJump(read.epoch()) || state.isNoReplica(read.epoch(), read.key().slot())) {
+    if (isNotMine(read.epoch(), read.key())) {
       replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
       return;
     }
@@ -70,7 +71,7 @@ public final class ReadService {
 
   /** Answers what another replica's copy misses. */
   public void readChanges(Message.ReadChanges read, ReplyTo replyTo) {
-    if (state.missedEpochJump(read.epoch()) || state.isNoReplica(read.epoch(), read.key().slot())) {
+    if (isNotMine(read.epoch(), read.key())) {
       replyTo.send(new Message.ReadReply(read.id(), Status.NOT_MINE, null));
       return;
     }
@@ -89,6 +90,10 @@ public final class ReadService {
       return;
     }
     missed.since(read.key(), seen, done);
+  }
+
+  private boolean isNotMine(long senderEpoch, Key key) {
+    return state.missedEpochJump(senderEpoch) || state.isNoReplica(senderEpoch, key.slot());
   }
 
   private static Status statusOf(Throwable cause) {

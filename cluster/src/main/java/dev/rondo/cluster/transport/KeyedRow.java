@@ -21,16 +21,17 @@ public record KeyedRow(Key key, byte[] bytes) {
   }
 
   public void writeTo(ByteBuffer out) {
-    byte[] name = key.bytes();
-    out.put((byte) key.database()).putInt(name.length).put(name).putInt(bytes.length).put(bytes);
+    writeHead(out).put(bytes);
   }
 
   public void writeTo(ByteArrayOutputStream out) {
-    byte[] name = key.bytes();
-    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES + name.length);
-    head.put((byte) key.database()).putInt(name.length).put(name).putInt(bytes.length);
-    out.writeBytes(head.array());
+    out.writeBytes(writeHead(ByteBuffer.allocate(HEAD_BYTES + key.bytes().length)).array());
     out.writeBytes(bytes);
+  }
+
+  private ByteBuffer writeHead(ByteBuffer out) {
+    byte[] name = key.bytes();
+    return out.put((byte) key.database()).putInt(name.length).put(name).putInt(bytes.length);
   }
 
   /**

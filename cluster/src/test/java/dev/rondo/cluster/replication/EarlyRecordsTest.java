@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +36,23 @@ class EarlyRecordsTest {
   private static final long WRITER = 1;
 
   private final List<Message.Reply> replies = new ArrayList<>();
+  private final List<Entry> versions = versions(5);
+  private TestPeers peers;
+  private WriteService service;
+
+  /** The replica has the first version. */
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    peers = new TestPeers(directory, LIMITS);
+    peers.replicas = List.of(TestPeers.SELF);
+    service = peers.writeService(SlotLeases.NONE);
+    write(1, EntryCodec.encode(StoredRow.of(versions.get(0))));
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
 
   /** The versions of a list after each push. */
   private static List<Entry> versions(int pushes) {
@@ -53,47 +72,35 @@ class EarlyRecordsTest {
     return versions;
   }
 
-  private void write(WriteService service, long id, byte[] row) {
+  private void write(long id, byte[] row) {
     service.write(new NodeId(WRITER), new Message.Write(id, 1, KEY, row, null), replies::add);
   }
 
-  private static byte[] delta(List<Entry> versions, int from) {
+  private byte[] delta(int from) {
     return EntryDeltaCodec.encode(
         Objects.requireNonNull(EntryDelta.between(versions.get(from), versions.get(from + 1))));
   }
 
   @Test
-  void deltaWaitsForAnEarlierOneInsteadOfNeedingTheWholeEntry(@TempDir Path directory) {
-    try (TestPeers peers = new TestPeers(directory, LIMITS)) {
-      peers.replicas = List.of(TestPeers.SELF);
-      WriteService service = peers.writeService(SlotLeases.NONE);
-      List<Entry> versions = versions(5);
-      write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
-      write(service, 5, delta(versions, 3));
-      write(service, 4, delta(versions, 2));
-      write(service, 3, delta(versions, 1));
-      assertThat(replies).hasSize(1);
-      write(service, 2, delta(versions, 0));
-      assertThat(replies).hasSize(5);
-      assertThat(replies).allMatch(reply -> status(reply) == Message.Status.OK);
-      assertThat(peers.replica.recent().has(KEY)).as("a small entry is sent whole").isFalse();
-    }
+  void deltaWaitsForAnEarlierOneInsteadOfNeedingTheWholeEntry() {
+    write(5, delta(3));
+    write(4, delta(2));
+    write(3, delta(1));
+    assertThat(replies).hasSize(1);
+    write(2, delta(0));
+    assertThat(replies).hasSize(5);
+    assertThat(replies).allMatch(reply -> status(reply) == Message.Status.OK);
+    assertThat(peers.replica.recent().has(KEY)).as("a small entry is sent whole").isFalse();
   }
 
   @Test
-  void deltaNeedsTheEntryWhenTheEarlierOneIsLost(@TempDir Path directory) {
-    try (TestPeers peers = new TestPeers(directory, LIMITS)) {
-      peers.replicas = List.of(TestPeers.SELF);
-      WriteService service = peers.writeService(SlotLeases.NONE);
-      List<Entry> versions = versions(5);
-      write(service, 1, EntryCodec.encode(StoredRow.of(versions.get(0))));
-      write(service, 3, delta(versions, 1));
-      service.tick(1);
-      assertThat(replies).hasSize(1);
-      service.tick(200_000_000);
-      assertThat(replies).hasSize(2);
-      assertThat(status(replies.get(1))).isEqualTo(Message.Status.NEEDS_ENTRY);
-    }
+  void deltaNeedsTheEntryWhenTheEarlierOneIsLost() {
+    write(3, delta(1));
+    service.tick(1);
+    assertThat(replies).hasSize(1);
+    service.tick(200_000_000);
+    assertThat(replies).hasSize(2);
+    assertThat(status(replies.get(1))).isEqualTo(Message.Status.NEEDS_ENTRY);
   }
 
   private static Message.Status status(Message.Reply reply) {

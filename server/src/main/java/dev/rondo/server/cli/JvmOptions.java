@@ -38,8 +38,7 @@ final class JvmOptions {
     // Netty counts its direct memory apart from the JVM: the same bound for it
     options.add("-Dio.netty.maxDirectMemory=" + plan.directBytes());
     options.add("-XX:MaxMetaspaceSize=" + METASPACE_MEGABYTES + "m");
-    // Otherwise loading classes starts a collection, which shrinks the empty heap. Each time that
-    // it
+    // Otherwise loading classes starts a collection, which shrinks the empty heap. Whenever it
     // grows again, the young generation moves to pages that the system has yet to provide.
     options.add("-XX:MetaspaceSize=" + METASPACE_MEGABYTES + "m");
     options.add("-XX:ReservedCodeCacheSize=" + CODE_MEGABYTES + "m");

@@ -257,7 +257,7 @@ final class ConnectionInput implements RequestSink {
     reply.place = place;
     reply.failedCommits =
         command.is(CommandFlag.BLOCKING) ? Long.MAX_VALUE : output.failedCommits();
-    reply.weight = flow.opened(command.arguments());
+    reply.weight = flow.opened(command);
     output.awaitExec(command.is(CommandFlag.ENDS_TRANSACTION));
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
   }

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Session;
 import io.netty.channel.Channel;
@@ -90,8 +91,8 @@ final class FlowControl {
   }
 
   /** A request has started and is not answered yet; returns what {@link #answered} needs. */
-  long opened(byte[][] arguments) {
-    long weight = channel.isActive() ? OpenRequests.weigh(arguments, replies.pending()) : 0;
+  long opened(Command command) {
+    long weight = channel.isActive() ? OpenRequests.weigh(command, replies.pending()) : 0;
     countOpen(weight);
     return weight;
   }

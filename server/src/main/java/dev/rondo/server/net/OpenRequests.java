@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.command.table.Command;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -33,15 +34,8 @@ public final class OpenRequests {
   }
 
   /** How much another request of a client with so many open ones counts, in bytes. */
-  static long weigh(byte[][] arguments, int openOfClient) {
-    if (openOfClient < FREE_REQUESTS) {
-      return 0;
-    }
-    long weight = REQUEST_BYTES;
-    for (byte[] argument : arguments) {
-      weight += argument.length;
-    }
-    return weight;
+  static long weigh(Command command, int openOfClient) {
+    return openOfClient < FREE_REQUESTS ? 0 : REQUEST_BYTES + command.sizeBytes();
   }
 
   void changed(long byBytes) {
