@@ -14,6 +14,11 @@ final class JvmOptions {
   private static final long MB = 1L << 20;
   private static final int PAUSE_MILLIS = 10;
   private static final int MIN_REGIONS = 128;
+
+  /** Marking must begin so early that it ends before a bulk load has filled the heap. */
+  private static final long RESERVE_BYTES = 48 * MB;
+
+  private static final long MAX_RESERVE_PERCENT = 10;
   private static final long MAX_REGION_MEGABYTES = 16;
 
   /** These two and the stacks fill the fixed part of {@link MemoryPlan#runtimeBytes}. */
@@ -78,8 +83,13 @@ final class JvmOptions {
     // what survives two collections is a page of rows, which is not worth copying again
     options.add("-XX:MaxTenuringThreshold=2");
     // rows may fill nine tenths of the heap, which is no reason to mark it all the time
-    options.add("-XX:G1ReservePercent=1");
+    options.add(
+        "-XX:G1ReservePercent="
+            + Math.min(MAX_RESERVE_PERCENT, 1 + 100 * RESERVE_BYTES / plan.heapBytes()));
     options.add("-XX:G1HeapWastePercent=1");
+    // garbage between pages of rows would otherwise stay until a full collection
+    options.add("-XX:+UnlockExperimentalVMOptions");
+    options.add("-XX:G1MixedGCLiveThresholdPercent=95");
     // large regions, because each wastes up to a page of rows
     long region = Long.highestOneBit(Math.max(1, plan.heapBytes() / MIN_REGIONS / MB));
     options.add("-XX:G1HeapRegionSize=" + Math.min(region, MAX_REGION_MEGABYTES) + "m");
