@@ -255,8 +255,7 @@ final class ConnectionInput implements RequestSink {
     ReplyQueue.Place place = new ReplyQueue.Place();
     reply.open = order.begin(command);
     reply.place = place;
-    reply.failedCommits =
-        command.is(CommandFlag.BLOCKING) ? Long.MAX_VALUE : output.failedCommits();
+    reply.failedCommits = output.failedCommits();
     reply.weight = flow.opened(command);
     output.awaitExec(command.is(CommandFlag.ENDS_TRANSACTION));
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
@@ -330,7 +329,7 @@ final class ConnectionInput implements RequestSink {
     private PipelineOrder.@Nullable Open open;
     private long weight;
 
-    /** See {@link CommitGate#failures}. A blocking command may run long after it began. */
+    /** See {@link CommitGate#failures}. */
     private long failedCommits = Long.MAX_VALUE;
 
     @Override
@@ -349,6 +348,11 @@ final class ConnectionInput implements RequestSink {
       } else if (channel.isActive()) {
         write(reply);
       }
+    }
+
+    @Override
+    public void attemptBegins() {
+      failedCommits = output.failedCommits();
     }
 
     @Override

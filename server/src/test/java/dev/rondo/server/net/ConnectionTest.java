@@ -101,10 +101,11 @@ final class ConnectionTest {
     assertThat(client.received()).endsWith(bulk("b"));
   }
 
-  @Test
-  void requestThatWasOpenWhenACommitFailedGetsNoReply() {
+  @ParameterizedTest
+  @ValueSource(strings = {"LATER a", "POP a"})
+  void requestThatWasOpenWhenACommitFailedGetsNoReply(String request) {
     NetFixture.Client waiting = net.connect();
-    waiting.send("LATER a");
+    waiting.send(request);
     net.connect().send("NOW b");
     net.store.failure = diskFailed();
     net.endIteration();

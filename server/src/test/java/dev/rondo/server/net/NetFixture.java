@@ -104,6 +104,7 @@ final class NetFixture implements AutoCloseable {
                         .keys(KeySpec.one("RO", "access"))
                         .transactionsRunBy(Keyspace::transact),
                     row("exec", 2, unanswered::add).flags(CommandFlag.ENDS_TRANSACTION),
+                    row("pop", 2, unanswered::add).flags(CommandFlag.BLOCKING),
                     row("big", 2, NetFixture::big),
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),
                     row("bye", 1, NetFixture::bye))),

@@ -18,6 +18,9 @@ public interface ReplyTarget {
     return null;
   }
 
+  /** A blocking command is attempted, perhaps long after it began; on the client's event loop. */
+  default void attemptBegins() {}
+
   /** Replaces {@link #deliver} for a reply that is sent regardless of CLIENT REPLY. */
   default void deliverAlways(Reply reply) {
     deliver(reply);

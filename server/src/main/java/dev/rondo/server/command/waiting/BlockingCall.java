@@ -94,6 +94,7 @@ public final class BlockingCall {
    * Permissions are checked again, because the user may have lost one while the client waited.
    */
   public void attempt(ReplyTarget outcome) {
+    target.attemptBegins();
     Denial denial = AccessControl.denial(session.access().account(), command);
     if (denial == null) {
       attemptFrom(0, outcome);
