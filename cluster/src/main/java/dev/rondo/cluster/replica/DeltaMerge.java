@@ -1,5 +1,6 @@
 package dev.rondo.cluster.replica;
 
+import dev.rondo.storage.entry.ArrayElements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.store.Mutation;
@@ -8,26 +9,36 @@ import dev.rondo.storage.version.VectorClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the changed part of a large entry into a row. Returns false, and does nothing, if the row
- * has not seen everything that the writer had seen.
+ * Merges the changed part of an entry into a row.
  *
  * @param store knows up to which event the row's database was flushed; asked under the row's lock
+ * @param needsElements false to try it with the row's head, which is enough for a touch
  */
-record DeltaMerge(EntryDelta delta, Store store, int database) implements Mutation<Boolean> {
-  @Override
-  public Outcome<Boolean> apply(@Nullable Entry stored) {
-    if (isNothingNew(stored)) {
-      return Outcome.keep(true);
-    }
-    return stored != null && continues(stored)
-        ? Outcome.put(true, delta.mergeInto(stored))
-        : Outcome.keep(false);
+record DeltaMerge(EntryDelta delta, Store store, int database, boolean needsElements)
+    implements Mutation<DeltaMerge.Result> {
+  enum Result {
+    MERGED,
+    /** Nothing was done: the row has not seen everything that the writer had seen. */
+    MISSES_WRITES,
+    /** Nothing was done; to be repeated with the contents. */
+    NEEDS_ELEMENTS
   }
 
-  /** A touch needs no contents. */
   @Override
-  public boolean needsElements() {
-    return !delta.changed().isEmpty();
+  public Outcome<Result> apply(@Nullable Entry stored) {
+    if (isNothingNew(stored)) {
+      return Outcome.keep(Result.MERGED);
+    }
+    if (stored == null || !continues(stored)) {
+      return Outcome.keep(Result.MISSES_WRITES);
+    }
+    Entry merged =
+        needsElements || delta.changed().isEmpty() || stored.elements() instanceof ArrayElements
+            ? delta.mergeInto(stored)
+            : delta.mergeIntoHead(stored);
+    return merged == null
+        ? Outcome.keep(Result.NEEDS_ELEMENTS)
+        : Outcome.put(Result.MERGED, merged);
   }
 
   private boolean isNothingNew(@Nullable Entry stored) {

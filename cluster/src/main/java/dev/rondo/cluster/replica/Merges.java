@@ -88,7 +88,7 @@ public final class Merges {
   }
 
   private DeltaMerge deltaMerge(Key key, EntryDelta delta) {
-    return new DeltaMerge(delta, store, key.database());
+    return new DeltaMerge(delta, store, key.database(), !delta.changed().isEmpty());
   }
 
   /**
@@ -191,18 +191,29 @@ public final class Merges {
    */
   public void merge(Key key, EntryDelta delta, Completion<Boolean> done) {
     replica.observe(delta.latestHybridTime());
-    RowWrite<Boolean> write = RowWrite.ofMerge(deltaMerge(key, delta), clock.millis(), false);
+    mergeDelta(key, delta, !delta.changed().isEmpty() && !delta.changesFields(), done);
+  }
+
+  private void mergeDelta(
+      Key key, EntryDelta delta, boolean needsElements, Completion<Boolean> done) {
+    RowWrite<DeltaMerge.Result> write =
+        RowWrite.ofMerge(
+            new DeltaMerge(delta, store, key.database(), needsElements), clock.millis(), false);
     start(
         key,
         write,
-        Completions.map(
+        Completions.then(
             done,
-            merged -> {
+            result -> {
               Entry written = write.written();
               if (written != null) {
                 recent.add(key, delta, written.elements().weightBytes());
               }
-              return merged;
+              if (result == DeltaMerge.Result.NEEDS_ELEMENTS) {
+                mergeDelta(key, delta, true, done);
+              } else {
+                done.success(result == DeltaMerge.Result.MERGED);
+              }
             }));
   }
 

@@ -6,12 +6,14 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +78,30 @@ final class BatchSimulationTest {
                 .hasSize(SimCluster.REPLICAS)
                 .doesNotContainNull();
           }
+        });
+  }
+
+  /** Replicas merge such a field into the head of its row. */
+  @Test
+  void fieldThatChangesWithEachRequestSurvivesACrashOfAllNodes() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          assertThat(run(cluster, "HSET %s user ada data " + "x".repeat(1000))).containsOnly("2");
+          for (int round = 1; round <= 4; round++) {
+            assertThat(run(cluster, "HINCRBY %s seen 99"))
+                .containsOnly(Integer.toString(99 * round));
+          }
+          simulation.runFor(Duration.ofMillis(500));
+          cluster.members.forEach(SimMember::crash);
+          cluster.heal();
+
+          for (int key = 0; key < KEYS; key++) {
+            List<@Nullable Entry> copies = cluster.copies(new Key(0, SimCommand.bytes("0:" + key)));
+            assertThat(copies).allMatch(copy -> SimCluster.same(copy, copies.get(0)));
+          }
+          assertThat(run(cluster, "HGET %s seen")).containsOnly("396");
         });
   }
 

@@ -58,13 +58,21 @@ public record Body(long id, boolean isLarge, byte[] patch) {
     if (delta.changed().isEmpty()) {
       return this;
     }
-    // a large element that was removed must not stay on the disk
-    boolean hasShrunk = weightBefore - weightAfter > MAX_PATCH_BYTES;
     byte[] longer =
-        hasShrunk
+        hasShrunk(weightBefore, weightAfter)
             ? null
-            : Patch.with(patch, delta.changed(), Math.min(MAX_PATCH_BYTES, weightAfter / 4));
+            : Patch.with(patch, delta.changed(), maxPatchBytes(weightAfter));
     return longer == null ? null : new Body(id, isLarge, longer);
+  }
+
+  /** Whether a large element was removed, which must not stay on the disk. */
+  static boolean hasShrunk(long weightBefore, long weightAfter) {
+    return weightBefore - weightAfter > MAX_PATCH_BYTES;
+  }
+
+  /** The longest patch of contents with some weight. */
+  static long maxPatchBytes(long weightBytes) {
+    return Math.min(MAX_PATCH_BYTES, weightBytes / 4);
   }
 
   public Body withId(long newId) {

@@ -297,12 +297,17 @@ public final class EntryCodec {
             : has(flags, EXPIRY_SET_AT_LATEST) ? latest : 0;
     long indexedEarlier = has(flags, INDEXED_EARLIER) ? from.getLong() : StoredRow.NOT_INDEXED;
     long fieldsEnd = has(flags, FIELDS_END) ? from.getLong() : Entry.NO_EXPIRY;
+    byte[] patch = isHead ? rest(from) : Patch.NONE;
     Elements elements =
         has(flags, EMPTY)
             ? Elements.NONE
             : pages == null || isHead
                 ? new UnloadedElements(
-                    latest, fieldsEnd, collection, weight == UNKNOWN ? from.remaining() : weight)
+                    latest,
+                    fieldsEnd,
+                    collection,
+                    weight == UNKNOWN ? from.remaining() : weight,
+                    patch)
                 : collection != 0
                     ? TreeElements.decodeRoots(type, collection, from, pages.apply(collection))
                     : decodeContents(type, flags, clock, latest, from);
@@ -310,7 +315,7 @@ public final class EntryCodec {
         created == UNKNOWN
             ? new Entry(type, clock, expireAt, expirySet, elements)
             : new Entry(type, clock, expireAt, expirySet, created, elements);
-    Body body = isHead ? new Body(bodyId, version == HEAD_OF_LARGE, rest(from)) : null;
+    Body body = isHead ? new Body(bodyId, version == HEAD_OF_LARGE, patch) : null;
     if (pages != null
         && (from.hasRemaining()
             || elements.latestHybridTime() != latest

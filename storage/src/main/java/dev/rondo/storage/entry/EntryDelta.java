@@ -56,6 +56,9 @@ public record EntryDelta(
     if (before == after) {
       return MapElements.NO_CHANGES;
     }
+    if (after instanceof UnloadedElements patched) {
+      return patched.changesSince(before);
+    }
     if (!(before instanceof MapElements earlier) || !(after instanceof MapElements elements)) {
       return null;
     }
@@ -102,6 +105,23 @@ public record EntryDelta(
         laterExpiry ? expiryHybridTime : stored.expiryHybridTime(),
         stored.createdMillis(),
         changed.isEmpty() ? stored.elements() : merged(stored));
+  }
+
+  /** Whether this may be a change that {@link #mergeIntoHead} makes. */
+  public boolean changesFields() {
+    return type == DataType.HASH && !changed.isEmpty();
+  }
+
+  /**
+   * As {@link #mergeInto}, of a delta that {@link #changesFields}, without the contents; null if
+   * they are needed. A session's field that changes with each request is in the row's head.
+   */
+  public @Nullable Entry mergeIntoHead(Entry stored) {
+    UnloadedElements after =
+        stored.elements() instanceof UnloadedElements head && stored.clock().equals(seen)
+            ? head.withFields(changed)
+            : null;
+    return after == null ? null : applyTo(stored, after);
   }
 
   /**

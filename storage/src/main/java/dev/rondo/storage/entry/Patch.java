@@ -27,6 +27,11 @@ final class Patch {
       all = decode(patch);
       all.putAll(changes);
     }
+    return encode(all, maxBytes);
+  }
+
+  /** The patch of some elements; null if it would be longer than a limit. */
+  static byte @Nullable [] encode(SortedMap<byte[], SingleElement> all, long maxBytes) {
     int size = EntryDeltaCodec.sizeOfElements(all);
     if (size > maxBytes) {
       return null;
@@ -47,7 +52,7 @@ final class Patch {
     return elements.with(decode(patch));
   }
 
-  private static SortedMap<byte[], SingleElement> decode(byte[] patch) {
+  static SortedMap<byte[], SingleElement> decode(byte[] patch) {
     SortedMap<byte[], SingleElement> elements = new TreeMap<>(Arrays::compareUnsigned);
     ByteBuffer from = ByteBuffer.wrap(patch);
     while (from.hasRemaining()) {
