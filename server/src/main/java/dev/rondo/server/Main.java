@@ -17,7 +17,7 @@ public final class Main {
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     // by default, Java's HTTP server gives a thread to an incomplete request forever
     System.setProperty("sun.net.httpserver.maxReqTime", "10");
-    NodeStarter starter = config -> new Running(RondoServer.start(config));
+    NodeStarter starter = config -> new Running(RondoServer.startCold(config));
     System.exit(RondoCli.execute(starter, System.getenv(), arguments));
   }
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   JOINING     -> CATCHING_UP  the ring has this node, or a plan gives it slots and it has fetched
  *                               their rows
  *   CATCHING_UP -> UP           most members of the ring are live, and each of them has delivered
- *                               its hints for this run of the node
+ *                               its hints for this run of the node; and after a start the node is
+ *                               warm, unless it is needed at once
  *   UP          -> CATCHING_UP  this node was suspected and refuted that, or a node was removed from
  *                               the ring without a plan: this node may have missed writes; or its
  *                               store is stuck, for as long as that lasts; or it is about to stop
@@ -33,8 +34,12 @@ import org.jspecify.annotations.Nullable;
  * lease are described in {@code lease.LeaseStates}. Thread-safe.
  */
 final class MemberLifecycle {
+  /** With so many replicas, a majority remains without this node. */
+  private static final int MIN_SPARE_REPLICAS = 3;
+
   private final long minNanos;
   private final long heardByAllNanos;
+  private final WarmUp warmUp;
   private final Set<NodeId> delivered = new HashSet<>();
   private long beganNanos;
 
@@ -45,6 +50,9 @@ final class MemberLifecycle {
   private long trustFromNanos;
 
   private boolean isStopping;
+
+  /** Whether this node has yet to get its first leases, while others have served for some time. */
+  private boolean isCold = true;
 
   /**
    * What a node knows at one moment.
@@ -75,7 +83,8 @@ final class MemberLifecycle {
    * @param minNanos the least time in CATCHING_UP, so that members with hints have time to report
    * @param heardByAllNanos how long it takes until all members know a new ring
    */
-  MemberLifecycle(long minNanos, long heardByAllNanos, long nowNanos) {
+  MemberLifecycle(long minNanos, long heardByAllNanos, WarmUp warmUp, long nowNanos) {
+    this.warmUp = warmUp;
     this.minNanos = minNanos;
     this.heardByAllNanos = heardByAllNanos;
     this.trustFromNanos = nowNanos;
@@ -139,14 +148,30 @@ final class MemberLifecycle {
     if (isInService(state) && !topology.contains(now.self())) {
       return MemberState.JOINING;
     }
+    if (state == MemberState.JOINING && topology.ring().contains(now.self())) {
+      isCold = false; // no founder of a ring is warmer than the others
+    }
     if ((state == MemberState.JOINING && hasPlace(now, topology))
         || (isInService(state) && (isStopping || now.isStoreStuck()))) {
       return catchUp(nowNanos, nowNanos);
     }
     if (state == MemberState.CATCHING_UP && hasAllHints(now.members(), topology.ring(), nowNanos)) {
-      return MemberState.UP;
+      isCold = isCold && isDispensable(now, topology.ring()) && !warmUp.isOver();
+      return isCold ? state : MemberState.UP;
     }
     return state;
+  }
+
+  /** Whether the other nodes of the ring are a majority of all replicas, and all of them are up. */
+  private static boolean isDispensable(Situation now, Ring ring) {
+    long others = ring.nodes().size() - (ring.contains(now.self()) ? 1 : 0);
+    long up =
+        now.members().live().stream()
+            .filter(member -> member.state() == MemberState.UP && ring.contains(member.id()))
+            .count();
+    return ring.replicas() >= MIN_SPARE_REPLICAS
+        && others >= MIN_SPARE_REPLICAS - 1
+        && up == others;
   }
 
   /** Whether the ring has this node, or a plan gives it slots and it has fetched their rows. */

@@ -99,6 +99,7 @@ public final class Node implements Inbox {
    * @param ringFile stores the ring
    * @param takenFile stores which slots the plan under way has fetched
    * @param leftoversFile stores which lost slots still have rows
+   * @param warmUp comes before the first leases, if other nodes serve meanwhile
    */
   public record World(
       Transport transport,
@@ -111,7 +112,8 @@ public final class Node implements Inbox {
       HintStore hints,
       StateFile ringFile,
       StateFile takenFile,
-      StateFile leftoversFile) {}
+      StateFile leftoversFile,
+      WarmUp warmUp) {}
 
   /**
    * @param member this node with a new incarnation; its state is ignored, because it follows from

@@ -91,6 +91,7 @@ final class RingPart {
         new MemberLifecycle(
             settings.catchUpMillis() * NANOS_PER_MILLI,
             settings.spreadMillis() * NANOS_PER_MILLI,
+            world.warmUp(),
             startedNanos);
   }
 

@@ -32,7 +32,7 @@ class MemberLifecycleTest {
 
   private final RingHolder rings = new RingHolder(SELF, new KeptInMemory());
   private final Membership membership = membership();
-  private final MemberLifecycle life = new MemberLifecycle(0, 0, 0);
+  private final MemberLifecycle life = new MemberLifecycle(0, 0, WarmUp.NONE, 0);
 
   private static RingNode node(NodeId id) {
     return new RingNode(id, 1, "", "");

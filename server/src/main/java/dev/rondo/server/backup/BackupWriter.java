@@ -2,6 +2,7 @@ package dev.rondo.server.backup;
 
 import dev.rondo.server.backup.Manifest.FileEntry;
 import dev.rondo.server.backup.Manifest.Origin;
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.table.RocksTable;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -95,8 +95,8 @@ public final class BackupWriter {
       throw new BackupException("there is a backup in " + target + " already");
     }
     Path unfinished = target.resolveSibling(origin.node() + UNFINISHED);
-    delete(unfinished);
-    delete(staging);
+    Directories.delete(unfinished);
+    Directories.delete(staging);
     try {
       createPrivate(unfinished);
       Copying copying =
@@ -118,8 +118,8 @@ public final class BackupWriter {
           copying.copiedBytes,
           clock.millis() - startedMillis);
     } finally {
-      delete(staging);
-      delete(unfinished);
+      Directories.delete(staging);
+      Directories.delete(unfinished);
     }
   }
 
@@ -159,7 +159,7 @@ public final class BackupWriter {
       return;
     }
     for (Path old : parts.subList(0, parts.size() - keep)) {
-      delete(old);
+      Directories.delete(old);
       deleteIfEmpty(parent(old));
     }
   }
@@ -176,19 +176,6 @@ public final class BackupWriter {
 
   private static Path parent(Path file) {
     return file.resolveSibling(".").normalize();
-  }
-
-  private static void delete(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return;
-    }
-    List<Path> deepestFirst;
-    try (Stream<Path> tree = Files.walk(root)) {
-      deepestFirst = tree.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : deepestFirst) {
-      Files.delete(path);
-    }
   }
 
   /** Files on their way into a part. */

@@ -5,6 +5,7 @@ import dev.rondo.server.backup.Restore;
 import dev.rondo.server.backup.RestoreTarget;
 import dev.rondo.server.backup.SavedKeys;
 import dev.rondo.server.json.Json;
+import dev.rondo.storage.files.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -12,14 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -126,7 +125,7 @@ final class RestoreCommand implements Callable<Integer> {
       report(source, check ? count(keys) : restore(source, keys));
       warnOfUnreadable(keys.unreadable());
     } finally {
-      delete(logs);
+      Directories.delete(logs);
     }
     return 0;
   }
@@ -262,16 +261,6 @@ final class RestoreCommand implements Callable<Integer> {
                       outcome.kept(),
                       outcome.dead())
               + " deleted or expired");
-    }
-  }
-
-  private static void delete(Path root) throws IOException {
-    List<Path> deepestFirst;
-    try (Stream<Path> tree = Files.walk(root)) {
-      deepestFirst = tree.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : deepestFirst) {
-      Files.delete(path);
     }
   }
 }

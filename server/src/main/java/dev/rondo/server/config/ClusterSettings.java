@@ -177,6 +177,13 @@ public final class ClusterSettings {
           60,
           "How many seconds a joining node may be unreachable before its plan is cancelled.");
 
+  public static final Setting<Integer> WARM_UP_TIME =
+      fixed(
+          "warm-up-time",
+          integer(0, 600),
+          4,
+          "For how many seconds a node that has started runs requests on scratch data before it coordinates slots; 0 for never.");
+
   public static final Setting<Long> REPAIR_BANDWIDTH =
       changeable(
           "repair-bandwidth",
@@ -253,6 +260,7 @@ public final class ClusterSettings {
           CLOCK_PRUNE_AGE,
           MOVE_BANDWIDTH,
           JOIN_PATIENCE,
+          WARM_UP_TIME,
           REPAIR_BANDWIDTH,
           REPAIR_INTERVAL,
           SETTLE_AGE,

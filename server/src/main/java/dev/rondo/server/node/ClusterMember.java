@@ -14,6 +14,7 @@ import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
@@ -108,7 +109,8 @@ final class ClusterMember implements OtherNodes {
   /**
    * @throws IOException when the port for other nodes is not available, or the settings name none
    */
-  ClusterMember(NodeBase base, Clients clients, ClusterClock clock) throws IOException {
+  ClusterMember(NodeBase base, Clients clients, ClusterClock clock, WarmUp warmUp)
+      throws IOException {
     this.base = base;
     this.config = base.config();
     this.clients = clients;
@@ -123,7 +125,7 @@ final class ClusterMember implements OtherNodes {
     this.upgrade =
         new Upgrade(
             WholeFile.upgraded(base.directory()), WholeFile.ring(base.directory()).load() == null);
-    this.node = base.resources().add(createNode(self, addresses), Node::stop);
+    this.node = base.resources().add(createNode(self, addresses, warmUp), Node::stop);
 
     Replica replica = base.replica();
     ClusterState state = node.state();
@@ -182,7 +184,7 @@ final class ClusterMember implements OtherNodes {
     return node.members().member(id) != null || (topology != null && topology.contains(id));
   }
 
-  private Node createNode(NodeId self, NodeAddresses addresses) {
+  private Node createNode(NodeId self, NodeAddresses addresses, WarmUp warmUp) {
     return new Node(
         ClusterConfig.node(config, addresses),
         ClusterConfig.member(config, self, addresses, clock.millis()),
@@ -200,7 +202,8 @@ final class ClusterMember implements OtherNodes {
             base.store().hints(),
             WholeFile.ring(base.directory()),
             WholeFile.taken(base.directory()),
-            WholeFile.leftovers(base.directory())));
+            WholeFile.leftovers(base.directory()),
+            warmUp));
   }
 
   @Override

@@ -81,6 +81,12 @@ record NodeBase(
   /** Interrupts work that uses the store, and waits for its end. */
   static void stop(ExecutorService thread) {
     thread.shutdownNow();
+    await(thread);
+  }
+
+  /** Waits for the end of such work. */
+  static void await(ExecutorService thread) {
+    thread.shutdown();
     try {
       if (!thread.awaitTermination(1, TimeUnit.MINUTES)) {
         LOG.error("a thread still uses the store");

@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.connection.ClientLine;
@@ -34,9 +35,9 @@ record NodeParts(
     MaxMemoryConfig dataLimits,
     Snapshots snapshots) {
   /** Creates the parts and connects them. None serves a request yet. */
-  static NodeParts open(NodeBase base) throws IOException {
+  static NodeParts open(NodeBase base, WarmUp warmUp) throws IOException {
     Clients clients = Clients.open(base);
-    OtherNodes others = OtherNodes.open(base, clients);
+    OtherNodes others = OtherNodes.open(base, clients, warmUp);
     CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
     MaxMemoryConfig dataLimits =
         new MaxMemoryConfig(base, others, clients.pause(), metrics.server());

@@ -2,6 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -30,9 +31,9 @@ interface OtherNodes {
    *
    * @throws IOException when the port for other nodes is not available
    */
-  static OtherNodes open(NodeBase base, Clients clients) throws IOException {
+  static OtherNodes open(NodeBase base, Clients clients, WarmUp warmUp) throws IOException {
     return base.clock() instanceof ClusterClock clock
-        ? new ClusterMember(base, clients, clock)
+        ? new ClusterMember(base, clients, clock, warmUp)
         : new SingleNode(base, clients);
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.table.CommandTable;
@@ -38,10 +39,20 @@ public final class RondoServer {
 
   /** As above, with this clock as the machine's. */
   static RondoServer start(Config config, InstantSource clock) throws IOException {
+    return start(config, clock, false);
+  }
+
+  /** As {@link #start(Config)}, in a process that has served no request: see {@link Rehearsal}. */
+  public static RondoServer startCold(Config config) throws IOException {
+    return start(config, InstantSource.system(), true);
+  }
+
+  private static RondoServer start(Config config, InstantSource clock, boolean isCold)
+      throws IOException {
     RedisFiles redisFiles = new RedisFiles(config);
     RondoServer server = new RondoServer();
     try {
-      server.open(config, clock, redisFiles);
+      server.open(config, clock, redisFiles, isCold);
       return server;
     } catch (IOException | RuntimeException e) {
       try (server.resources) { // a failure to close must not hide this one
@@ -51,8 +62,10 @@ public final class RondoServer {
     }
   }
 
-  private void open(Config config, InstantSource clock, RedisFiles redisFiles) throws IOException {
-    NodeParts parts = NodeParts.open(NodeBase.open(config, clock, resources));
+  private void open(Config config, InstantSource clock, RedisFiles redisFiles, boolean isCold)
+      throws IOException {
+    NodeBase base = NodeBase.open(config, clock, resources);
+    NodeParts parts = NodeParts.open(base, isCold ? Rehearsal.of(base) : WarmUp.NONE);
     Clients clients = parts.clients();
     NodeReport report = new NodeReport(parts, this::address);
     CompletableFuture<CommandTable> commands = new CompletableFuture<>(); // DOCTOR is one of them

@@ -60,6 +60,10 @@ final class SimMember implements Inbox {
   private final NodeSettings settings;
   private final List<NodeAddress> seeds;
   private final int slowPercent;
+
+  /** Whether a warm-up of this node ends. */
+  boolean isWarm = true;
+
   private final String dataCentre;
   private final RandomGenerator random;
 
@@ -237,7 +241,8 @@ final class SimMember implements Inbox {
                       opened.hints(),
                       disk.ring,
                       disk.taken,
-                      disk.leftovers));
+                      disk.leftovers,
+                      () -> isWarm));
           frontEnd = new SimFrontEnd(node, replica, self, time, witnesses);
           node.start();
           beginExpiry(real, time);

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.admin;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -141,10 +141,10 @@ public final class Checkpoints {
     try {
       Files.createDirectories(directory);
       if (Files.exists(scratch)) {
-        delete(scratch);
+        Directories.delete(scratch);
       }
       copier.accept(scratch);
-      delete(scratch);
+      Directories.delete(scratch);
       LOG.info("the commit log was truncated");
     } catch (IOException | RuntimeException e) {
       LOG.error("the commit log could not be truncated", e);
@@ -186,7 +186,7 @@ public final class Checkpoints {
   private Path write() throws IOException {
     DurableFiles.createDirectories(directory);
     for (Path abandoned : children(name -> name.endsWith(UNFINISHED))) {
-      delete(abandoned);
+      Directories.delete(abandoned);
     }
     Path target = freeName();
     Path unfinished = directory.resolve(target.getFileName() + UNFINISHED);
@@ -195,7 +195,7 @@ public final class Checkpoints {
     DurableFiles.move(unfinished, target);
     List<Path> complete = children(name -> COMPLETE.matcher(name).matches());
     for (Path old : complete.subList(0, Math.max(0, complete.size() - KEPT))) {
-      delete(old);
+      Directories.delete(old);
     }
     return target;
   }
@@ -221,16 +221,6 @@ public final class Checkpoints {
   private List<Path> children(NameFilter filter) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(path -> filter.accepts(path.getFileName().toString())).sorted().toList();
-    }
-  }
-
-  private static void delete(Path root) throws IOException {
-    List<Path> deepestFirst;
-    try (Stream<Path> tree = Files.walk(root)) {
-      deepestFirst = tree.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : deepestFirst) {
-      Files.delete(path);
     }
   }
 }

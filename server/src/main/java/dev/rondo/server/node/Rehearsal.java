@@ -1,0 +1,163 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.node.WarmUp;
+import dev.rondo.server.client.ServerAddress;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigSources;
+import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.storage.files.Directories;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warms this process up: it runs a {@link SessionLoad} on a scratch cluster of two nodes. These run
+ * the same code as the real node, but share no data, statistics or clients with it. They listen on
+ * the loopback address, behind a random password.
+ */
+final class Rehearsal implements WarmUp {
+  private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
+
+  /** In the node's data directory. */
+  static final String DIRECTORY = "warm-up";
+
+  private static final String HOST = "127.0.0.1";
+  private static final int NODES = 2;
+  private static final int PASSWORD_BYTES = 16;
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  /** A smaller heap has no room for further nodes. */
+  private static final long MIN_NODE_BYTES = 768L << 20;
+
+  private final Path directory;
+  private final long nanos;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-warm-up"));
+  private final AtomicBoolean hasBegun = new AtomicBoolean();
+  private volatile boolean isOver;
+  private volatile boolean isCancelled;
+
+  Rehearsal(Path directory, long nanos) {
+    this.directory = directory;
+    this.nanos = nanos;
+  }
+
+  /** The warm-up that a node's settings ask for. */
+  static WarmUp of(NodeBase base) throws IOException {
+    Path directory = base.directory().resolve(DIRECTORY);
+    Directories.delete(directory); // left by a crash
+    int seconds = base.config().get(ClusterSettings.WARM_UP_TIME);
+    return seconds == 0 || base.memory().nodeBytes() < MIN_NODE_BYTES
+        ? WarmUp.NONE
+        : base.resources()
+            .add(new Rehearsal(directory, TimeUnit.SECONDS.toNanos(seconds)), Rehearsal::cancel);
+  }
+
+  @Override
+  public synchronized boolean isOver() {
+    if (!isCancelled && hasBegun.compareAndSet(false, true)) {
+      thread.execute(this::run);
+      thread.shutdown();
+    }
+    return isOver;
+  }
+
+  /** Ends it early, and waits until the scratch nodes have stopped. */
+  void cancel() {
+    synchronized (this) {
+      isCancelled = true;
+    }
+    NodeBase.await(thread);
+  }
+
+  private void run() {
+    LOG.info("warming up on scratch data, while the other nodes serve");
+    try {
+      long requests = MutedLog.during(this::rehearse);
+      LOG.info("warmed up with {} requests", requests);
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("the warm-up failed, so this node is slow at first: {}", e.toString());
+    } finally {
+      isOver = true;
+    }
+  }
+
+  /** Returns how many requests have succeeded. */
+  long rehearse() throws IOException {
+    byte[] secret = new byte[PASSWORD_BYTES];
+    new SecureRandom().nextBytes(secret);
+    String password = HexFormat.of().formatHex(secret);
+    int[] ports = freePorts(2 * NODES);
+    try (Resources nodes = new Resources()) {
+      for (int node = 0; node < NODES; node++) {
+        nodes.add(RondoServer.start(config(node, ports, password)), RondoServer::shutdown);
+      }
+      return new SessionLoad(new ServerAddress(HOST, ports[0], "", password, null, TIMEOUT_MILLIS))
+          .run(nanos, () -> isCancelled);
+    } finally {
+      Directories.delete(directory);
+    }
+  }
+
+  /**
+   * @param ports those for clients, and then those for nodes
+   */
+  private Config config(int node, int[] ports, String password) {
+    String seeds =
+        IntStream.range(0, NODES)
+            .mapToObj(each -> "%s:%d@%d".formatted(HOST, ports[each], ports[NODES + each]))
+            .collect(Collectors.joining(","));
+    return ConfigSources.ofFlags(
+            "--dir",
+            directory.resolve(Integer.toString(node)).toString(),
+            "--bind",
+            HOST,
+            "--port",
+            Integer.toString(ports[node]),
+            "--cluster-port",
+            Integer.toString(ports[NODES + node]),
+            "--seeds",
+            seeds,
+            "--requirepass",
+            password,
+            "--cluster-secret",
+            password,
+            "--cluster-replicas",
+            Integer.toString(NODES),
+            "--node-memory",
+            Long.toString(MemoryPlan.MIN_NODE_BYTES),
+            "--io-threads",
+            "1",
+            "--appendfsync",
+            "no")
+        .resolve();
+  }
+
+  private static int[] freePorts(int count) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      while (sockets.size() < count) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.getByName(HOST)));
+      }
+      return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+}
