@@ -108,7 +108,11 @@ final class RocksOptions implements AutoCloseable {
             own(
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW, DELETION_WINDOW / 100 * 98, 0))));
-    return new ColumnFamilyOptions(all).setMaxBytesForLevelBase(LEVEL_1_BYTES);
+    return new ColumnFamilyOptions(all)
+        .setMaxBytesForLevelBase(LEVEL_1_BYTES)
+        // level 0 has the heads of touched sessions, which are soon replaced
+        .setCompressionPerLevel(
+            List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
   }
 
   /** Bodies are in blob files, which compaction copies only as {@link BlobGarbage} decides. */
