@@ -282,6 +282,11 @@ final class GrantedLeases {
     }
   }
 
+  /** Reads the slot's entry, for prefetching. */
+  int touch(int slot) {
+    return bySlot.getPlain(slot) == null ? 0 : 1;
+  }
+
   /** The node whose lease of a slot has not ended; null when there is none. */
   @Nullable NodeId holder(int slot, long nowNanos) {
     Grant grant = bySlot.get(slot);

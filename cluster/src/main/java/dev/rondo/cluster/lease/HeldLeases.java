@@ -82,6 +82,11 @@ final class HeldLeases {
     return majority == null ? null : majority.round();
   }
 
+  /** Reads the slot's entry, for prefetching. */
+  int touch(int slot) {
+    return bySlot.getPlain(slot) == null ? 0 : 1;
+  }
+
   /** Those of some slots whose lease this node does not hold. */
   BitSet missing(BitSet slots, Predicate<@Nullable Round> isValid) {
     BitSet missing = (BitSet) slots.clone();

@@ -165,6 +165,11 @@ final class LeaseStates {
     return held.round(slot);
   }
 
+  /** See {@link HeldLeases#touch}. */
+  int touch(int slot) {
+    return held.touch(slot);
+  }
+
   /** Since when a slot is REQUESTED; 0 if it is not. */
   long missingSinceNanos(int slot) {
     return missingSinceNanos.get(slot);

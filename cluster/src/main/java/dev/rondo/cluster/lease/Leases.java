@@ -13,10 +13,12 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,6 +91,10 @@ public final class Leases implements SlotLeases {
   private volatile boolean isCommitting;
   private volatile long commitBeganNanos;
 
+  /** The compiler would remove reads whose result is never used. */
+  @SuppressWarnings("UnusedVariable")
+  private int checksum;
+
   /** Whether the last commit failed. */
   private volatile boolean hasFailed;
 
@@ -121,6 +127,20 @@ public final class Leases implements SlotLeases {
   }
 
   // What the coordinator uses.
+
+  /** Each table has a line of the cache for a few slots. Without branches, the reads overlap. */
+  @Override
+  public void prefetch(List<Key> keys) {
+    int[] slots = new int[keys.size()];
+    Arrays.setAll(slots, i -> keys.get(i).slot());
+    int sum = 0;
+    for (int slot : slots) {
+      sum += state.replicas(slot).size() + granted.touch(slot) + states.touch(slot);
+    }
+    if (sum < 0) {
+      checksum = sum;
+    }
+  }
 
   @Override
   public @Nullable Lease held(int slot) {

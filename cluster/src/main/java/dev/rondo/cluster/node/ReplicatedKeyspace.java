@@ -174,6 +174,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   /** Most commands on other keys run on other nodes. */
   @Override
   public void prefetch(List<Key> keys, boolean withContents) {
+    leases.prefetch(keys);
     List<Key> held = new ArrayList<>(keys.size());
     for (Key key : keys) {
       if (leases.isSettled(key.slot())) {

@@ -1,7 +1,9 @@
 package dev.rondo.cluster.peer;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,9 @@ public interface SlotLeases {
    *     the lease of any slot
    */
   record Lease(long number, long lastTime, long term) {}
+
+  /** Brings what is known of the slots of some keys into the processor's cache. */
+  default void prefetch(List<Key> keys) {}
 
   /** The lease of a slot, if this node holds it now; otherwise null. */
   @Nullable Lease held(int slot);

@@ -15,6 +15,7 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayList;
@@ -109,9 +110,11 @@ public final class WriteService {
       IncomingRow row = record.onlyRow();
       if (row != null) {
         keys.add(row.key());
-        withContents |= row.delta() != null && !row.delta().changed().isEmpty();
+        EntryDelta delta = row.delta();
+        withContents |= delta != null && !delta.changed().isEmpty() && !delta.changesFields();
       }
     }
+    leases.prefetch(keys);
     local.store().prefetch(keys, withContents);
   }
 

@@ -178,7 +178,7 @@ public final class ForwardService implements ForwardHandler {
         keys.add(key);
       }
     }
-    replica.store().prefetch(keys, true);
+    coordinating.keyspace().prefetch(keys, true);
   }
 
   /**
