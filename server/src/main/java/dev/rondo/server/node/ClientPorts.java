@@ -29,6 +29,7 @@ final class ClientPorts {
   private final NodeBase base;
   private final Clients clients;
   private final Config config;
+  private final OpenRequests openRequests;
   private final Listener listener;
 
   ClientPorts(NodeBase base, Clients clients, Dispatcher dispatcher, ServerStatistics statistics) {
@@ -37,6 +38,7 @@ final class ClientPorts {
     this.config = base.config();
     Users users = clients.users().users();
     NetworkConfig limits = new NetworkConfig(config);
+    this.openRequests = new OpenRequests(limits.eventLoops());
     NetworkContext network =
         new NetworkContext(
             dispatcher,
@@ -50,7 +52,7 @@ final class ClientPorts {
             // half of the direct memory, because buffers are only partly filled
             new NetworkMemory(base.memory().directBytes() / 2),
             clients.waiting(),
-            new OpenRequests(limits.eventLoops()),
+            openRequests,
             limits.requestLimits(),
             limits::pushLimit,
             users.defaultAccount(),
@@ -89,6 +91,11 @@ final class ClientPorts {
     return config.get(NetworkSettings.PORT) == 0 && (unixSocket != null || encrypted != null)
         ? encrypted
         : listen(config.get(NetworkSettings.PORT), null);
+  }
+
+  /** To be called ten times a second. */
+  void tick() {
+    openRequests.tick();
   }
 
   /** Whether only clients on this machine are accepted. */

@@ -88,7 +88,12 @@ public final class RondoServer {
             parts.base().store()::lend);
     clients
         .housekeeping()
-        .start(lent::tick, report::sample, doctor::tick, parts.dataLimits().maxMemory()::tick);
+        .start(
+            ports::tick,
+            lent::tick,
+            report::sample,
+            doctor::tick,
+            parts.dataLimits().maxMemory()::tick);
     // a stop begins with these, while all other parts still work
     resources.add(parts.others(), OtherNodes::handOver);
     resources.add(ports, ClientPorts::finish);

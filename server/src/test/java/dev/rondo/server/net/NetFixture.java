@@ -68,6 +68,7 @@ final class NetFixture implements AutoCloseable {
   final NetworkMemory memory;
   final WaitingMemory waitingMemory;
   final Sessions sessions = new Sessions();
+  final OpenRequests openRequests = new OpenRequests(1);
 
   /** The calls that wait for their answer, in the order they came. */
   final Deque<Invocation> unanswered = new ArrayDeque<>();
@@ -87,6 +88,10 @@ final class NetFixture implements AutoCloseable {
    * @param maxWaitingBytes that of {@link WaitingMemory}
    */
   NetFixture(long maxNetworkBytes, long maxWaitingBytes) {
+    // as on a node that has answered many requests
+    openRequests.changed(OpenRequests.BYTES_PER_LOOP);
+    openRequests.changed(-OpenRequests.BYTES_PER_LOOP);
+    openRequests.tick();
     memory = new NetworkMemory(maxNetworkBytes);
     waitingMemory = new WaitingMemory(maxWaitingBytes);
     InstantSource clock = InstantSource.fixed(Instant.EPOCH);
@@ -127,7 +132,7 @@ final class NetFixture implements AutoCloseable {
             new PayloadPool(1 << 20),
             memory,
             waitingMemory,
-            new OpenRequests(1),
+            openRequests,
             () -> RequestLimits.DEFAULT,
             session -> new PushLimit(1 << 20),
             Account.unrestricted(),
