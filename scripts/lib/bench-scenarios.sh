@@ -80,12 +80,46 @@ scenario_pauses() {
   done
 }
 
+scenario_half() {
+  local depth round rate
+  warm_up session
+  for depth in 1 16; do
+    rate=$(($(requests="" requests_of rondo session "$depth" 1) / 2))
+    for ((round = 1; round <= rounds; round++)); do
+      session_load "$rondo_port" "$depth" $((rate * seconds)) "$rate"
+    done | cut -d' ' -f3 | summary "pipeline $depth, $rate requests per second: 99 % within, ms"
+  done
+}
+
+scenario_overload() {
+  local test node end=$((SECONDS + 60 * ${minutes:-5}))
+  while ((SECONDS < end)); do
+    for test in $tests; do
+      ((SECONDS >= end)) || load "$rondo_port" "$test" 16 500000 >/dev/null || true # it stops at an error
+    done
+  done
+  for ((node = 0; node < cluster; node++)); do
+    redis-cli -p $((rondo_port + node)) info stats
+  done | awk -F: '$1 == "total_commands_processed" { all += $2 } $1 == "total_error_replies" { errors += $2 }
+    END { printf "%d commands, %d errors, ", all, errors }'
+  echo "$(cat "$work"/cluster/*/log | grep -c 'is suspected' || true) suspicions"
+}
+
+scenario_crowded() {
+  local busy
+  while :; do :; done &
+  busy=$!
+  pids+=("$busy")
+  scenario_overload
+  kill "$busy"
+}
+
 scenario_soak() {
   local minute rate
   redis-cli -p "$rondo_port" flushall >/dev/null
   filled[$rondo_port]=""
   printf '%6s %10s %10s %10s %10s\n' minute visits/s sessions 'memory MB' 'disk MB'
-  run_java SoakLoad "$rondo_port" "$keys" "$minutes" | while read -r minute rate; do
+  run_java SoakLoad "$rondo_port" "$keys" "${minutes:-60}" | while read -r minute rate; do
     printf '%6d %10d %10d %10d %10d\n' "$minute" "$rate" "$(redis-cli -p "$rondo_port" dbsize)" \
       "$(resident_megabytes "$rondo_port")" "$(du -sm "$work/rondo" 2>/dev/null | cut -f1)"
   done
