@@ -91,8 +91,15 @@ scenario_half() {
   done
 }
 
+suspicions() { cat "$work"/cluster/*/log | grep -c 'is suspected' || true; }
+
 scenario_overload() {
-  local test node end=$((SECONDS + 60 * ${minutes:-5}))
+  local test node suspected end=$((SECONDS + 60 * ${minutes:-5}))
+  suspected=$(suspicions)
+  for ((node = 0; node < cluster; node++)); do redis-cli -p $((rondo_port + node)) config resetstat >/dev/null; done
+  # the bulk load is a part of it; errors are counted below
+  for_each_key "$rondo_port" key "$keys" SET RANDOM EX 86400 || true
+  for_each_key "$rondo_port" hash "$keys" HSET data RANDOM user ada count 000000000000 || true
   while ((SECONDS < end)); do
     for test in $tests; do
       ((SECONDS >= end)) || load "$rondo_port" "$test" 16 500000 >/dev/null || true # it stops at an error
@@ -102,7 +109,7 @@ scenario_overload() {
     redis-cli -p $((rondo_port + node)) info stats
   done | awk -F: '$1 == "total_commands_processed" { all += $2 } $1 == "total_error_replies" { errors += $2 }
     END { printf "%d commands, %d errors, ", all, errors }'
-  echo "$(cat "$work"/cluster/*/log | grep -c 'is suspected' || true) suspicions"
+  echo "$(($(suspicions) - suspected)) suspicions"
 }
 
 scenario_crowded() {
