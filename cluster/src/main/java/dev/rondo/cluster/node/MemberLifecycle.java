@@ -156,8 +156,12 @@ final class MemberLifecycle {
       return catchUp(nowNanos, nowNanos);
     }
     if (state == MemberState.CATCHING_UP && hasAllHints(now.members(), topology.ring(), nowNanos)) {
-      isCold = isCold && isDispensable(now, topology.ring()) && !warmUp.isOver();
-      return isCold ? state : MemberState.UP;
+      if (isCold && isDispensable(now, topology.ring()) && !warmUp.isOver()) {
+        return state;
+      }
+      isCold = false;
+      warmUp.abandon();
+      return MemberState.UP;
     }
     return state;
   }

@@ -11,4 +11,7 @@ public interface WarmUp {
 
   /** Whether it has ended, successfully or not. The first call begins it; no call waits. */
   boolean isOver();
+
+  /** Ends it soon, if it runs, because the node is needed; does not wait. */
+  default void abandon() {}
 }

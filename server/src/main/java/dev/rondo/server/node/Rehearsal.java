@@ -6,6 +6,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.StorageSettings;
 import dev.rondo.storage.files.Directories;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,13 +46,15 @@ final class Rehearsal implements WarmUp {
 
   private final Path directory;
   private final long nanos;
+  private final long minFreeDiskBytes;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-warm-up"));
   private final AtomicBoolean hasBegun = new AtomicBoolean();
   private volatile boolean isOver;
   private volatile boolean isCancelled;
 
-  Rehearsal(Path directory, long nanos) {
+  Rehearsal(Path directory, long nanos, long minFreeDiskBytes) {
+    this.minFreeDiskBytes = minFreeDiskBytes;
     this.directory = directory;
     this.nanos = nanos;
   }
@@ -64,7 +67,12 @@ final class Rehearsal implements WarmUp {
     return seconds == 0 || base.memory().nodeBytes() < MIN_NODE_BYTES
         ? WarmUp.NONE
         : base.resources()
-            .add(new Rehearsal(directory, TimeUnit.SECONDS.toNanos(seconds)), Rehearsal::cancel);
+            .add(
+                new Rehearsal(
+                    directory,
+                    TimeUnit.SECONDS.toNanos(seconds),
+                    base.config().get(StorageSettings.MIN_FREE_DISK)),
+                Rehearsal::cancel);
   }
 
   @Override
@@ -76,11 +84,14 @@ final class Rehearsal implements WarmUp {
     return isOver;
   }
 
+  @Override
+  public synchronized void abandon() {
+    isCancelled = true;
+  }
+
   /** Ends it early, and waits until the scratch nodes have stopped. */
   void cancel() {
-    synchronized (this) {
-      isCancelled = true;
-    }
+    abandon();
     NodeBase.await(thread);
   }
 
@@ -140,6 +151,8 @@ final class Rehearsal implements WarmUp {
             Integer.toString(NODES),
             "--node-memory",
             Long.toString(MemoryPlan.MIN_NODE_BYTES),
+            "--min-free-disk",
+            Long.toString(minFreeDiskBytes),
             "--io-threads",
             "1",
             "--appendfsync",

@@ -15,7 +15,8 @@ final class RehearsalTest {
 
   @Test
   void servesRequestsAndLeavesNoFiles() throws IOException {
-    Rehearsal rehearsal = new Rehearsal(directory.resolve("scratch"), TimeUnit.SECONDS.toNanos(1));
+    Rehearsal rehearsal =
+        new Rehearsal(directory.resolve("scratch"), TimeUnit.SECONDS.toNanos(1), 0);
 
     assertThat(rehearsal.rehearse()).isPositive();
     assertThat(directory).isEmptyDirectory();
@@ -23,7 +24,7 @@ final class RehearsalTest {
 
   @Test
   void endsWhenItsNodeStops() {
-    Rehearsal rehearsal = new Rehearsal(directory.resolve("scratch"), TimeUnit.HOURS.toNanos(1));
+    Rehearsal rehearsal = new Rehearsal(directory.resolve("scratch"), TimeUnit.HOURS.toNanos(1), 0);
     assertThat(rehearsal.isOver()).isFalse();
 
     rehearsal.cancel();
@@ -35,7 +36,7 @@ final class RehearsalTest {
   @Test
   void failureEndsIt() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
-    Rehearsal rehearsal = new Rehearsal(file.resolve("scratch"), TimeUnit.HOURS.toNanos(1));
+    Rehearsal rehearsal = new Rehearsal(file.resolve("scratch"), TimeUnit.HOURS.toNanos(1), 0);
     var unused = rehearsal.isOver();
 
     rehearsal.cancel();
