@@ -1,6 +1,7 @@
 package dev.rondo.cluster.keyspace;
 
 import dev.rondo.storage.entry.Entry;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,14 @@ public interface Update<T extends @Nullable Object> {
   /** Whether more is used than the entry's existence. */
   default boolean needsVersion() {
     return true;
+  }
+
+  /**
+   * If not empty, the only fields of a hash that are used. The entry may then be passed without
+   * others.
+   */
+  default List<byte[]> fields() {
+    return List.of();
   }
 
   /** The client of this node that requested it; 0 when that does not matter. */
@@ -76,6 +85,11 @@ public interface Update<T extends @Nullable Object> {
       }
 
       @Override
+      public List<byte[]> fields() {
+        return update.fields();
+      }
+
+      @Override
       public long origin() {
         return client;
       }
@@ -98,6 +112,20 @@ public interface Update<T extends @Nullable Object> {
    */
   static <T extends @Nullable Object> Update<T> ofExistence(Update<T> update) {
     return new Shallow<>(update, false);
+  }
+
+  /** An update that uses only some {@link #fields} of a hash. */
+  static <T extends @Nullable Object> Update<T> ofFields(List<byte[]> fields, Update<T> update) {
+    return new OfFields<>(fields, update);
+  }
+
+  /** See {@link #ofFields}. */
+  record OfFields<T extends @Nullable Object>(List<byte[]> fields, Update<T> update)
+      implements Update<T> {
+    @Override
+    public Change<T> apply(@Nullable Entry current, long nowMillis) {
+      return update.apply(current, nowMillis);
+    }
   }
 
   /** An update that does not use the contents. */

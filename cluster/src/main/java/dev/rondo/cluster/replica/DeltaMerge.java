@@ -1,44 +1,57 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.storage.entry.ArrayElements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
-import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.entry.HeadFields;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.VectorClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the changed part of an entry into a row.
- *
- * @param store knows up to which event the row's database was flushed; asked under the row's lock
- * @param needsElements false to try it with the row's head, which is enough for a touch
+ * Merges the changed part of an entry into a row. Returns false, and does nothing, if the row has
+ * not seen everything that the writer had seen.
  */
-record DeltaMerge(EntryDelta delta, Store store, int database, boolean needsElements)
-    implements Mutation<DeltaMerge.Result> {
-  enum Result {
-    MERGED,
-    /** Nothing was done: the row has not seen everything that the writer had seen. */
-    MISSES_WRITES,
-    /** Nothing was done; to be repeated with the contents. */
-    NEEDS_ELEMENTS
+final class DeltaMerge extends RowWrite<Boolean> {
+  private final EntryDelta delta;
+  private final Store store;
+  private final int database;
+
+  /**
+   * @param store knows up to which event the row's database was flushed; asked under the row's lock
+   */
+  DeltaMerge(EntryDelta delta, Store store, int database, long nowMillis) {
+    super(nowMillis, false);
+    this.delta = delta;
+    this.store = store;
+    this.database = database;
+  }
+
+  /** A touch needs no contents. */
+  @Override
+  public boolean needsElements() {
+    return !delta.changed().isEmpty();
   }
 
   @Override
-  public Outcome<Result> apply(@Nullable Entry stored) {
+  Outcome<Boolean> version(@Nullable Entry stored) {
     if (isNothingNew(stored)) {
-      return Outcome.keep(Result.MERGED);
+      return Outcome.keep(true);
     }
-    if (stored == null || !continues(stored)) {
-      return Outcome.keep(Result.MISSES_WRITES);
-    }
+    return stored != null && continues(stored)
+        ? Outcome.put(true, delta.mergeInto(stored))
+        : Outcome.keep(false);
+  }
+
+  @Override
+  boolean mayUseHead() {
+    return delta.changesFields();
+  }
+
+  @Override
+  @Nullable Outcome<Boolean> versionOfHead(Entry version) {
     Entry merged =
-        needsElements || delta.changed().isEmpty() || stored.elements() instanceof ArrayElements
-            ? delta.mergeInto(stored)
-            : delta.mergeIntoHead(stored);
-    return merged == null
-        ? Outcome.keep(Result.NEEDS_ELEMENTS)
-        : Outcome.put(Result.MERGED, merged);
+        isNothingNew(version) || !continues(version) ? null : HeadFields.afterMerge(version, delta);
+    return merged == null ? null : Outcome.put(true, merged);
   }
 
   private boolean isNothingNew(@Nullable Entry stored) {

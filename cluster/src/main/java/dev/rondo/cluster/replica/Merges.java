@@ -77,7 +77,7 @@ public final class Merges {
               entry, store, key, EntryMerge.UNKNOWN, nowMillis, true, Merges::refuseIfTooLarge);
       attempt.write(key, RowWrite.ofMerge(merge, nowMillis, attempt.isObserved()));
     } else if (delta != null) {
-      attempt.write(key, RowWrite.ofMerge(deltaMerge(key, delta), nowMillis, false));
+      attempt.write(key, deltaMerge(key, delta));
     }
   }
 
@@ -88,7 +88,7 @@ public final class Merges {
   }
 
   private DeltaMerge deltaMerge(Key key, EntryDelta delta) {
-    return new DeltaMerge(delta, store, key.database(), !delta.changed().isEmpty());
+    return new DeltaMerge(delta, store, key.database(), clock.millis());
   }
 
   /**
@@ -191,29 +191,18 @@ public final class Merges {
    */
   public void merge(Key key, EntryDelta delta, Completion<Boolean> done) {
     replica.observe(delta.latestHybridTime());
-    mergeDelta(key, delta, !delta.changed().isEmpty() && !delta.changesFields(), done);
-  }
-
-  private void mergeDelta(
-      Key key, EntryDelta delta, boolean needsElements, Completion<Boolean> done) {
-    RowWrite<DeltaMerge.Result> write =
-        RowWrite.ofMerge(
-            new DeltaMerge(delta, store, key.database(), needsElements), clock.millis(), false);
+    DeltaMerge write = deltaMerge(key, delta);
     start(
         key,
         write,
-        Completions.then(
+        Completions.map(
             done,
-            result -> {
+            merged -> {
               Entry written = write.written();
               if (written != null) {
                 recent.add(key, delta, written.elements().weightBytes());
               }
-              if (result == DeltaMerge.Result.NEEDS_ELEMENTS) {
-                mergeDelta(key, delta, true, done);
-              } else {
-                done.success(result == DeltaMerge.Result.MERGED);
-              }
+              return merged;
             }));
   }
 

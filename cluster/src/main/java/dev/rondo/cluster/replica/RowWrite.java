@@ -58,6 +58,25 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
   /** Makes the new version from the stored one. */
   abstract Outcome<T> version(@Nullable Entry stored);
 
+  /** Whether {@link #versionOfHead} is worth trying. */
+  boolean mayUseHead() {
+    return false;
+  }
+
+  /**
+   * As {@link #version}, with only the {@link HeadFields} of an entry; null if they are not enough.
+   */
+  @Nullable Outcome<T> versionOfHead(Entry version) {
+    return null;
+  }
+
+  /** As {@link #apply}, by {@link #versionOfHead}. */
+  final @Nullable Outcome<T> applyToHead(Entry version) {
+    outcome = versionOfHead(version);
+    before = version;
+    return outcome;
+  }
+
   /** The events of the change itself, if it is observed. */
   List<KeyEvent> events() {
     return List.of();

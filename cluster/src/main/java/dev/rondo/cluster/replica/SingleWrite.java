@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Takes a {@link RowWrite} outside a transaction through its steps. Under the key's lock it gets
  * its version and its delta. Once it is stored, listeners are notified, and then the caller.
  *
+ * <p>A change of fields is first tried with the row's head, and repeated if it needs the body.
+ *
  * <p>If the row is unreadable and other replicas have it, the row is recovered and the write is
  * repeated.
  */
@@ -34,6 +36,12 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
   private boolean notifies;
   private boolean recovered;
 
+  /** Whether this attempt does without the row's body. */
+  private boolean usesHead;
+
+  /** Whether it has found that it needs the body, and has done nothing. */
+  private boolean missesBody;
+
   /**
    * @param origin the client, as in {@link PutListener#changed}
    */
@@ -45,6 +53,7 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
     this.write = write;
     this.origin = origin;
     this.done = done;
+    this.usesHead = write.mayUseHead();
   }
 
   void start() {
@@ -53,7 +62,7 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
 
   @Override
   public boolean needsElements() {
-    return write.needsElements();
+    return !usesHead && write.needsElements();
   }
 
   @Override
@@ -67,9 +76,17 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
   }
 
   @Override
+  @SuppressWarnings("NullAway") // the result of an attempt that misses the body is never used
   public Outcome<T> apply(@Nullable Entry stored) {
     requireUnclaimed(false);
-    Outcome<T> outcome = write.apply(stored);
+    Outcome<T> outcome =
+        usesHead && stored != null && stored.mayBeTree()
+            ? write.applyToHead(stored)
+            : write.apply(stored);
+    missesBody = outcome == null;
+    if (outcome == null) {
+      return Outcome.keep(null);
+    }
     if (write.changes()) {
       requireUnclaimed(true);
     }
@@ -91,6 +108,11 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
 
   @Override
   public void success(T result) {
+    if (missesBody) {
+      usesHead = false;
+      start();
+      return;
+    }
     if (notifies) {
       replica.listener().written(key, write.written());
       replica.listener().changed(key, origin, write.written());

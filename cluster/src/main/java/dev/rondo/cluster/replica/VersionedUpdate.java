@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HeadFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.TreeElements;
@@ -86,6 +87,29 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       events = ChangeEvents.of(current, change, outcome.entry(), nowMillis);
     }
     return outcome;
+  }
+
+  /** The head does not show which other fields have expired, and that is an event. */
+  @Override
+  boolean mayUseHead() {
+    return !update.fields().isEmpty() && otherAttempt == null && !observed;
+  }
+
+  @Override
+  @Nullable Outcome<T> versionOfHead(Entry version) {
+    Entry view = version.isLive(nowMillis) ? HeadFields.view(version, update.fields()) : null;
+    if (view == null) {
+      return null;
+    }
+    Change<T> change = update.apply(view, nowMillis);
+    Entry edited = change.effect() instanceof Change.Edit edit ? edited(view, view, edit) : null;
+    Entry written = edited == null ? null : HeadFields.afterWrite(version, view, edited);
+    if (written == null) {
+      return null;
+    }
+    effective = true;
+    expiredFields = 0;
+    return Outcome.put(change.result(), written);
   }
 
   private Outcome<T> outcome(@Nullable Entry stored, @Nullable Entry current, Change<T> change) {

@@ -75,6 +75,11 @@ public record Body(long id, boolean isLarge, byte[] patch) {
     return Math.min(MAX_PATCH_BYTES, weightBytes / 4);
   }
 
+  /** Some contents with the elements of the patch. */
+  public Elements patched(Elements contents) {
+    return Patch.apply(patch, contents);
+  }
+
   public Body withId(long newId) {
     return new Body(newId, isLarge, patch);
   }

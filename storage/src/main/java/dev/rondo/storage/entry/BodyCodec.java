@@ -50,7 +50,7 @@ public final class BodyCodec {
     Elements elements = EntryCodec.decode(from).entry().elements();
     Body body = head.body();
     try {
-      elements = body == null ? elements : Patch.apply(body.patch(), elements);
+      elements = body == null ? elements : body.patched(elements);
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("patch ends early");
     }

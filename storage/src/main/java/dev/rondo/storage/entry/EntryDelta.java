@@ -57,7 +57,7 @@ public record EntryDelta(
       return MapElements.NO_CHANGES;
     }
     if (after instanceof UnloadedElements patched) {
-      return patched.changesSince(before);
+      return HeadFields.changes(before, patched);
     }
     if (!(before instanceof MapElements earlier) || !(after instanceof MapElements elements)) {
       return null;
@@ -107,21 +107,9 @@ public record EntryDelta(
         changed.isEmpty() ? stored.elements() : merged(stored));
   }
 
-  /** Whether this may be a change that {@link #mergeIntoHead} makes. */
+  /** Whether this changes fields of a hash, which may be {@link HeadFields}. */
   public boolean changesFields() {
     return type == DataType.HASH && !changed.isEmpty();
-  }
-
-  /**
-   * As {@link #mergeInto}, of a delta that {@link #changesFields}, without the contents; null if
-   * they are needed. A session's field that changes with each request is in the row's head.
-   */
-  public @Nullable Entry mergeIntoHead(Entry stored) {
-    UnloadedElements after =
-        stored.elements() instanceof UnloadedElements head && stored.clock().equals(seen)
-            ? head.withFields(changed)
-            : null;
-    return after == null ? null : applyTo(stored, after);
   }
 
   /**

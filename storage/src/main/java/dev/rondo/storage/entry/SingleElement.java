@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,8 +165,12 @@ public final class SingleElement implements Elements {
 
   /** Whether both have the values of the same writes. */
   boolean hasDotsOf(SingleElement other) {
-    return siblings() == other.siblings()
-        && IntStream.range(0, siblings()).allMatch(i -> other.has(dot(i)));
+    for (int i = 0; i < siblings; i++) {
+      if (!other.has(dot(i))) {
+        return false;
+      }
+    }
+    return siblings == other.siblings;
   }
 
   private boolean has(Dot dot) {

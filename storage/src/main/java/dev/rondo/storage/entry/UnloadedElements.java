@@ -1,8 +1,6 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.version.VectorClock;
-import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of an entry that were not read from the disk. The {@link Entry} around them has the
@@ -15,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     none
  * @param weightBytes the memory that they would take if loaded; an estimate for rows of on-disk
  *     format 1
- * @param patch the elements that the row's head has, see {@link Body}; empty if they are not known.
- *     It is not compared
+ * @param patch the elements that the row's head has, see {@link HeadFields}; empty if they are not
+ *     known. It is not compared
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record UnloadedElements(
@@ -34,46 +32,6 @@ public record UnloadedElements(
   public static UnloadedElements ofCopy(Entry original, long hybridTime) {
     return new UnloadedElements(
         hybridTime, original.fieldsEndMillis(), 0, original.elements().weightBytes());
-  }
-
-  /**
-   * The fields of a hash after a write that has seen all of them; null if that takes the body. The
-   * patch is enough if it has the old values, and the new ones fit there and never expire.
-   */
-  @Nullable UnloadedElements withFields(SortedMap<byte[], SingleElement> changed) {
-    SortedMap<byte[], SingleElement> known = Patch.decode(patch);
-    long latest = latestHybridTime;
-    long weight = weightBytes;
-    for (var change : changed.entrySet()) {
-      SingleElement after = change.getValue();
-      SingleElement before = known.put(change.getKey(), after);
-      if (before == null
-          || before.isEmpty()
-          || after.isEmpty()
-          || after.latestHybridTime() < before.latestHybridTime()
-          || HashFields.expireAtMillis(after.value(0)) != Entry.NO_EXPIRY) {
-        return null;
-      }
-      latest = Math.max(latest, after.latestHybridTime());
-      weight += after.weightBytes() - before.weightBytes();
-    }
-    byte[] next = Patch.encode(known, Body.maxPatchBytes(weight));
-    return next == null || Body.hasShrunk(weightBytes, weight)
-        ? null
-        : new UnloadedElements(latest, Entry.NO_EXPIRY, collection, weight, next);
-  }
-
-  /** What {@link #withFields} has changed; null if these contents were not made by it. */
-  @Nullable SortedMap<byte[], SingleElement> changesSince(Elements before) {
-    if (patch.length == 0 || !(before instanceof UnloadedElements earlier)) {
-      return null;
-    }
-    SortedMap<byte[], SingleElement> changes = Patch.decode(patch);
-    Patch.decode(earlier.patch)
-        .forEach(
-            (key, old) ->
-                changes.computeIfPresent(key, (same, now) -> now.hasDotsOf(old) ? null : now));
-    return changes;
   }
 
   @Override

@@ -126,6 +126,11 @@ final class Contents {
   /** The contents of a row that has kept its body. A cell stays, because the head has the patch. */
   long update(long handle, StoredRow row, int owner) {
     Entry entry = row.entry();
+    if (isObject(handle) && !entry.isLoaded()) {
+      // a reader has cached them since the change read the head, whose patch may be another now
+      return replaceByObject(
+          handle, Objects.requireNonNull(row.body()).patched(elements(handle)), owner);
+    }
     boolean needsObject =
         entry.isLoaded() && (isObject(handle) || (handle == NONE && flatLength(0, entry) == 0));
     return needsObject ? replaceByObject(handle, entry.elements(), owner) : handle;

@@ -8,7 +8,13 @@ import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.HeadFields;
+import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
@@ -64,6 +70,57 @@ class RowMemoryTest {
 
   private static Stream<Key> keys(String prefix, int count) {
     return IntStream.range(0, count).mapToObj(i -> key(prefix + i));
+  }
+
+  private static ElementEdits seen(int value) {
+    return new ElementEdits().put(new byte[] {0}, HashFields.encode(new byte[] {(byte) value}));
+  }
+
+  private static Entry hash(Elements before, ElementEdits edits, int write) {
+    Dot dot = new Dot(1, write, write);
+    Elements after =
+        before instanceof MapElements map ? map.edit(edits, dot) : MapElements.of(edits, dot);
+    return new Entry(DataType.HASH, VectorClock.EMPTY.advance(1, write), Entry.NO_EXPIRY, 0, after);
+  }
+
+  private byte[] seenValue(Key key) {
+    Entry entry = Objects.requireNonNull(memory.peek(key)).entry();
+    return HashFields.value(((MapElements) entry.elements()).value(0));
+  }
+
+  /** A hash of so many fields is kept as objects. */
+  @Test
+  void contentsThatWereCachedDuringAChangeOfTheHeadFollowItAndItsUndoing() {
+    ElementEdits fields = new ElementEdits();
+    IntStream.range(0, 50)
+        .forEach(i -> fields.put(new byte[] {(byte) i}, HashFields.encode(new byte[9])));
+    Entry first = hash(Elements.NONE, fields, 1);
+    Entry second = hash(first.elements(), seen(2), 2);
+    Entry third = hash(second.elements(), seen(3), 3);
+    Key key = key("k");
+    StoredRow stored =
+        new StoredRow(
+            first, StoredRow.NOT_INDEXED, Objects.requireNonNull(Body.of(first)).withId(7));
+    StoredRow patched = RowChange.put(key, stored, second, () -> 1).after();
+    memory.show(
+        Objects.requireNonNull(
+            RowChange.keepingBody(
+                key,
+                stored.unloaded(),
+                second.unloaded(),
+                Objects.requireNonNull(EntryDelta.between(first, second)))));
+    StoredRow head = Objects.requireNonNull(memory.get(key, false));
+    Entry changed =
+        HeadFields.afterMerge(
+            head.entry(), Objects.requireNonNull(EntryDelta.between(second, third)));
+    RowChange change = RowChange.put(key, head, Objects.requireNonNull(changed), () -> 1);
+
+    memory.cache(key, patched, null);
+    memory.show(change);
+    assertThat(seenValue(key)).containsExactly(3);
+
+    memory.undo(change);
+    assertThat(seenValue(key)).containsExactly(2);
   }
 
   @Test

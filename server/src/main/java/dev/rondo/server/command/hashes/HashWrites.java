@@ -1,6 +1,7 @@
 package dev.rondo.server.command.hashes;
 
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
@@ -12,6 +13,8 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +36,14 @@ final class HashWrites {
     if (call.argumentCount() % 2 != 0) {
       throw CommandException.wrongArity(call.spec().name());
     }
-    call.update(call.key(1), (current, nowMillis) -> set(call, current, nowMillis), reply);
+    List<byte[]> fields = new ArrayList<>(call.argumentCount() / 2 - 1);
+    for (int i = 2; i < call.argumentCount(); i += 2) {
+      fields.add(call.argument(i));
+    }
+    call.update(
+        call.key(1),
+        Update.ofFields(fields, (current, nowMillis) -> set(call, current, nowMillis)),
+        reply);
   }
 
   private static Change<Integer> set(Invocation call, @Nullable Entry current, long nowMillis) {
@@ -93,11 +103,13 @@ final class HashWrites {
     long increment = Numbers.parseLong(call.argument(3));
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
-          Hash hash = Hash.of(current, nowMillis);
-          long sum = plus(hash.value(field), increment);
-          return put(sum, hash, field, Numbers.toBytes(sum)).as(Events.HINCRBY);
-        },
+        Update.<Long>ofFields(
+            List.of(field),
+            (current, nowMillis) -> {
+              Hash hash = Hash.of(current, nowMillis);
+              long sum = plus(hash.value(field), increment);
+              return put(sum, hash, field, Numbers.toBytes(sum)).as(Events.HINCRBY);
+            }),
         (sum, out) -> out.integer(sum));
   }
 

@@ -6,13 +6,14 @@ import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** A change of fields that is merged into a row's head, without its body. */
-class HeadMergeTest {
+/** Changes of the fields in a row's head, without its body. */
+class HeadFieldsTest {
   private static final long ID = 7;
   private static final long ACTOR = 10;
 
@@ -69,7 +70,7 @@ class HeadMergeTest {
     Entry next = entry(((MapElements) whole.elements()).edit(edits, dot(writes)), writes);
     EntryDelta delta = Objects.requireNonNull(EntryDelta.between(whole, next));
     Entry version = version();
-    Entry merged = delta.mergeIntoHead(version);
+    Entry merged = HeadFields.afterMerge(version, delta);
     Body nextBody = after(whole, next);
     if (merged != null) {
       assertThat(head(merged, after(version, merged))).isEqualTo(head(next, nextBody));
@@ -77,6 +78,15 @@ class HeadMergeTest {
               EntryDeltaCodec.encode(Objects.requireNonNull(EntryDelta.between(version, merged))))
           .isEqualTo(EntryDeltaCodec.encode(delta));
     }
+    Entry view = HeadFields.view(version, List.copyOf(delta.changed().keySet()));
+    Entry written =
+        view == null
+            ? null
+            : HeadFields.afterWrite(
+                version,
+                view,
+                entry(((MapElements) view.elements()).edit(edits, dot(writes)), writes));
+    assertThat(written).isEqualTo(merged);
     whole = next;
     body = nextBody;
     return merged != null;
@@ -108,7 +118,7 @@ class HeadMergeTest {
     EntryDelta delta = Objects.requireNonNull(EntryDelta.between(whole, theirs));
 
     assertThat(change(put("seen", "3"))).isTrue();
-    assertThat(delta.mergeIntoHead(version())).isNull();
+    assertThat(HeadFields.afterMerge(version(), delta)).isNull();
   }
 
   @Test
