@@ -168,7 +168,7 @@ final class MemberLifecycle {
 
   /** Whether the other nodes of the ring are a majority of all replicas, and all of them are up. */
   private static boolean isDispensable(Situation now, Ring ring) {
-    long others = ring.nodes().size() - (ring.contains(now.self()) ? 1 : 0);
+    int others = ring.nodes().size() - (ring.contains(now.self()) ? 1 : 0);
     long up =
         now.members().live().stream()
             .filter(member -> member.state() == MemberState.UP && ring.contains(member.id()))

@@ -1,6 +1,7 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.node.WarmUp;
+import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.client.ServerAddress;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -36,7 +37,7 @@ final class Rehearsal implements WarmUp {
   /** In the node's data directory. */
   static final String DIRECTORY = "warm-up";
 
-  private static final String HOST = "127.0.0.1";
+  private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
   private static final int NODES = 2;
   private static final int PASSWORD_BYTES = 16;
   private static final int TIMEOUT_MILLIS = 10_000;
@@ -130,7 +131,7 @@ final class Rehearsal implements WarmUp {
   private Config config(int node, int[] ports, String password) {
     String seeds =
         IntStream.range(0, NODES)
-            .mapToObj(each -> "%s:%d@%d".formatted(HOST, ports[each], ports[NODES + each]))
+            .mapToObj(each -> new NodeAddress(HOST, ports[each]) + "@" + ports[NODES + each])
             .collect(Collectors.joining(","));
     return ConfigSources.ofFlags(
             "--dir",
@@ -164,7 +165,7 @@ final class Rehearsal implements WarmUp {
     List<ServerSocket> sockets = new ArrayList<>();
     try {
       while (sockets.size() < count) {
-        sockets.add(new ServerSocket(0, 1, InetAddress.getByName(HOST)));
+        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
       }
       return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
     } finally {
