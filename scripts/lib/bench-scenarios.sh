@@ -98,8 +98,8 @@ scenario_overload() {
   suspected=$(suspicions)
   for ((node = 0; node < cluster; node++)); do redis-cli -p $((rondo_port + node)) config resetstat >/dev/null; done
   # the bulk load is a part of it; errors are counted below
-  for_each_key "$rondo_port" key "$keys" SET RANDOM EX 86400 || true
-  for_each_key "$rondo_port" hash "$keys" HSET data RANDOM user ada count 000000000000 || true
+  for_each_key "$rondo_port" "key$tag" "$keys" SET RANDOM EX 86400 || true
+  for_each_key "$rondo_port" "hash$tag" "$keys" HSET data RANDOM user ada count 000000000000 || true
   while ((SECONDS < end)); do
     for test in $tests; do
       ((SECONDS >= end)) || load "$rondo_port" "$test" 16 500000 >/dev/null || true # it stops at an error
