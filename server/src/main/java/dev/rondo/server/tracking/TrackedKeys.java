@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -48,6 +49,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   private final Invalidations invalidations;
   private final ForwardedWrites forwardedWrites;
   private final IntSupplier maxKeys;
+  private final AtomicBoolean isMakingRoom = new AtomicBoolean();
   private final LongSupplier nanoClock;
   private final long lateNanos;
   private volatile boolean listening;
@@ -158,13 +160,17 @@ public final class TrackedKeys implements PutListener, ReadTracker {
    */
   public void makeRoom() {
     int most = maxKeys.getAsInt();
-    if (most <= 0 || readers.size() <= most) {
-      return;
-    }
-    Iterator<Key> any = readers.keySet().iterator();
-    while (readers.size() > most && any.hasNext()) {
-      Key name = any.next();
-      notifyReaders(name, takeAll(name), 0);
+    // two threads at once would drop too many
+    while (most > 0 && readers.size() > most && isMakingRoom.compareAndSet(false, true)) {
+      try {
+        Iterator<Key> any = readers.keySet().iterator();
+        while (readers.size() > most && any.hasNext()) {
+          Key name = any.next();
+          notifyReaders(name, takeAll(name), 0);
+        }
+      } finally {
+        isMakingRoom.set(false);
+      }
     }
   }
 
