@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -50,7 +49,6 @@ final class Rehearsal implements WarmUp {
   private final long minFreeDiskBytes;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-warm-up"));
-  private final AtomicBoolean hasBegun = new AtomicBoolean();
   private volatile boolean isOver;
   private volatile boolean isCancelled;
 
@@ -78,7 +76,7 @@ final class Rehearsal implements WarmUp {
 
   @Override
   public synchronized boolean isOver() {
-    if (!isCancelled && hasBegun.compareAndSet(false, true)) {
+    if (!isCancelled && !thread.isShutdown()) {
       thread.execute(this::run);
       thread.shutdown();
     }

@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class HeadFields {
   private HeadFields() {}
 
-  /**
-   * An unloaded hash as if it had only those fields; null unless some wanted ones are among them.
-   */
+  /** An unloaded hash as if it had only those fields; null if a wanted one is not among them. */
   public static @Nullable Entry view(Entry version, List<byte[]> wanted) {
     if (version.type() != DataType.HASH
         || !(version.elements() instanceof UnloadedElements head)
