@@ -2,9 +2,9 @@ package dev.rondo.server.backup;
 
 import dev.rondo.server.backup.Manifest.FileEntry;
 import dev.rondo.server.backup.Manifest.Origin;
+import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
-import dev.rondo.storage.table.RocksTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Writes one node's part of a backup: a checkpoint of its data, and its functions. For one call at
  * a time.
  *
- * <p>Table files of RocksDB never change, so a file that the node's last backup has is hard-linked
- * to it, or copied if the file system has no links. Files count as equal if name, size and
- * modification time match.
+ * <p>Files with rows and bodies never change, so a file that the node's last backup has is
+ * hard-linked to it, or copied if the file system has no links. Files count as equal if name, size
+ * and modification time match.
  */
 public final class BackupWriter {
   /** The file with the node's functions, as FUNCTION DUMP gives them. */
@@ -213,8 +213,7 @@ public final class BackupWriter {
       long modifiedNanos = attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS);
       Path to = target.resolve(path);
       Files.createDirectories(parent(to));
-      if (RocksTable.IMMUTABLE_FILES.stream().anyMatch(path::endsWith)
-          && linked(path, attributes.size(), modifiedNanos, to)) {
+      if (DiskStore.neverChanges(path) && linked(path, attributes.size(), modifiedNanos, to)) {
         return;
       }
       String sha256 = Digests.copy(from, to);

@@ -10,14 +10,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how much of the heap is lent to rows. A full collection shows that others need it, so
- * each one halves the loan. It grows back within some minutes. For one thread at a time.
+ * Decides how much of the heap is lent to rows. Full collections that follow each other show that
+ * others need it, so each further one halves the loan. A single one does not: a bulk load leaves
+ * garbage faster than the collector expects. It grows back within some minutes. For one thread at a
+ * time.
  */
 final class LentMemory {
   private static final Logger LOG = LoggerFactory.getLogger(LentMemory.class);
 
   /** The ticks in which the loan grows from nothing to all. */
   private static final int RECOVERY_TICKS = 3000;
+
+  /** Collections follow each other within so many ticks. */
+  private static final int SERIES_TICKS = 600;
 
   /** The collectors that count only collections of the whole heap while all threads wait. */
   private static final Set<String> FULL_COLLECTORS =
@@ -27,6 +32,7 @@ final class LentMemory {
   private final LongSupplier fullCollections;
   private final LongConsumer lend;
   private long seenCollections;
+  private long quietTicks = SERIES_TICKS;
   private long bytes;
 
   LentMemory(long maxBytes, LongSupplier fullCollections, LongConsumer lend) {
@@ -49,7 +55,10 @@ final class LentMemory {
   /** Called ten times a second. */
   void tick() {
     long collections = fullCollections.getAsLong();
-    if (collections != seenCollections && bytes > 0) {
+    long more = collections - seenCollections;
+    boolean isSeries = more > 1 || (more == 1 && quietTicks < SERIES_TICKS);
+    quietTicks = more > 0 ? 0 : quietTicks + 1;
+    if (isSeries && bytes > 0) {
       bytes /= 2;
       LOG.info("the heap was full, so rows get {} MB less of it for a while", bytes >> 20);
     } else {

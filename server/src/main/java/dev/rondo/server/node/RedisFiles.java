@@ -86,7 +86,7 @@ final class RedisFiles {
       new DumpLoader(base, table).load(DumpFile.open(dump));
       Files.delete(marker);
       hasLoaded = true;
-      DurableFiles.forceDirectory(base.directory());
+      DurableFiles.force(base.directory());
     } else if (IntStream.range(0, base.config().get(StorageSettings.DATABASES))
         .allMatch(database -> base.store().size(database) == 0)) {
       explain();

@@ -39,6 +39,7 @@ final class SimDisk {
   /** Memory comes in pages of 16 KB, one for each size of rows. */
   private static final long[] CACHE_BYTES = {0, 0, 96 << 10, 256 << 10};
 
+  private static final long BODY_FILE_BYTES = 1 << 10;
   private static final int[] TREE_ELEMENTS = {4, 4, 8, TreeElements.MIN_ELEMENTS};
   private static final byte[] GARBAGE = {-1};
 
@@ -54,6 +55,7 @@ final class SimDisk {
   private final Set<Key> damaged = new HashSet<>();
   private SimTable table;
   private SimLog log = new SimLog();
+  private SimBodyFiles bodies = new SimBodyFiles();
 
   /** A store on a copy of the disk, as it was when the log ended at {@link #copiedAt}. */
   private @Nullable StoreProbe copy;
@@ -83,22 +85,37 @@ final class SimDisk {
     this.limits =
         new StoreLimits(
             new TableLimits(CHANGED_BYTES[random.nextInt(CHANGED_BYTES.length)]),
+            BODY_FILE_BYTES,
             TREE_ELEMENTS[random.nextInt(TREE_ELEMENTS.length)]);
   }
 
   /** Opens the store of a process that starts now. */
   DiskStore open(InstantSource clock, SimThreads threads) {
-    return open(table, log, random.nextLong(), clock, threads);
+    return open(table, log, bodies, random.nextLong(), clock, threads);
   }
 
   private DiskStore open(
-      SimTable itsTable, SimLog itsLog, long seed, InstantSource clock, SimThreads threads) {
+      SimTable itsTable,
+      SimLog itsLog,
+      SimBodyFiles itsBodies,
+      long seed,
+      InstantSource clock,
+      SimThreads threads) {
     DiskGuard neverFull = new DiskGuard(0, () -> Long.MAX_VALUE, new DiskReserve(Path.of(""), 0));
     DiskStore store =
         DiskStore.open(
             settings,
             new StoreResources(
-                actor, seed, clock, itsTable, itsLog, neverFull, (key, row) -> {}, threads, limits),
+                actor,
+                seed,
+                clock,
+                itsTable,
+                itsLog,
+                itsBodies,
+                neverFull,
+                (key, row) -> {},
+                threads,
+                limits),
             new ExpiryRules((key, entry) -> false, (key, entry) -> {}));
     store.pauseExpiry(true);
     threads.afterTask(() -> check(store));
@@ -120,7 +137,8 @@ final class SimDisk {
     if (copy == null || copiedAt != log.end()) {
       SimThreads idle = new SimThreads((millis, task) -> () -> {}, new SplittableRandom(0));
       InstantSource clock = InstantSource.fixed(Instant.EPOCH);
-      DiskStore store = open(table.afterCrash(0, () -> false), log.copy(), 0, clock, idle);
+      DiskStore store =
+          open(table.afterCrash(0, () -> false), log.copy(), bodies.copy(), 0, clock, idle);
       copy = new StoreProbe(store, idle);
       copiedAt = log.end();
     }
@@ -143,6 +161,11 @@ final class SimDisk {
         });
   }
 
+  /** Whether the body log has files, and its first one was deleted. */
+  boolean hasCollectedBodies() {
+    return !bodies.list().isEmpty() && !bodies.list().containsKey(1L);
+  }
+
   /** The process has ended. Answers the keys of which something is lost. */
   Set<Key> loseProcess() {
     table = table.afterCrash(random.nextInt(table.unflushedBatches() + 1), needsDisk);
@@ -152,6 +175,7 @@ final class SimDisk {
   /** The machine has lost its power, too. Answers the keys of which something more is lost. */
   Set<Key> losePower() {
     log.losePower();
+    bodies.losePower();
     return takeLost();
   }
 
@@ -175,6 +199,7 @@ final class SimDisk {
   void wipe() {
     table = new SimTable(needsDisk);
     log = new SimLog();
+    bodies = new SimBodyFiles();
     unforced.clear();
     damaged.clear();
     copy = null;

@@ -29,7 +29,13 @@ final class SimLog implements Log, Log.Source {
 
   @Override
   public Log open(LogReader.Receiver replay) {
-    framesByPosition.values().forEach(frame -> replay.frame(ByteBuffer.wrap(frame)));
+    framesByPosition.forEach(
+        (position, frame) -> {
+          if (position >= forced && !replay.isComplete(ByteBuffer.wrap(frame))) {
+            throw new AssertionError("a frame was written before its bodies");
+          }
+          replay.frame(ByteBuffer.wrap(frame));
+        });
     force();
     return this;
   }
@@ -60,8 +66,8 @@ final class SimLog implements Log, Log.Source {
   }
 
   @Override
-  public void force() {
-    forced = end;
+  public void force(long position) {
+    forced = Math.max(forced, position);
   }
 
   @Override

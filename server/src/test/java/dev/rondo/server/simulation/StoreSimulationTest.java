@@ -28,9 +28,10 @@ final class StoreSimulationTest {
         WORK);
     cluster.simulation.runFor(WORK.plusSeconds(1));
 
-    for (Family family : List.of(Family.ROWS, Family.BODIES, Family.PAGES, Family.EXPIRY)) {
+    for (Family family : List.of(Family.ROWS, Family.PAGES, Family.EXPIRY)) {
       assertThat(cluster.members).as("%s", family).anyMatch(member -> member.disk.has(family));
     }
+    assertThat(cluster.members).anyMatch(member -> member.disk.hasCollectedBodies());
     assertThat(cluster.members).anyMatch(member -> member.diskReads() > 10);
     assertThat(cluster.history.operations()).isNotEmpty().allMatch(Operation::isDone);
     cluster.history.checkNoReaderGoesBack();

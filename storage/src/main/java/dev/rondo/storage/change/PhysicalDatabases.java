@@ -20,6 +20,11 @@ public final class PhysicalDatabases {
     current = map;
   }
 
+  /** Whether a physical database belongs to a logical one. */
+  public boolean isInUse(int id) {
+    return current.logical(id) >= 0;
+  }
+
   /** The key as it is on the disk. Constant while the caller holds the key's lock. */
   public Key physical(Key logical) {
     return logical.inDatabase(current.physical(logical.database()));

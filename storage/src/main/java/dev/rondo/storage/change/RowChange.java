@@ -24,6 +24,8 @@ public final class RowChange implements BatchOperation {
   public enum Kind {
     /** The whole entry. */
     PUT,
+    /** The head of an entry whose new body is in the body log. */
+    HEAD,
     /** What differs from the version before. */
     DELTA,
     /** A delta of elements that stay in the row's patch, so that replay needs no body. */
@@ -34,17 +36,20 @@ public final class RowChange implements BatchOperation {
     MOVE,
     /** The row's removal. */
     REMOVE,
-    /** Nothing: only the row's place in the expiry index is another one. */
-    REINDEX
+    /** Nothing: only the row's place in the expiry index, or that of its body, is another one. */
+    LOCAL
   }
+
+  /** A longer key is not written a second time, to the body log. */
+  private static final int MAX_LOGGED_KEY_BYTES = 4 << 10;
 
   /** Reading a row from the table takes as long as reading so many bytes of the log. */
   private static final long READ_COST_BYTES = 4 << 10;
 
   private final Key key;
   private final StoredRow before;
-  private final StoredRow after;
-  private final Kind kind;
+  private StoredRow after;
+  private Kind kind;
   private final @Nullable Entry entry;
   private final @Nullable EntryDelta delta;
   private @Nullable TreeMove move;
@@ -53,7 +58,6 @@ public final class RowChange implements BatchOperation {
   // For undoing it; see shown().
   private int generation;
   private boolean wasWritten;
-  private byte @Nullable [] replacedBody;
 
   /** Whether a later change in the same batch makes this one's log record unnecessary. */
   private volatile boolean superseded;
@@ -135,6 +139,33 @@ public final class RowChange implements BatchOperation {
         && entry.elements().weightBytes() <= READ_COST_BYTES + 2L * EntryDeltaCodec.sizeOf(delta);
   }
 
+  /** The row becomes an entry whose body is in the body log. */
+  public static RowChange head(Key physical, StoredRow before, Entry entry, Body body) {
+    return new RowChange(physical, before, indexed(before, entry, body), Kind.HEAD, null, null);
+  }
+
+  /** Whether the row gets a new body that belongs in the body log. */
+  public boolean hasBodyToLog() {
+    Body body = after.body();
+    return (kind == Kind.PUT || kind == Kind.DELTA)
+        && body != null
+        && body.id() == Body.NO_ID
+        && key.bytes().length <= MAX_LOGGED_KEY_BYTES
+        && Body.isSmall(after.entry().elements());
+  }
+
+  /** The body log has that body; before this change is appended to the open batch. */
+  public void logged(Body body) {
+    after = new StoredRow(after.entry(), after.indexedExpiryMillis(), body);
+    kind = Kind.HEAD;
+  }
+
+  /** Whether the row has the same body as before, perhaps at another place. */
+  public boolean keepsBody() {
+    Body body = after.body();
+    return body != null && body.id() != Body.NO_ID && kind != Kind.HEAD;
+  }
+
   /** The row becomes an entry whose tree was built as a draft. */
   public static RowChange attach(Key physical, StoredRow before, Entry entry) {
     return new RowChange(physical, before, indexed(before, entry, null), Kind.ATTACH, null, null);
@@ -181,7 +212,14 @@ public final class RowChange implements BatchOperation {
     Entry entry = before.entry();
     Body body = before.body() != null ? before.body() : Body.of(entry);
     StoredRow after = new StoredRow(entry, entry.endMillis(), body);
-    return new RowChange(physical, before, after, Kind.REINDEX, null, null);
+    return new RowChange(physical, before, after, Kind.LOCAL, null, null);
+  }
+
+  /** The row's body is at another position of the body log. */
+  public static RowChange moveBody(Key physical, StoredRow before, long position) {
+    Body body = Objects.requireNonNull(before.body()).withId(position);
+    StoredRow after = new StoredRow(before.entry(), before.indexedExpiryMillis(), body);
+    return new RowChange(physical, before, after, Kind.LOCAL, null, null);
   }
 
   /** Removes the row. */
@@ -226,12 +264,10 @@ public final class RowChange implements BatchOperation {
    *
    * @param inGeneration the number of the generation that has it
    * @param tableHadRow whether the table has the row as it was before
-   * @param unwrittenBody the replaced body, if only the memory had it
    */
-  public void shown(int inGeneration, boolean tableHadRow, byte @Nullable [] unwrittenBody) {
+  public void shown(int inGeneration, boolean tableHadRow) {
     generation = inGeneration;
     wasWritten = tableHadRow;
-    replacedBody = unwrittenBody;
   }
 
   public int generation() {
@@ -240,10 +276,6 @@ public final class RowChange implements BatchOperation {
 
   public boolean wasWritten() {
     return wasWritten;
-  }
-
-  public byte @Nullable [] replacedBody() {
-    return replacedBody;
   }
 
   /** Whether the row takes a new place in the expiry index. */
@@ -288,17 +320,17 @@ public final class RowChange implements BatchOperation {
 
   /** Whether the log has to know of this. */
   public boolean isLogged() {
-    return kind != Kind.REINDEX && !superseded;
+    return kind != Kind.LOCAL && !superseded;
   }
 
   @Override
   public long weightBytes() {
     long bytes = 64L + key.bytes().length;
     return switch (kind) {
-      case PUT -> bytes + after.entry().elements().weightBytes();
+      case PUT, HEAD -> bytes + after.entry().elements().weightBytes();
       case MOVE -> bytes + move().source().bytes().length;
       case DELTA, PATCH -> bytes + deltaBytes;
-      case ATTACH, REMOVE, REINDEX -> bytes;
+      case ATTACH, REMOVE, LOCAL -> bytes;
     };
   }
 

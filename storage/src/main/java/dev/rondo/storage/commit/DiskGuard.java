@@ -56,9 +56,18 @@ public final class DiskGuard {
     return freeBytes.getAsLong();
   }
 
+  /** How many bytes may be added before new data is refused. */
+  public long roomBytes() {
+    return Math.max(0, freeBytes() - neededBytes());
+  }
+
   /** Whether it is full because space is missing, and not because the reserve cannot be written. */
   public boolean lacksSpace() {
     return full && freeBytes() < neededBytes();
+  }
+
+  public DiskReserve reserve() {
+    return reserve;
   }
 
   public boolean isFull() {

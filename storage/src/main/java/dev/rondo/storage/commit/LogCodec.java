@@ -7,6 +7,7 @@ import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.TreeMove;
 import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -38,30 +39,35 @@ public final class LogCodec {
   private static final byte ATTACH = 11;
   private static final byte MOVE = 12;
   private static final byte PATCH = 13;
+  private static final byte HEAD = 14;
 
   private LogCodec() {}
 
-  /** Gets the records of a frame, in order. Keys are physical. */
+  /** Gets the records of a frame that it has methods for, in order. Keys are physical. */
   public interface Receiver {
-    void put(Key key, Entry entry);
 
-    void change(Key key, EntryDelta delta);
+    default void put(Key key, Entry entry) {}
+
+    /** The row becomes an unloaded entry, whose body is in the body log. */
+    default void head(Key key, Entry entry, Body body) {}
+
+    default void change(Key key, EntryDelta delta) {}
 
     /** A delta, with what is needed to apply it without the row's contents: their description. */
-    void patch(Key key, EntryDelta delta, UnloadedElements after);
+    default void patch(Key key, EntryDelta delta, UnloadedElements after) {}
 
     /** The row takes the tree of a draft; the bytes are those of a row of the table. */
-    void attach(Key key, ByteBuffer row);
+    default void attach(Key key, ByteBuffer row) {}
 
-    void move(TreeMove move);
+    default void move(TreeMove move) {}
 
-    void remove(Key key);
+    default void remove(Key key) {}
 
-    void removeEverything();
+    default void removeEverything() {}
 
-    void counts(RowCounts.Of counts);
+    default void counts(RowCounts.Of counts) {}
 
-    void meta(BatchOperation.OfMeta operation);
+    default void meta(BatchOperation.OfMeta operation) {}
   }
 
   /** Writes an operation into a frame, unless the log need not know of it. */
@@ -85,6 +91,11 @@ public final class LogCodec {
         int size = EntryCodec.sizeOfStored(row);
         EntryCodec.encodeStored(row, record(PUT, key, size, into));
       }
+      case HEAD -> {
+        StoredRow row =
+            new StoredRow(change.after().entry(), StoredRow.NOT_INDEXED, change.after().body());
+        EntryCodec.encodeHead(row, record(HEAD, key, EntryCodec.sizeOfHead(row), into));
+      }
       case DELTA ->
           EntryDeltaCodec.encode(change.delta(), record(DELTA, key, change.deltaBytes(), into));
       case PATCH -> encodePatch(change, into);
@@ -94,7 +105,7 @@ public final class LogCodec {
       }
       case MOVE -> encode(change.move(), into);
       case REMOVE -> encodeKey(REMOVE, key, 0, into);
-      case REINDEX -> throw new IllegalArgumentException("only this node's index changed");
+      case LOCAL -> throw new IllegalArgumentException("the entry has not changed");
     }
   }
 
@@ -193,6 +204,7 @@ public final class LogCodec {
         receiver.change(key, EntryDeltaCodec.decode(bytes(from)));
       }
       case PATCH -> receiver.patch(key(from), EntryDeltaCodec.decode(bytes(from)), contents(from));
+      case HEAD -> decodeHead(key(from), part(from), receiver);
       case ATTACH -> receiver.attach(key(from), part(from));
       case MOVE -> receiver.move(move(from));
       case REMOVE -> receiver.remove(key(from));
@@ -220,6 +232,15 @@ public final class LogCodec {
       }
       default -> throw StoreException.corrupt("the log has a record of unknown kind " + kind);
     }
+  }
+
+  private static void decodeHead(Key key, ByteBuffer from, Receiver receiver) {
+    StoredRow row = EntryCodec.decodeVersion(from);
+    Body body = row.body();
+    if (body == null || !body.isLogged()) {
+      throw StoreException.corrupt("the log has a head without a body in the body log");
+    }
+    receiver.head(key, row.entry(), body);
   }
 
   private static UnloadedElements contents(ByteBuffer from) {

@@ -25,7 +25,7 @@ public final class OpenBatch {
   public static final int MAX_OPERATIONS = 100_000;
 
   /** The same in bytes. */
-  public static final long MAX_BYTES = 64L << 20;
+  public static final long MAX_BYTES = 16L << 20;
 
   /** For larger changes, the log gets only the last one of each row in a batch. */
   private static final long LARGE_BYTES = 4 << 10;
@@ -49,7 +49,7 @@ public final class OpenBatch {
   private Map<Key, RowChange> large = new HashMap<>();
   private volatile int size;
   private volatile long weightBytes;
-  private @Nullable StoreException refusal;
+  private volatile @Nullable StoreException refusal;
 
   public OpenBatch(RowCounts counts, SlotCounts slots, MerkleLeaves leaves) {
     this.slots = slots;
@@ -95,9 +95,11 @@ public final class OpenBatch {
     }
   }
 
-  private void checkAccepts() {
-    if (refusal != null) {
-      throw refusal;
+  /** Throws what {@link #append} would. */
+  public void checkAccepts() {
+    StoreException reason = refusal;
+    if (reason != null) {
+      throw reason;
     }
   }
 
@@ -136,7 +138,9 @@ public final class OpenBatch {
       RowChange earlier =
           weight >= LARGE_BYTES ? large.put(change.key(), change) : large.remove(change.key());
       boolean isWhole =
-          change.kind() == RowChange.Kind.PUT || change.kind() == RowChange.Kind.REMOVE;
+          change.kind() == RowChange.Kind.PUT
+              || change.kind() == RowChange.Kind.HEAD
+              || change.kind() == RowChange.Kind.REMOVE;
       if (earlier != null && isWhole) {
         earlier.supersede();
       }

@@ -39,6 +39,11 @@ public final class RowCounts {
     return counts.get(id * KINDS + 3);
   }
 
+  /** What those of all databases weigh. */
+  public long bytes() {
+    return IntStream.range(0, DatabaseMap.IDS).mapToLong(id -> Math.max(0, bytes(id))).sum();
+  }
+
   /** The counts of one database. */
   public record Of(int id, long rows, long live, long expiring, long bytes) {
     public byte[] encode() {

@@ -17,6 +17,7 @@ final class BackgroundWork {
 
   private static final long DISK_CHECK_MILLIS = 1000;
   private static final long RETRY_MILLIS = 500;
+  private static final long COLLECT_MILLIS = 500;
   private static final long PURGE_MILLIS = 1000;
   private static final long RECHECK_MILLIS = 60_000;
 
@@ -34,6 +35,7 @@ final class BackgroundWork {
     threads.every(DISK_CHECK_MILLIS, "checking the free disk space", parts.guard::check);
     threads.every(DISK_CHECK_MILLIS, "checking the table", this::checkTable);
     threads.every(SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", parts.reclaimer::tick);
+    threads.every(COLLECT_MILLIS, "collecting the garbage of bodies", parts.collector::tick);
     threads.every(RETRY_MILLIS, "writing the log again", parts.commits::tryAgain);
     threads.every(PURGE_MILLIS, "purging flushed databases", parts.purger::purge);
     threads.every(RECHECK_MILLIS, "reading unreadable rows again", this::readAgain);
@@ -98,7 +100,7 @@ final class BackgroundWork {
         table.bufferBytes(),
         table.cacheBytes(),
         table.readerBytes(),
-        table.diskBytes(),
+        table.diskBytes() + parts.bodies.diskBytes(),
         table.rows(),
         parts.sweeper.purgedRows(),
         parts.unreadable.keys().size(),

@@ -1,11 +1,14 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyDirectory;
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.log.DiskReserve;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.table.Family;
@@ -40,6 +43,7 @@ public final class CheckpointReader implements AutoCloseable {
   private static final int PAGES_KEPT = 32;
 
   private final Table table;
+  private final BodyLog bodies;
   private final DatabaseMap databases;
   private final UnreadableRows unreadable;
   private final TableRows contents;
@@ -49,7 +53,9 @@ public final class CheckpointReader implements AutoCloseable {
   private @Nullable Key key;
   private @Nullable Entry entry;
 
-  private CheckpointReader(Table table, Path logDirectory) {
+  private CheckpointReader(Table table, Path data, Path logDirectory) {
+    this.bodies =
+        new BodyLog(new BodyDirectory(data), new DiskReserve(data, 0), StoreLimits.BODY_FILE_BYTES);
     this.table = table;
     byte[] stored = table.get(Family.META, MetaRows.DATABASES);
     this.databases =
@@ -60,7 +66,7 @@ public final class CheckpointReader implements AutoCloseable {
         new UnreadableRows(
             new PhysicalDatabases(databases),
             new QuarantineFile(logDirectory, InstantSource.system())::keep);
-    this.contents = new TableRows(table, Pages::new, unreadable);
+    this.contents = new TableRows(table, bodies, Pages::new, unreadable);
     this.cursor = table.cursor(Family.ROWS, null, true);
     this.rows = new RowWalk(cursor, unreadable);
   }
@@ -79,7 +85,7 @@ public final class CheckpointReader implements AutoCloseable {
     Path data = StoppedStore.withoutLog(directory, logDirectory);
     Table table = RocksTable.openToRead(data.resolve("db"), CACHE_BYTES, logDirectory);
     try {
-      return new CheckpointReader(table, logDirectory);
+      return new CheckpointReader(table, data, logDirectory);
     } catch (StoreException e) {
       table.close();
       throw e;
@@ -166,6 +172,7 @@ public final class CheckpointReader implements AutoCloseable {
   @Override
   public void close() {
     cursor.close();
+    bodies.close();
     table.close();
   }
 

@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * A node's data directory: {@code NODE}, a small text file with the format's version and the node's
- * actor id, and {@code db/}, which is RocksDB's.
+ * actor id, and {@code db/}, which is RocksDB's, and the directories of the commit log and of the
+ * body log.
  *
  * <p>{@code NODE} has two lines: {@code format <number>} and {@code actor <16 hexadecimal digits>}.
  * It is made once. A directory without it gets a new actor, whatever is in {@code db/}: so a

@@ -2,11 +2,13 @@ package dev.rondo.storage.engine;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyDirectory;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.commit.Backpressure;
 import dev.rondo.storage.commit.BatchSink;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.pages.TreeDraft;
 import dev.rondo.storage.rows.Result;
@@ -39,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -480,14 +483,23 @@ public final class DiskStore implements Store {
     try {
       Files.createDirectory(target);
       try {
-        parts.writer.writeAllThen(() -> parts.table.checkpoint(target.resolve("db")));
+        parts.writer.writeAllThen(
+            () -> {
+              parts.table.checkpoint(target.resolve("db"));
+              parts.bodies.checkpoint(target);
+            });
       } catch (StoreException e) {
-        Files.delete(target);
+        Directories.delete(target);
         throw e;
       }
     } catch (IOException e) {
       throw StoreException.io("cannot create " + target, e);
     }
+  }
+
+  /** Whether a file of a checkpoint is the same in all later ones that have it. */
+  public static boolean neverChanges(String file) {
+    return Stream.of(".sst", ".blob", BodyDirectory.ENDING).anyMatch(file::endsWith);
   }
 
   /** The writes that other nodes miss; open as long as the store. */

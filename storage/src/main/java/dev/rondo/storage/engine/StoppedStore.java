@@ -1,10 +1,11 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyDirectory;
 import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
-import dev.rondo.storage.table.RocksTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Makes the data directory of a stopped node readable. Its latest changes may be only in the commit
- * log. They are applied to a copy of the table, which has links to the table's files, so the
- * directory itself is not changed.
+ * log. They are applied to a copy of the table, which has links to its files, so the directory
+ * itself is not changed.
  */
 final class StoppedStore {
   private static final long MEMORY_BYTES = 32 << 20;
@@ -38,6 +39,9 @@ final class StoppedStore {
       Path copy = Files.createTempDirectory(scratch, "data");
       copy(directory.resolve("db"), copy.resolve("db"));
       copy(log, copy.resolve("log"));
+      if (Files.isDirectory(directory.resolve(BodyDirectory.NAME))) {
+        copy(directory.resolve(BodyDirectory.NAME), copy.resolve(BodyDirectory.NAME));
+      }
       StoreSettings settings =
           new StoreSettings(
               copy, StoreSettings.MAX_DATABASES, Fsync.NO, MEMORY_BYTES, MEMORY_BYTES, 0, 1);
@@ -58,20 +62,11 @@ final class StoppedStore {
     }
     for (Path file : files) {
       Path target = to.resolve(file.getFileName());
-      if (RocksTable.IMMUTABLE_FILES.stream().noneMatch(file.toString()::endsWith)
-          || !links(file, target)) {
+      if (DiskStore.neverChanges(file.toString())) {
+        DurableFiles.linkOrCopy(file, target);
+      } else {
         Files.copy(file, target);
       }
-    }
-  }
-
-  /** Table files never change, so a link is enough; false where the disk does not support links. */
-  private static boolean links(Path file, Path target) {
-    try {
-      Files.createLink(target, file);
-      return true;
-    } catch (IOException | UnsupportedOperationException e) {
-      return false;
     }
   }
 }

@@ -9,11 +9,16 @@ import dev.rondo.storage.writeback.TableLimits;
  * paths of the store.
  *
  * @param table when changed rows are written
+ * @param bodyFileBytes about how long a file of the body log gets
  * @param minTreeElements from how many elements on a collection is a tree
  */
-public record StoreLimits(TableLimits table, int minTreeElements) {
+public record StoreLimits(TableLimits table, long bodyFileBytes, int minTreeElements) {
+
+  static final long BODY_FILE_BYTES = 32 << 20;
+
   /** The limits of a store in service. */
   static StoreLimits of(StoreSettings settings) {
-    return new StoreLimits(TableLimits.of(settings.cacheBytes()), TreeElements.MIN_ELEMENTS);
+    return new StoreLimits(
+        TableLimits.of(settings.cacheBytes()), BODY_FILE_BYTES, TreeElements.MIN_ELEMENTS);
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
@@ -25,6 +26,7 @@ import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.log.Log;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.pages.TreePages;
+import dev.rondo.storage.rows.BodyMover;
 import dev.rondo.storage.rows.LeafCounter;
 import dev.rondo.storage.rows.PageScanner;
 import dev.rondo.storage.rows.RowLookup;
@@ -42,6 +44,7 @@ import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.TableRows;
 import dev.rondo.storage.table.UnreadableRows;
 import dev.rondo.storage.threads.StoreThreads;
+import dev.rondo.storage.writeback.BodyCollector;
 import dev.rondo.storage.writeback.DatabasePurger;
 import dev.rondo.storage.writeback.GenerationWriter;
 import dev.rondo.storage.writeback.GrowthThrottle;
@@ -80,6 +83,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final TreePages pages;
   final RowLookup lookup;
   final Log log;
+  final BodyLog bodies;
   final CommitQueue commits;
   final LogSyncer syncer;
   final Backpressure backpressure;
@@ -92,6 +96,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final SlotDropper slotDropper;
   final ExpirySweeper sweeper;
   final DatabasePurger purger;
+  final BodyCollector collector;
   final SpaceReclaimer reclaimer;
 
   private final MetaChanges meta;
@@ -119,11 +124,13 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     memory = new RowMemory(shares.ofRows(), clock, opens, resources.seed(), isTableEmpty());
     int minTreeElements = resources.limits().minTreeElements();
     pages = new TreePages(table, unreadable, shares.pages(), minTreeElements, opens, this::lookUps);
-    TableRows tableRows = new TableRows(table, pages, unreadable);
+    long bodyFileBytes = resources.limits().bodyFileBytes();
+    bodies = new BodyLog(resources.bodies(), guard.reserve(), bodyFileBytes);
+    TableRows tableRows = new TableRows(table, bodies, pages, unreadable);
     lookup = new RowLookup(memory, tableRows, locks, databases, unreadable);
 
     LogReplay replay =
-        new LogReplay(memory, table, tableRows, lookup, pages, counts, this::replayed);
+        new LogReplay(memory, table, bodies, tableRows, lookup, pages, counts, this::replayed);
     log = resources.log().open(replay);
     meta.write();
     replay.finish();
@@ -132,7 +139,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     counts.all().forEach(loggedCounts::set);
     slotCounts.begin(counts);
 
-    BatchSink sink = aroundSink.apply(new LogSink(log));
+    BatchSink sink = aroundSink.apply(new LogSink(log, bodies));
     commits = new CommitQueue(open, sink, settings.fsync(), this, threads);
     syncer = new LogSyncer(sink, clock);
     backpressure = new Backpressure(this::isBehind, threads);
@@ -143,22 +150,28 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     GenerationWriter generations =
         new GenerationWriter(memory, table, batch, pages, locks, open, commits, meta, counts);
     throttle = new GrowthThrottle(clock, () -> limits.roomBytes(memory));
-    writer = new TableWriter(generations, memory, log, limits, backpressure, throttle, threads);
+    writer =
+        new TableWriter(generations, memory, log, bodies, limits, backpressure, throttle, threads);
 
-    RowPublisher publisher = new RowPublisher(locks, open, memory, databases, unreadable);
+    RowPublisher publisher = new RowPublisher(locks, open, bodies, memory, databases, unreadable);
     RowScanner scanner = new RowScanner(memory, table, unreadable);
     PageScanner scans = new PageScanner(scanner, slotCounts);
     rows = new RowOperations(locks, databases, lookup, publisher, counts, guard, scans, pages);
     leafCounter = new LeafCounter(leaves, scanner, locks, databases);
     slotCounter = new SlotCounter(slotCounts, scanner, locks, unreadable);
-    slotDropper = new SlotDropper(scans, lookup, publisher, locks, databases);
+    slotDropper = new SlotDropper(scans, lookup, publisher, databases);
     sweeper =
         new ExpirySweeper(
             memory, table, lookup, publisher, locks, databases, pages, commits, horizon, clock,
             rules);
     purger =
         new DatabasePurger(writer, table, memory, publisher, commits, locks, databases, unreadable);
-    reclaimer = new SpaceReclaimer(writer, table, memory, commits, guard, counts);
+    BodyMover mover = new BodyMover(bodies, lookup, publisher, databases);
+    collector =
+        new BodyCollector(
+            bodies, writer, table, unreadable, mover, commits, guard, counts, bodyFileBytes);
+    reclaimer =
+        new SpaceReclaimer(writer, table, bodies, collector, memory, commits, guard, counts);
     hints = new HintLog(table, meta, open, commits, threads, guard, settings.hintLimits(), opens);
   }
 
@@ -180,6 +193,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
       return parts;
     } catch (StoreException e) {
       resources.threads().close();
+      resources.bodies().close();
       resources.table().close();
       throw e;
     }
@@ -256,6 +270,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
           undo(operations.get(j));
         }
       }
+      bodies.discard();
       databases.use(loggedMap);
       loggedCounts.all().forEach(counts::set);
       slotCounts.begin(counts);
@@ -303,6 +318,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   @Override
   public void close() {
     table.cancelCompaction();
+    collector.cancel();
     threads.close();
     backpressure.fail(StoreException.closed());
     writer.close();
@@ -311,6 +327,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     leaveLeaves();
     sync();
     log.close();
+    bodies.close();
     table.close();
   }
 

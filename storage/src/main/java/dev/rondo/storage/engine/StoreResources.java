@@ -1,6 +1,8 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyDirectory;
+import dev.rondo.storage.bodies.BodyFiles;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.CommitLog;
@@ -34,6 +36,7 @@ public record StoreResources(
     InstantSource clock,
     Table table,
     Log.Source log,
+    BodyFiles bodies,
     DiskGuard guard,
     BiConsumer<Key, byte[]> quarantine,
     StoreThreads threads,
@@ -71,6 +74,7 @@ public record StoreResources(
         replay ->
             CommitLog.open(
                 directory.log(), LogFile::onDisk, reserve, LogReader.read(directory.log(), replay)),
+        new BodyDirectory(path),
         new DiskGuard(settings.minFreeDiskBytes(), () -> freeBytes(path), reserve),
         new QuarantineFile(path, clock)::keep,
         new PlatformThreads(settings.readThreads()),

@@ -20,10 +20,10 @@
  * lock of a target's hints, the lock of the open batch, the latches of the memory. No thread waits
  * for a commit while it holds a key lock.
  *
- * <p>In this module it may use {@code change}, {@code commit}, {@code counts}, {@code entry},
- * {@code expiry}, {@code files}, {@code hints}, {@code key}, {@code log}, {@code memory}, {@code
- * pages}, {@code rows}, {@code store}, {@code table}, {@code threads}, {@code tree} and {@code
- * writeback}.
+ * <p>In this module it may use {@code bodies}, {@code change}, {@code commit}, {@code counts},
+ * {@code entry}, {@code expiry}, {@code files}, {@code hints}, {@code key}, {@code log}, {@code
+ * memory}, {@code pages}, {@code rows}, {@code store}, {@code table}, {@code threads}, {@code tree}
+ * and {@code writeback}.
  */
 @NullMarked
 package dev.rondo.storage.engine;

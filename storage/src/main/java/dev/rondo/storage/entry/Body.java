@@ -7,13 +7,15 @@ import org.jspecify.annotations.Nullable;
  * What a row's head says about its <i>body</i>: contents that are stored apart, so that a touch or
  * the change of a small field does not write them again.
  *
- * @param id distinguishes the bodies that one key has had; {@link #NO_ID} until the row is stored
+ * @param id distinguishes the bodies that one key has had; {@link #NO_ID} until the row is stored.
+ *     In the body log, its position
+ * @param recordBytes the length of its record in the body log; 0 if the table has it
  * @param isLarge whether the table has it in parts
  * @param patch the elements that were put or removed since the body was made, see {@link Patch};
  *     must not be changed
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the bytes
-public record Body(long id, boolean isLarge, byte[] patch) {
+public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
   public static final long NO_ID = 0;
 
   /** The size of the parts of a large body. */
@@ -28,8 +30,35 @@ public record Body(long id, boolean isLarge, byte[] patch) {
   /** Each touch writes the patch again. */
   private static final int MAX_PATCH_BYTES = 512;
 
+  /** Beyond these, a change writes only a delta, and the table gets the body once in a while. */
+  private static final long MAX_SMALL_BYTES = 16 << 10;
+
+  private static final int MAX_SMALL_ELEMENTS = 32;
+
   private static final Body NEW = new Body(NO_ID, false, Patch.NONE);
   private static final Body NEW_LARGE = new Body(NO_ID, true, Patch.NONE);
+
+  /** A body in the table. */
+  public Body(long id, boolean isLarge, byte[] patch) {
+    this(id, 0, isLarge, patch);
+  }
+
+  /** A new body in the body log. */
+  public static Body logged(long position, int recordBytes) {
+    return new Body(position, recordBytes, false, Patch.NONE);
+  }
+
+  /** Whether it is in the body log. */
+  public boolean isLogged() {
+    return recordBytes > 0;
+  }
+
+  /** Whether some contents are cheap enough to be encoded and decoded whole for a command. */
+  public static boolean isSmall(Elements contents) {
+    return contents.weightBytes() <= MAX_SMALL_BYTES
+        && (contents instanceof SingleElement
+            || (contents instanceof ArrayElements array && array.size() <= MAX_SMALL_ELEMENTS));
+  }
 
   /** The new body of a loaded entry; null if it needs none, because it is short or a tree. */
   public static @Nullable Body of(Entry entry) {
@@ -62,7 +91,7 @@ public record Body(long id, boolean isLarge, byte[] patch) {
         hasShrunk(weightBefore, weightAfter)
             ? null
             : Patch.with(patch, delta.changed(), maxPatchBytes(weightAfter));
-    return longer == null ? null : new Body(id, isLarge, longer);
+    return longer == null ? null : new Body(id, recordBytes, isLarge, longer);
   }
 
   /** Whether a large element was removed, which must not stay on the disk. */
@@ -81,13 +110,14 @@ public record Body(long id, boolean isLarge, byte[] patch) {
   }
 
   public Body withId(long newId) {
-    return new Body(newId, isLarge, patch);
+    return new Body(newId, recordBytes, isLarge, patch);
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof Body body
         && body.id == id
+        && body.recordBytes == recordBytes
         && body.isLarge == isLarge
         && Arrays.equals(body.patch, patch);
   }

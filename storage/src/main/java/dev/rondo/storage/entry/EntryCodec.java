@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * comes before its contents, so it can be read alone. Row version 1 has the contents, and every
  * node can read it. Row version 3 also has the time of creation and the size; it is stored on the
  * disk, and sent to other nodes. Row version 4 refers to a tree, see {@link TreeElements}. Row
- * version 2 is the form of 4 in format 1. Row versions 5 and 6 are heads, which refer to a {@link
+ * version 2 is the form of 4 in format 1. Row versions 5 to 7 are heads, which refer to a {@link
  * Body}.
  *
  * <p>Pure. Malformed bytes give a {@link StoreException} of kind CORRUPT.
@@ -29,6 +29,7 @@ public final class EntryCodec {
   private static final int STORED_TREE = 4;
   private static final int HEAD = 5;
   private static final int HEAD_OF_LARGE = 6;
+  private static final int HEAD_OF_LOGGED = 7;
 
   private static final byte OFFER = (byte) 0x82;
   private static final long UNKNOWN = -1;
@@ -77,6 +78,7 @@ public final class EntryCodec {
     int size = sizeOfVersion(row) + sizeOfStoredFields(row.entry());
     Body body = row.body();
     if (body != null) {
+      size += body.isLogged() ? Varint.sizeOf(body.recordBytes()) : 0;
       return size + Varint.sizeOf(body.id()) + body.patch().length;
     }
     return size + (row.entry().elements().collection() == 0 ? 0 : Long.BYTES);
@@ -91,7 +93,8 @@ public final class EntryCodec {
     if (body == null) {
       encodeVersion(row, row.entry().elements().collection() == 0 ? STORED : STORED_TREE, into);
     } else {
-      encodeVersion(row, body.isLarge() ? HEAD_OF_LARGE : HEAD, into);
+      int version = body.isLogged() ? HEAD_OF_LOGGED : body.isLarge() ? HEAD_OF_LARGE : HEAD;
+      encodeVersion(row, version, into);
       into.put(body.patch());
     }
   }
@@ -176,7 +179,11 @@ public final class EntryCodec {
     if (rowVersion == STORED_TREE) {
       into.putLong(entry.elements().collection());
     } else if (rowVersion >= HEAD) {
-      Varint.write(Objects.requireNonNull(row.body()).id(), into);
+      Body body = Objects.requireNonNull(row.body());
+      Varint.write(body.id(), into);
+      if (body.isLogged()) {
+        Varint.write(body.recordBytes(), into);
+      }
     }
     if (rowVersion != SENT) {
       Varint.write(entry.createdMillis(), into);
@@ -277,7 +284,7 @@ public final class EntryCodec {
 
   private static StoredRow decodeRow(ByteBuffer from, @Nullable LongFunction<PageSource> pages) {
     int version = from.get();
-    if (version < SENT || version > HEAD_OF_LARGE) {
+    if (version < SENT || version > HEAD_OF_LOGGED) {
       throw StoreException.corrupt("row of unknown version " + version);
     }
     boolean isStored = version >= STORED;
@@ -286,6 +293,7 @@ public final class EntryCodec {
     int flags = from.get() & 0xFF;
     long collection = version == OLD_TREE || version == STORED_TREE ? from.getLong() : 0;
     long bodyId = isHead ? Varint.read(from) : Body.NO_ID;
+    int recordBytes = version == HEAD_OF_LOGGED ? decodeRecordBytes(from) : 0;
     long created = isStored ? Varint.read(from) : UNKNOWN;
     long weight = isStored ? Varint.read(from) : UNKNOWN;
     VectorClock clock = decodeClock(from);
@@ -315,7 +323,7 @@ public final class EntryCodec {
         created == UNKNOWN
             ? new Entry(type, clock, expireAt, expirySet, elements)
             : new Entry(type, clock, expireAt, expirySet, created, elements);
-    Body body = isHead ? new Body(bodyId, version == HEAD_OF_LARGE, patch) : null;
+    Body body = isHead ? new Body(bodyId, recordBytes, version == HEAD_OF_LARGE, patch) : null;
     if (pages != null
         && (from.hasRemaining()
             || elements.latestHybridTime() != latest
@@ -324,6 +332,14 @@ public final class EntryCodec {
     }
     return new StoredRow(
         entry, has(flags, INDEXED_AT_END) ? entry.endMillis() : indexedEarlier, body);
+  }
+
+  private static int decodeRecordBytes(ByteBuffer from) {
+    long bytes = Varint.read(from);
+    if (bytes <= 0 || bytes > Body.PART_BYTES) {
+      throw StoreException.corrupt("a small body of " + bytes + " bytes");
+    }
+    return (int) bytes;
   }
 
   private static byte[] rest(ByteBuffer from) {

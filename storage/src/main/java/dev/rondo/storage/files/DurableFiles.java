@@ -2,6 +2,7 @@ package dev.rondo.storage.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ public final class DurableFiles {
    */
   public static void move(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    forceDirectory(parent(to));
+    force(parent(to));
   }
 
   /** Makes a directory and those above it that are missing. */
@@ -74,7 +75,7 @@ public final class DurableFiles {
     Path parent = parent(directory);
     createDirectories(parent, attributes);
     Files.createDirectories(directory, attributes);
-    forceDirectory(parent);
+    force(parent);
   }
 
   /** Saves the names in a directory and in all directories below it. */
@@ -84,14 +85,26 @@ public final class DurableFiles {
       directories = tree.filter(Files::isDirectory).toList();
     }
     for (Path directory : directories) {
-      forceDirectory(directory);
+      force(directory);
     }
   }
 
-  /** Saves the names in a directory. */
-  public static void forceDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+  /** Saves the content of a file, or the names in a directory. */
+  public static void force(Path path) throws IOException {
+    // a FileChannel fails when its thread is interrupted, as at a shutdown
+    try (AsynchronousFileChannel channel =
+        AsynchronousFileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
+    }
+  }
+
+  /** Gives a file that never changes a second name; copies it where the disk has no links. */
+  public static void linkOrCopy(Path file, Path target) throws IOException {
+    try {
+      Files.createLink(target, file);
+    } catch (IOException | UnsupportedOperationException noLinks) {
+      Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES);
+      force(target);
     }
   }
 

@@ -1,13 +1,12 @@
 package dev.rondo.storage.log;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -97,7 +96,7 @@ public final class CommitLog implements Log {
       Files.createDirectories(directory);
       CommitLog log = new CommitLog(directory, files, reserve, end);
       log.beginFile();
-      log.forceDirectory();
+      DurableFiles.force(directory);
       return log;
     } catch (IOException e) {
       throw StoreException.io("cannot begin a log in " + directory, e);
@@ -150,7 +149,7 @@ public final class CommitLog implements Log {
     synchronized (appending) {
       lastAppender = Thread.currentThread();
       try {
-        writeWithReserve(() -> write(frame));
+        reserve.write(() -> write(frame));
       } catch (IOException e) {
         throw StoreException.io("the log cannot be written: " + e.getMessage(), e);
       }
@@ -174,23 +173,6 @@ public final class CommitLog implements Log {
           file.append(new byte[PROBE_BYTES], 0, PROBE_BYTES);
           file.truncate(end - begin);
         });
-  }
-
-  private interface Write {
-    void run() throws IOException;
-  }
-
-  /** Writes; when that fails, once more with the room that the reserve gives back. */
-  private void writeWithReserve(Write write) throws IOException {
-    try {
-      write.run();
-    } catch (IOException e) {
-      if (!reserve.release()) {
-        throw e;
-      }
-      LOG.warn("the disk is full; deletions continue in the space that was reserved for them");
-      write.run();
-    }
   }
 
   /** Writes to the end of a file. */
@@ -247,7 +229,7 @@ public final class CommitLog implements Log {
             old.truncate(end - begin);
             torn = false;
           }
-          writeWithReserve(this::beginFile);
+          reserve.write(this::beginFile);
         }
         return begin;
       }
@@ -285,17 +267,16 @@ public final class CommitLog implements Log {
   }
 
   /**
-   * Waits until everything appended before this call is on the disk. After an exception the content
-   * of the disk is unknown: the system may have dropped what it could not write. Linux reports that
-   * only once, so all later calls fail, too.
+   * After an exception the content of the disk is unknown: the system may have dropped what it
+   * could not write. Linux reports that only once, so all later calls fail, too.
    */
   @Override
-  public void force() {
+  public void force(long wanted) {
     synchronized (forcing) {
       if (forceFailure != null) {
         throw notForced(forceFailure);
       }
-      long wanted = end();
+
       if (wanted - forcedUpTo() >= MIN_ROLLED_BYTES
           && !Thread.currentThread().equals(lastAppender)) {
         rollBeforeForcing();
@@ -316,14 +297,13 @@ public final class CommitLog implements Log {
   private void forceUpTo(long wanted) {
     List<LogFile> files;
     int endedFiles;
-    long position;
     synchronized (lock) {
       if (forced >= wanted) {
         return;
       }
       files = new ArrayList<>(ended);
       endedFiles = files.size();
-      position = wanted > begin ? end : begin;
+
       if (wanted > begin) {
         files.add(writable());
       }
@@ -334,7 +314,7 @@ public final class CommitLog implements Log {
       }
       if (endedFiles > 0) {
         // without this, a machine that crashes may forget that the later files were made
-        forceDirectory();
+        DurableFiles.force(directory);
       }
       for (LogFile file : files.subList(0, endedFiles)) {
         file.close();
@@ -345,20 +325,12 @@ public final class CommitLog implements Log {
     }
     synchronized (lock) {
       ended.removeAll(files.subList(0, endedFiles));
-      forced = Math.max(forced, position);
+      forced = Math.max(forced, wanted);
     }
   }
 
   private static StoreException notForced(IOException cause) {
     return StoreException.io("the log cannot be forced to disk: " + cause.getMessage(), cause);
-  }
-
-  /** Not by a {@code FileChannel}: that fails when its thread is interrupted, as at a shutdown. */
-  private void forceDirectory() throws IOException {
-    try (AsynchronousFileChannel names =
-        AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
-      names.force(true);
-    }
   }
 
   @Override
@@ -384,7 +356,7 @@ public final class CommitLog implements Log {
         }
       }
       // an old file that returned after a power loss could delete pages that are not in the log
-      forceDirectory();
+      DurableFiles.force(directory);
     } catch (IOException e) {
       throw StoreException.io("cannot delete old files of the log: " + e.getMessage(), e);
     }

@@ -52,6 +52,24 @@ public final class DiskReserve {
     }
   }
 
+  /** A write to the disk. */
+  public interface Write {
+    void run() throws IOException;
+  }
+
+  /** Writes; when that fails, once more with the room that the reserve gives back. */
+  public void write(Write write) throws IOException {
+    try {
+      write.run();
+    } catch (IOException e) {
+      if (!release()) {
+        throw e;
+      }
+      LOG.warn("the disk is full; deletions continue in the space that was reserved for them");
+      write.run();
+    }
+  }
+
   /** Gives the room back; false when there was none. */
   public synchronized boolean release() {
     boolean hadRoom = held;

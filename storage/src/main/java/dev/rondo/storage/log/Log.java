@@ -34,7 +34,12 @@ public interface Log extends AutoCloseable {
   long roll();
 
   /** Waits until everything appended before this call is on the disk. */
-  void force();
+  default void force() {
+    force(end());
+  }
+
+  /** The same up to the end of a frame; later ones do not count as forced. */
+  void force(long position);
 
   /** Up to which position everything is on the disk. */
   long forcedUpTo();

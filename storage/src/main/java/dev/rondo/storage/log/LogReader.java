@@ -1,6 +1,7 @@
 package dev.rondo.storage.log;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.files.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -30,10 +31,21 @@ public final class LogReader {
   private final Path directory;
   private final List<Long> files;
 
+  /** Up to which position the log is known to have been on the disk. */
+  private long forced;
+
   /** Gets the frames. */
   public interface Receiver {
     /** The contents of a frame; the buffer is not used again. */
     void frame(ByteBuffer contents);
+
+    /**
+     * Whether what a frame needs from other files has survived. It is asked first, for each frame
+     * that may not have been forced.
+     */
+    default boolean isComplete(ByteBuffer contents) {
+      return true;
+    }
   }
 
   private LogReader(Path directory, List<Long> files) {
@@ -57,6 +69,11 @@ public final class LogReader {
 
   private long readAll(Receiver receiver) throws IOException {
     long end = files.isEmpty() ? 0 : files.get(0);
+    for (int i = files.size() - 1; i >= 0 && forced == 0; i--) {
+      try (FileChannel channel = FileChannel.open(path(i), StandardOpenOption.READ)) {
+        forced = forcedInFileHeader(read(channel, 0, CommitLog.FILE_HEADER_BYTES));
+      }
+    }
     for (int i = 0; i < files.size(); i++) {
       if (files.get(i) != end) {
         // a machine that crashed may keep a file, and lose whole frames or files before it
@@ -75,16 +92,10 @@ public final class LogReader {
         cut(i, end);
         return end;
       }
-      force(i);
+      // a killed process leaves data unforced, and the next file will say that all is on the disk
+      DurableFiles.force(path(i));
     }
     return end;
-  }
-
-  /** A killed process leaves data unforced, and the next file will say that all is on the disk. */
-  private void force(int file) throws IOException {
-    try (RandomAccessFile read = new RandomAccessFile(path(file).toFile(), "r")) {
-      read.getFD().sync();
-    }
   }
 
   private Path path(int file) {
@@ -115,7 +126,14 @@ public final class LogReader {
         if (in.readInt() != Frame.checksum(frame, 0, frame.length)) {
           return good;
         }
-        receiver.frame(ByteBuffer.wrap(frame, header.length, length).slice());
+        ByteBuffer contents = ByteBuffer.wrap(frame, header.length, length).slice();
+        long position = files.get(file) + good;
+        if (position >= forced
+            && !receiver.isComplete(contents.duplicate())
+            && !wasForced(file, position)) {
+          return good;
+        }
+        receiver.frame(contents);
         good += frame.length + Frame.CHECKSUM_BYTES;
       }
       return good;
@@ -142,7 +160,8 @@ public final class LogReader {
     for (int i = file; i < files.size(); i++) {
       try (FileChannel channel = FileChannel.open(path(i), StandardOpenOption.READ)) {
         long from = i == file ? bad - files.get(i) : 0;
-        if (forcedAfter(channel, from) > bad) {
+        forced = Math.max(forced, forcedAfter(channel, from));
+        if (forced > bad) {
           return true;
         }
       }
@@ -158,7 +177,7 @@ public final class LogReader {
       // parts overlap by a frame's header, which may stand on their border
       long length = Math.min(size - begin, BUFFER_BYTES + Frame.HEADER_BYTES);
       ByteBuffer part = read(channel, begin, (int) length);
-      if (begin == 0 && part.remaining() >= CommitLog.FILE_HEADER_BYTES) {
+      if (begin == 0) {
         forced = Math.max(forced, forcedInFileHeader(part));
       }
       for (int at = 0; at + Frame.HEADER_BYTES <= part.limit(); at++) {
@@ -180,7 +199,8 @@ public final class LogReader {
   private static long forcedInFileHeader(ByteBuffer part) {
     int size = CommitLog.FILE_HEADER_BYTES;
     boolean isWhole =
-        part.getInt(size - 4) == Frame.checksum(part.array(), part.arrayOffset(), size - 4);
+        part.remaining() >= size
+            && part.getInt(size - 4) == Frame.checksum(part.array(), part.arrayOffset(), size - 4);
     return isWhole && part.getInt(0) == CommitLog.MAGIC ? part.getLong(4 + 1 + 8) : 0;
   }
 

@@ -139,7 +139,7 @@ final class Cells {
       CellPage own = newPage(-1, length, new byte[length]);
       return address(own, own.take(owner));
     }
-    int index = sizeOfLength[(length + ALIGNMENT - 1) / ALIGNMENT];
+    int index = sizeOf(length);
     Size size = sizes[index];
     synchronized (size) {
       if (size.open.isEmpty()) {
@@ -168,10 +168,19 @@ final class Cells {
     return address;
   }
 
-  /** Copies a cell to another pool, or within this one; {@link #NONE} if a page was taken. */
-  long copy(long address, int length, int owner, Cells to) {
+  /** A new cell with the bytes of another one; {@link #NONE} if a page was taken. */
+  long copy(long address, int length, int owner) {
     byte[] from = array(address);
-    return from == null ? NONE : to.add(from, offset(address), length, owner);
+    return from == null ? NONE : add(from, offset(address), length, owner);
+  }
+
+  /** Whether a cell has the size that {@link #allocate} chooses for a length that fits a page. */
+  boolean suits(long address, int length) {
+    return capacity(address) == sizes[sizeOf(length)].cellBytes;
+  }
+
+  private int sizeOf(int length) {
+    return sizeOfLength[(length + ALIGNMENT - 1) / ALIGNMENT];
   }
 
   void free(long address) {

@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -15,7 +16,7 @@ public final class ChangedRow {
   private final byte[] value;
   private final boolean hasNewContents;
   private final boolean changesIndex;
-  private final byte @Nullable [] body;
+
   private final @Nullable Elements elements;
   private ReplacedRow replaced;
   private boolean isLookedUp;
@@ -33,7 +34,7 @@ public final class ChangedRow {
     this.changesIndex = head.changesIndex();
     this.replaced = head.replaced(StoredRow.NOT_INDEXED);
     long handle = hasNewContents ? head.contents() : Contents.NONE;
-    this.body = contents.copyUnwritten(handle);
+
     this.elements = Contents.isObject(handle) ? contents.elements(handle) : null;
     this.trees = generation.trees.isEmpty() ? null : generation.trees.get(key());
   }
@@ -68,12 +69,13 @@ public final class ChangedRow {
     return hasNewContents;
   }
 
-  /** The bytes of a new body, unless it is kept as {@link #elements}. */
-  public byte @Nullable [] body() {
-    return body;
+  /** Whether its body is in the body log, so that one in the table is not its own. */
+  public boolean hasLoggedBody() {
+    Body body = row().body();
+    return body != null && body.isLogged();
   }
 
-  /** A tree or a new body that is kept as objects; null for other contents. */
+  /** A tree, or a new body for the table; null for other contents. */
   public @Nullable Elements elements() {
     return elements;
   }

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class EndedGeneration {
   private final Generation generation;
   private final RowTable rows;
-  private final Budget budget;
-  private final long bodyId;
 
   private @Nullable List<ChangedRow> moved;
   private int nextRange;
@@ -26,18 +24,13 @@ public final class EndedGeneration {
   /** Copies that were not {@linkplain #advance passed} yet. */
   private final Queue<ChangedRow> taken = new ArrayDeque<>();
 
-  /** Passed rows with a body in kept memory, until {@link #stored}. */
-  private final List<ChangedRow> withBody = new ArrayList<>();
-
   private final List<ChangedRow> withObjects = new ArrayList<>();
   private int[] removed = new int[16];
   private int removedCount;
 
-  EndedGeneration(Generation generation, Budget budget, Watermark written) {
+  EndedGeneration(Generation generation) {
     this.generation = generation;
     this.rows = generation.rows;
-    this.budget = budget;
-    this.bodyId = written.bodyId(generation.number);
   }
 
   public Generation generation() {
@@ -62,7 +55,7 @@ public final class EndedGeneration {
         int[] names = new int[Math.min(Store.PREFETCHED_KEYS, entries.length - nextEntry)];
         Arrays.setAll(names, i -> ChangedNames.nameOf(entries[nextEntry + i]));
         nextEntry += names.length;
-        rows.prefetcher.prefetch(names, generation.bodyBytes() > 0);
+        rows.prefetcher.prefetch(names, false);
         for (int name : names) {
           take(name);
         }
@@ -97,38 +90,9 @@ public final class EndedGeneration {
     if (row.isRemoved()) {
       removed = removedCount < removed.length ? removed : Arrays.copyOf(removed, 2 * removedCount);
       removed[removedCount++] = row.name();
-    } else if (row.body() != null) {
-      withBody.add(row);
     } else if (row.elements() != null) {
       withObjects.add(row);
     }
-  }
-
-  /** The table has all rows that were passed, so their bodies move to lent memory. */
-  public void stored() {
-    for (ChangedRow row : withBody) {
-      rows.visit(
-          row.name(),
-          (head, index, place) -> {
-            long handle = head.contents();
-            if (Contents.isUnwritten(handle)
-                && head.isOf(row.rowKey())
-                && rows.contents.idOf(handle) == bodyId) {
-              head.contents(stored(handle, row.name()));
-            }
-            return true;
-          });
-      generation.evictor.makeRoom(RowMemory.FEW_STEPS);
-    }
-    withBody.clear();
-  }
-
-  private long stored(long handle, int name) {
-    if (!budget.isFarExceeded()) {
-      return rows.contents.stored(handle, name);
-    }
-    rows.contents.free(handle);
-    return Contents.NONE;
   }
 
   /** Forgets the rows that the table has deleted; once it has the whole generation. */

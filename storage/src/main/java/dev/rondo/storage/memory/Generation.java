@@ -26,7 +26,7 @@ public final class Generation {
 
   private final boolean replacesTable;
   private final AtomicLong weightBytes = new AtomicLong();
-  private final AtomicLong bodyBytes = new AtomicLong();
+
   private final AtomicLong heaviestTreeBytes = new AtomicLong();
   private final AtomicLong replayCost = new AtomicLong();
   private final AtomicLong lastMove = new AtomicLong();
@@ -49,17 +49,6 @@ public final class Generation {
   void addWeight(long bytes) {
     if (bytes != 0) {
       weightBytes.addAndGet(bytes);
-    }
-  }
-
-  /** The part of its weight that is in the cells of new bodies. */
-  public long bodyBytes() {
-    return bodyBytes.get();
-  }
-
-  void addBodyBytes(long bytes) {
-    if (bytes != 0) {
-      bodyBytes.addAndGet(bytes);
     }
   }
 

@@ -25,7 +25,7 @@ public record ReplacedRow(int flags, long indexMillis) {
     int flags = row.isAbsent() ? 0 : EXISTS;
     if (row.isUnreadable()) {
       flags |= HAS_BODY | HAS_PARTS;
-    } else if (body != null) {
+    } else if (body != null && !body.isLogged()) {
       flags |= HAS_BODY | (body.isLarge() ? HAS_PARTS : 0);
     }
     return new ReplacedRow(flags, row.indexedExpiryMillis());
@@ -39,6 +39,7 @@ public record ReplacedRow(int flags, long indexMillis) {
     return (flags & EXISTS) != 0;
   }
 
+  /** Whether the table has its body. */
   public boolean hasBody() {
     return (flags & HAS_BODY) != 0;
   }

@@ -29,7 +29,7 @@ final class RowEditor {
     Key key = change.key();
     int name = rows.nameOf(key);
     RowIndex index = rows.indexOf(name);
-    boolean keepsBody = hasStoredBody(change.after());
+    boolean keepsBody = change.keepsBody();
     Head.Value value = valueOf(change.after(), generation.number);
     boolean isFirst;
     int slot;
@@ -37,19 +37,16 @@ final class RowEditor {
       int place = rows.find(index, name, key);
       Head old = place == RowIndex.NOWHERE ? null : rows.head(index, place);
       long contents = old == null ? Contents.NONE : old.contents();
-      change.shown(
-          generation.number,
-          old == null || written.has(old.generation()),
-          keepsBody ? null : rows.contents.copyUnwritten(contents));
+      change.shown(generation.number, old == null || written.has(old.generation()));
 
       ReplacedRow replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
       isFirst = old == null || old.generation() != generation.number;
       long weightBefore = 0;
-      long bodyBefore = 0;
+
       if (old != null && !isFirst) {
         replaced = old.replaced(change.before().indexedExpiryMillis());
         weightBefore = weigh(rows, old);
-        bodyBefore = weighBody(rows, old);
+
       } else if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
         contents = supersede(rows, old, keepsBody, name);
         place = RowIndex.NOWHERE;
@@ -63,10 +60,11 @@ final class RowEditor {
           generation.number,
           contentsOf(rows, contents, value, keepsBody, name),
           0);
-      head.lastUse(nowSecond);
+      if (old == null || change.kind() != RowChange.Kind.LOCAL) {
+        head.lastUse(nowSecond);
+      }
       slot = head.slot();
       generation.addWeight(weigh(rows, head) - weightBefore);
-      generation.addBodyBytes(weighBody(rows, head) - bodyBefore);
     }
     if (isFirst) {
       generation.names.add(ScanPage.cursorAt(slot, key.hash()), name);
@@ -141,7 +139,7 @@ final class RowEditor {
   private void write(
       Head head, Head.Value value, ReplacedRow replaced, int generation, long contents, int flags) {
     Body body = value.row().body();
-    boolean isNew = body == null || body.id() == written.bodyId(generation);
+    boolean isNew = body == null || (!body.isLogged() && body.id() == written.bodyId(generation));
     head.write(value, replaced, generation, contents, flags | (isNew ? Head.NEW_CONTENTS : 0));
   }
 
@@ -149,12 +147,6 @@ final class RowEditor {
   private static long weigh(RowTable rows, Head head) {
     return head.capacity()
         + (head.is(Head.NEW_CONTENTS) ? rows.contents.weightBytes(head.contents()) : 0);
-  }
-
-  private static long weighBody(RowTable rows, Head head) {
-    return head.is(Head.NEW_CONTENTS) && Contents.isUnwritten(head.contents())
-        ? rows.contents.weightBytes(head.contents())
-        : 0;
   }
 
   private static void noteTrees(RowChange change, Generation generation, boolean isFirst) {
@@ -221,7 +213,7 @@ final class RowEditor {
             ? head.replaced(change.after().indexedExpiryMillis())
             : ReplacedRow.UNKNOWN;
     long contents =
-        hasStoredBody(before) && !hasStoredBody(change.after())
+        hasStoredBody(before) && !change.keepsBody()
             ? restoreBody(change, rows, head.contents(), name)
             : contentsOf(rows, head.contents(), value, hasStoredBody(before), name);
     int bytes = value.headBytes(change.key(), replaced);
@@ -231,10 +223,7 @@ final class RowEditor {
 
   private static long restoreBody(RowChange change, RowTable rows, long present, int name) {
     rows.contents.free(present);
-    byte[] body = change.replacedBody();
-    if (body != null) {
-      return rows.contents.addUnwritten(body, name);
-    }
+
     Entry entry = change.before().entry();
     return entry.isLoaded()
         ? rows.contents.replaceByObject(Contents.NONE, entry.elements(), name)

@@ -87,8 +87,7 @@ final class RowEvictor {
 
   private boolean compact() {
     return (!budget.keepsTooMuch() && contents.cached.compact(this::relocate))
-        || rows.heads.compact(this::relocate)
-        || contents.unwritten.compact(this::relocate);
+        || rows.heads.compact(this::relocate);
   }
 
   /** Advances one of the hands; each kind loses in proportion to its memory. */
@@ -124,7 +123,7 @@ final class RowEvictor {
     return true;
   }
 
-  /** Drops a row's contents, if the table on the disk has them; under the latch. */
+  /** Drops a row's contents, if the disk has them; under the latch. */
   void evictContents(Head head) {
     long handle = head.contents();
     if (Contents.isCached(handle) || (Contents.isObject(handle) && areContentsWritten(head))) {
@@ -155,7 +154,7 @@ final class RowEvictor {
         (head, index, place) -> {
           head.contents(contents.relocate(head.contents(), name));
           if (rows.heads.page(head.address).isDraining) {
-            index.set(place, rows.heads.copy(head.address, head.capacity(), name, rows.heads));
+            index.set(place, rows.heads.copy(head.address, head.capacity(), name));
             rows.heads.free(head.address);
           }
           return true;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowMemory {
   /** What a thread that adds a row does at most to make room: less than a millisecond. */
-  static final int FEW_STEPS = 8;
+  private static final int FEW_STEPS = 8;
 
   /** The same for regular work: some ten milliseconds. */
   private static final int MANY_STEPS = 2048;
@@ -265,7 +265,7 @@ public final class RowMemory {
     removed.remove(before);
     EndedGeneration writing = ended;
     if (writing != null && writing.generation().rows == after.rows) {
-      ended = new EndedGeneration(before, budget, written);
+      ended = new EndedGeneration(before);
       current = after(before);
     } else {
       current = before;
@@ -298,7 +298,7 @@ public final class RowMemory {
     if (ended != null) {
       throw new IllegalStateException("a generation is being written already");
     }
-    ended = new EndedGeneration(current, budget, written);
+    ended = new EndedGeneration(current);
     current = after(current);
   }
 

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
  * The last generation that the table has. Raising it makes all rows of a generation evictable at
  * once. Thread-safe.
  *
- * <p>A generation writes at most one body for a key. So a body's id is its generation's number,
- * together with the number of times that the store was opened.
+ * <p>A generation writes at most one body for a key. So its id is the generation's number, together
+ * with the number of times that the store was opened.
  */
 final class Watermark {
   private final long opens;
@@ -35,8 +35,9 @@ final class Watermark {
     return generation <= written;
   }
 
+  /** Whether a body can be read from the disk. */
   boolean has(Body body) {
-    return body.id() >>> Integer.SIZE != opens || has((int) body.id());
+    return body.isLogged() || body.id() >>> Integer.SIZE != opens || has((int) body.id());
   }
 
   /** Runs a scan, during which the watermark stays where it is. */

@@ -114,7 +114,7 @@ public final class LeafCounter {
         return rowKey;
       }
       // rows of dropped databases do not count
-      boolean isInUse = databases.current().logical(RowKey.database(rowKey)) >= 0;
+      boolean isInUse = databases.isInUse(RowKey.database(rowKey));
       Key physical = isInUse ? rows.key() : null;
       if (physical != null) {
         counting.visit(rowKey, physical, rows.version(physical));

@@ -9,6 +9,7 @@ import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.table.TableRows;
 import dev.rondo.storage.table.UnreadableRows;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,19 @@ public final class RowLookup {
         version);
   }
 
+  /** Runs background work on a row's version under its lock, which is seldom held for the disk. */
+  boolean whileLocked(Key physical, Predicate<StoredRow> work) {
+    Loaded loaded = find(physical, false);
+    int stripe = StripedLocks.stripeOf(physical);
+    locks.lock(stripe);
+    try {
+      boolean isPresent = loaded.stripeVersion() == locks.version(stripe);
+      return work.test((isPresent ? loaded : find(physical, false)).row());
+    } finally {
+      locks.unlock(stripe);
+    }
+  }
+
   /** Receives what was read from the table. */
   private interface Keeper {
     void keep(StoredRow row, byte @Nullable [] body);
@@ -161,8 +175,7 @@ public final class RowLookup {
     int stripe = StripedLocks.stripeOf(physical);
     if (!row.isAbsent() && !row.isUnreadable() && locks.tryLock(stripe)) {
       try {
-        if (locks.version(stripe) == version
-            && databases.current().logical(physical.database()) >= 0) {
+        if (locks.version(stripe) == version && databases.isInUse(physical.database())) {
           memory.cache(physical, row, body);
         }
       } finally {

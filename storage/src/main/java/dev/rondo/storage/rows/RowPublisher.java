@@ -1,14 +1,17 @@
 package dev.rondo.storage.rows;
 
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.commit.OpenBatch;
-import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.table.UnreadableRows;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Makes changes visible. It appends them to the open batch first, so a reader that sees a change
@@ -17,6 +20,7 @@ import java.util.List;
 public final class RowPublisher {
   private final StripedLocks locks;
   private final OpenBatch open;
+  private final BodyLog bodies;
   private final RowMemory memory;
   private final PhysicalDatabases databases;
   private final UnreadableRows unreadable;
@@ -24,18 +28,23 @@ public final class RowPublisher {
   public RowPublisher(
       StripedLocks locks,
       OpenBatch open,
+      BodyLog bodies,
       RowMemory memory,
       PhysicalDatabases databases,
       UnreadableRows unreadable) {
     this.unreadable = unreadable;
     this.locks = locks;
     this.open = open;
+    this.bodies = bodies;
     this.memory = memory;
     this.databases = databases;
   }
 
   /** Makes the change of one row visible. */
   public void publish(RowChange change) {
+    if (change.hasBodyToLog()) {
+      logBody(change);
+    }
     int stripe = StripedLocks.stripeOf(change.key());
     locks.beginChange(stripe);
     try {
@@ -51,6 +60,7 @@ public final class RowPublisher {
     if (operations.isEmpty()) {
       return;
     }
+    logBodies(operations);
     locks.beginChange(stripes);
     try {
       open.append(operations);
@@ -69,10 +79,30 @@ public final class RowPublisher {
     }
   }
 
+  /** A transaction that builds a session field by field writes its body once. */
+  private void logBodies(List<BatchOperation> operations) {
+    Set<Key> replacedNext = new HashSet<>();
+    for (int i = operations.size() - 1; i >= 0; i--) {
+      if (operations.get(i) instanceof RowChange change) {
+        if (!change.hasBodyToLog()) {
+          replacedNext.remove(change.key());
+        } else if (replacedNext.add(change.key())) {
+          logBody(change);
+        } else {
+          change.supersede();
+        }
+      }
+    }
+  }
+
+  private void logBody(RowChange change) {
+    open.checkAccepts(); // otherwise the bodies of refused changes would pile up
+    change.logged(bodies.append(change.key(), change.after().entry()));
+  }
+
   private void show(RowChange change) {
     memory.show(change);
-    Body body = change.after().body();
-    if (body == null || body.id() == Body.NO_ID) { // a touch does not repair a body
+    if (!change.keepsBody()) { // a touch does not repair a body
       unreadable.forget(change.key());
     }
   }

@@ -2,11 +2,8 @@ package dev.rondo.storage.rows;
 
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
-import dev.rondo.storage.change.StripedLocks;
-import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rows.PageScanner.Range;
-import dev.rondo.storage.rows.RowLookup.Loaded;
 import dev.rondo.storage.store.ScanPage;
 
 /**
@@ -21,7 +18,7 @@ public final class SlotDropper {
   private final PageScanner scanner;
   private final RowLookup lookup;
   private final RowPublisher publisher;
-  private final StripedLocks locks;
+
   private final PhysicalDatabases databases;
 
   /**
@@ -33,21 +30,18 @@ public final class SlotDropper {
   public record Step(long nextCursor, long dropped) {}
 
   public SlotDropper(
-      PageScanner scanner,
-      RowLookup lookup,
-      RowPublisher publisher,
-      StripedLocks locks,
-      PhysicalDatabases databases) {
+      PageScanner scanner, RowLookup lookup, RowPublisher publisher, PhysicalDatabases databases) {
+
     this.scanner = scanner;
     this.lookup = lookup;
     this.publisher = publisher;
-    this.locks = locks;
+
     this.databases = databases;
   }
 
   /** Drops the next rows; for a thread that may wait for the disk. */
   public Step step(int firstSlot, int lastSlot, long cursor) {
-    Range range = new Range(id -> isInUse(id) ? id : -1, firstSlot, lastSlot, true);
+    Range range = new Range(id -> databases.isInUse(id) ? id : -1, firstSlot, lastSlot, true);
     ScanPage page = scanner.scan(range, cursor, STEP_ROWS, changed -> {});
     long dropped = 0;
     for (ScanPage.Row row : page.rows()) {
@@ -56,27 +50,16 @@ public final class SlotDropper {
     return new Step(page.nextCursor(), dropped);
   }
 
-  /** Rows of flushed databases are deleted in the background. */
-  private boolean isInUse(int id) {
-    return databases.current().logical(id) >= 0;
-  }
-
+  /** Rows of flushed databases are left to the purger. */
   private boolean drop(Key physical) {
-    Loaded loaded = lookup.find(physical, false);
-    int stripe = StripedLocks.stripeOf(physical);
-    locks.lock(stripe);
-    try {
-      if (loaded.stripeVersion() != locks.version(stripe)) {
-        loaded = lookup.find(physical, false);
-      }
-      StoredRow row = loaded.row();
-      if (row.isAbsent() || !isInUse(physical.database())) {
-        return false;
-      }
-      publisher.publish(RowChange.purge(physical, row));
-      return true;
-    } finally {
-      locks.unlock(stripe);
-    }
+    return lookup.whileLocked(
+        physical,
+        row -> {
+          boolean exists = !row.isAbsent() && databases.isInUse(physical.database());
+          if (exists) {
+            publisher.publish(RowChange.purge(physical, row));
+          }
+          return exists;
+        });
   }
 }

@@ -14,7 +14,7 @@ public enum Family {
   HINTS("hints"),
   /** The trees of large collections, and the parts of large bodies. */
   PAGES("pages"),
-  /** The contents of the rows that have a head. */
+  /** The contents of the rows that have a head, unless the body log has them. */
   BODIES("bodies");
 
   private final String storedName;

@@ -27,13 +27,13 @@ final class RocksOptions implements AutoCloseable {
   private static final long MEMTABLE_BYTES = 64 * MB;
   private static final long LOG_MEMTABLE_BYTES = 8 * MB;
 
-  private static final int MAX_OPEN_FILES = 1024;
+  private static final int MAX_OPEN_FILES = 512;
   private static final int BLOOM_BITS = 10;
   private static final int LEVEL_0_FILES = 16;
 
   /**
-   * The most that the first level holds. A file of level 0 has a few hundred kilobytes if the write
-   * buffers were full of bodies, and each compaction of these files rewrites the first level.
+   * The most that the first level of bodies holds. A file of level 0 has only some hundred
+   * kilobytes of references, and each compaction of these files rewrites the first level.
    */
   private static final long LEVEL_1_BYTES = 32 * MB;
 
@@ -109,10 +109,9 @@ final class RocksOptions implements AutoCloseable {
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW, DELETION_WINDOW / 100 * 98, 0))));
     return new ColumnFamilyOptions(all)
-        .setMaxBytesForLevelBase(LEVEL_1_BYTES)
-        // level 0 has the heads of touched sessions, which are soon replaced
-        .setCompressionPerLevel(
-            List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
+        // the upper levels have the heads of touched sessions, which are soon replaced
+        .setCompressionType(CompressionType.NO_COMPRESSION)
+        .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
   }
 
   /** Bodies are in blob files, which compaction copies only as {@link BlobGarbage} decides. */

@@ -35,8 +35,6 @@ import org.rocksdb.WriteOptions;
  * from reaching native code. Reads continue while the disk refuses writes.
  */
 public final class RocksTable implements Table {
-  /** The endings of the files that never change. */
-  public static final List<String> IMMUTABLE_FILES = List.of(".sst", ".blob");
 
   private static final Known ABSENT = new Known(null);
 

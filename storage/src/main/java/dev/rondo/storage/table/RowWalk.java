@@ -1,6 +1,7 @@
 package dev.rondo.storage.table;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
@@ -93,6 +94,17 @@ public final class RowWalk {
       return EntryCodec.decodeVersion(buffer);
     } catch (StoreException endsEarly) {
       return size <= buffer.capacity() ? unreadable(physical) : wholeVersion(physical);
+    }
+  }
+
+  /** The body of the row; null if it has none, or cannot be read. */
+  public @Nullable Body body() {
+    var unused = rows.value(buffer.clear());
+    try {
+      return EntryCodec.decodeVersion(buffer).body();
+    } catch (StoreException endsEarly) {
+      Key physical = key();
+      return physical == null ? null : version(physical).body();
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.rondo.storage.table;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.PageSources;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -29,13 +31,15 @@ public final class TableRows {
   private static final int SHORT_BYTES = 256;
 
   private final Table table;
-  private final Bodies bodies;
+  private final TableBodies bodies;
+  private final BodyLog log;
   private final PageSources pages;
   private final UnreadableRows unreadable;
 
-  public TableRows(Table table, PageSources pages, UnreadableRows unreadable) {
+  public TableRows(Table table, BodyLog log, PageSources pages, UnreadableRows unreadable) {
+    this.log = log;
     this.table = table;
-    this.bodies = new Bodies(table);
+    this.bodies = new TableBodies(table);
     this.pages = pages;
     this.unreadable = unreadable;
   }
@@ -43,7 +47,7 @@ public final class TableRows {
   /**
    * A row with the contents of its body.
    *
-   * @param body as the table has it
+   * @param body as the disk has it
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Whole(StoredRow row, byte[] body) {}
@@ -127,13 +131,14 @@ public final class TableRows {
   /**
    * Reads the body of a head.
    *
-   * @return null if the table does not have that body: the row has changed, or is damaged. The row
+   * @return null if the disk does not have that body: the row has changed, or is damaged. The row
    *     is {@link StoredRow#UNREADABLE} if the body is malformed
    */
   public @Nullable Whole withBody(Key physical, StoredRow head) {
     byte[] body = null;
     try {
-      body = bodies.read(physical, Objects.requireNonNull(head.body()));
+      Body place = Objects.requireNonNull(head.body());
+      body = place.isLogged() ? log.read(physical, place) : bodies.read(physical, place);
       return body == null ? null : new Whole(BodyCodec.decode(head, ByteBuffer.wrap(body)), body);
     } catch (StoreException e) {
       reportIfDamage(e, physical, body);

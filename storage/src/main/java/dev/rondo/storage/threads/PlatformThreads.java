@@ -25,8 +25,11 @@ public final class PlatformThreads implements StoreThreads {
 
   private static final long CLOSE_SECONDS = 60;
 
-  /** For the purger, the sweeper, the reclaimer, and the forcing of the log each second. */
-  private static final int TIMER_THREADS = 4;
+  /**
+   * For the purger, the sweeper, the collector, the reclaimer, and the forcing of the log each
+   * second.
+   */
+  private static final int TIMER_THREADS = 5;
 
   private final ThreadPoolExecutor workers;
   private final ScheduledThreadPoolExecutor scheduler;

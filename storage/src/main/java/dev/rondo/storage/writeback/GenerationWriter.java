@@ -96,21 +96,16 @@ public final class GenerationWriter {
 
   private void writeRows(EndedGeneration generation) {
     batch.begin(generation);
-    writeBatch(generation); // also what a failed attempt has left
+    batch.write(); // also what a failed attempt has left
     for (ChangedRow row = generation.peek(); row != null; row = generation.peek()) {
       batch.put(row);
       generation.advance();
       if (batch.sizeBytes() >= BATCH_BYTES) {
-        writeBatch(generation);
+        batch.write();
       }
     }
     countsAtEnd.forEach(batch::putCounts);
-    writeBatch(generation);
-  }
-
-  private void writeBatch(EndedGeneration generation) {
     batch.write();
-    generation.stored();
   }
 
   /** Does something with the table of which the log need not know. */

@@ -1,10 +1,12 @@
 package dev.rondo.storage.writeback;
 
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.TreeMove;
 import dev.rondo.storage.commit.LogCodec;
 import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
@@ -58,6 +60,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   private final RowMemory memory;
   private final Table table;
+  private final BodyLog bodies;
   private final TableRows tableRows;
   private final RowLookup lookup;
   private final TreePages pages;
@@ -82,10 +85,14 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
    * A change of a row.
    *
    * @param entry what the row becomes; null when it is removed, or there is a delta
+   * @param body that of the entry, if it is in the body log
    * @param after the contents after the delta, if the log describes them
    */
   private record Change(
-      @Nullable Entry entry, @Nullable EntryDelta delta, @Nullable UnloadedElements after) {}
+      @Nullable Entry entry,
+      @Nullable Body body,
+      @Nullable EntryDelta delta,
+      @Nullable UnloadedElements after) {}
 
   /**
    * Prepares a replay.
@@ -95,6 +102,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   public LogReplay(
       RowMemory memory,
       Table table,
+      BodyLog bodies,
       TableRows tableRows,
       RowLookup lookup,
       TreePages pages,
@@ -102,6 +110,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
       Consumer<BatchOperation.OfMeta> meta) {
     this.memory = memory;
     this.table = table;
+    this.bodies = bodies;
     this.tableRows = tableRows;
     this.lookup = lookup;
     this.pages = pages;
@@ -119,6 +128,22 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
     }
   }
 
+  /** A machine that crashes may keep a frame and lose its bodies. */
+  @Override
+  public boolean isComplete(ByteBuffer contents) {
+    var check =
+        new LogCodec.Receiver() {
+          boolean hasAll = true;
+
+          @Override
+          public void head(Key key, Entry entry, Body body) {
+            hasAll &= bodies.confirm(key, body);
+          }
+        };
+    LogCodec.decode(contents, check);
+    return check.hasAll;
+  }
+
   /** The log has ended. */
   public void finish() {
     applyWaiting();
@@ -131,22 +156,27 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   @Override
   public void put(Key key, Entry entry) {
-    add(key, new Change(entry, null, null));
+    add(key, new Change(entry, null, null, null));
+  }
+
+  @Override
+  public void head(Key key, Entry entry, Body body) {
+    add(key, new Change(entry, body, null, null));
   }
 
   @Override
   public void remove(Key key) {
-    add(key, new Change(null, null, null));
+    add(key, new Change(null, null, null, null));
   }
 
   @Override
   public void change(Key key, EntryDelta delta) {
-    add(key, new Change(null, delta, null));
+    add(key, new Change(null, null, delta, null));
   }
 
   @Override
   public void patch(Key key, EntryDelta delta, UnloadedElements after) {
-    add(key, new Change(null, delta, after));
+    add(key, new Change(null, null, delta, after));
   }
 
   private void add(Key key, Change change) {
@@ -182,8 +212,13 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
       return;
     }
     Entry entry = change.entry();
+    Body body = change.body();
     memory.show(
-        entry != null ? RowChange.put(key, before, entry, pages) : RowChange.purge(key, before),
+        entry == null
+            ? RowChange.purge(key, before)
+            : body == null
+                ? RowChange.put(key, before, entry, pages)
+                : RowChange.head(key, before, entry, body),
         known != null);
     records++;
     incomplete.remove(key);

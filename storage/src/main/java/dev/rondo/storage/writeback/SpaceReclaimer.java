@@ -1,5 +1,6 @@
 package dev.rondo.storage.writeback;
 
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.counts.RowCounts;
@@ -26,6 +27,8 @@ public final class SpaceReclaimer {
 
   private final TableWriter writer;
   private final Table table;
+  private final BodyLog bodies;
+  private final BodyCollector collector;
   private final RowMemory memory;
   private final CommitQueue commits;
   private final DiskGuard guard;
@@ -34,7 +37,7 @@ public final class SpaceReclaimer {
   private Usage afterLast = new Usage(0, 0, 0, 0);
 
   /**
-   * @param diskBytes of table files and log
+   * @param diskBytes of the table and both logs
    * @param liveBytes of the keys and values that clients see
    * @param rows in the table, with tombstones
    * @param changes of rows, since the start
@@ -44,12 +47,16 @@ public final class SpaceReclaimer {
   public SpaceReclaimer(
       TableWriter writer,
       Table table,
+      BodyLog bodies,
+      BodyCollector collector,
       RowMemory memory,
       CommitQueue commits,
       DiskGuard guard,
       RowCounts counts) {
     this.writer = writer;
     this.table = table;
+    this.bodies = bodies;
+    this.collector = collector;
     this.memory = memory;
     this.commits = commits;
     this.guard = guard;
@@ -63,7 +70,7 @@ public final class SpaceReclaimer {
     boolean hasRoom = guard.freeBytes() > now.liveBytes();
     boolean isHealthy = commits.failure() == null && !writer.isFailing();
     if (isIdle && hasRoom && isHealthy && isMostlyGarbage(now)) {
-      writer.writeAll();
+      collector.collectAll(); // writes the table first
       table.compact();
       afterLast = usage();
       LOG.info(
@@ -87,8 +94,8 @@ public final class SpaceReclaimer {
   private Usage usage() {
     Table.Figures figures = table.figures();
     return new Usage(
-        figures.diskBytes() + memory.current().replayCost(),
-        counts.all().stream().mapToLong(database -> Math.max(0, database.bytes())).sum(),
+        figures.diskBytes() + bodies.diskBytes() + memory.current().replayCost(),
+        counts.bytes(),
         figures.rows(),
         commits.committedRows());
   }

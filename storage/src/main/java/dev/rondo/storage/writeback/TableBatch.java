@@ -13,13 +13,13 @@ import dev.rondo.storage.memory.ReplacedRow;
 import dev.rondo.storage.memory.ReplacedTrees;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.table.Bodies;
 import dev.rondo.storage.table.DraftMarks;
 import dev.rondo.storage.table.ExpiryIndex;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.PageKeys;
 import dev.rondo.storage.table.Table;
+import dev.rondo.storage.table.TableBodies;
 import dev.rondo.storage.table.TableRows;
 import dev.rondo.storage.table.UnreadableRows;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ public final class TableBatch implements AutoCloseable {
 
   private final Table table;
   private final TableRows rows;
-  private final Bodies bodies;
+  private final TableBodies bodies;
   private final TreePages pages;
   private final UnreadableRows unreadable;
   private final LongConsumer indexed;
@@ -68,7 +68,7 @@ public final class TableBatch implements AutoCloseable {
       LongConsumer indexed) {
     this.table = table;
     this.rows = rows;
-    this.bodies = new Bodies(table);
+    this.bodies = new TableBodies(table);
     this.pages = pages;
     this.unreadable = unreadable;
     this.indexed = indexed;
@@ -128,7 +128,7 @@ public final class TableBatch implements AutoCloseable {
   /** Replaces the table's row. Whatever can fail comes before the batch has a part of the row. */
   void put(ChangedRow row) {
     findInTable(row);
-    if (row.hasNewContents()) {
+    if (row.hasNewContents() || (row.replaced().hasBody() && row.hasLoggedBody())) {
       putBody(row);
     }
     if (row.trees() != null) {
@@ -149,7 +149,7 @@ public final class TableBatch implements AutoCloseable {
   private void findInTable(ChangedRow row) {
     if (row.replaced().isUnknown()) {
       row.replaces(rows.row(row.key(), false));
-      if (row.hasNewContents()) {
+      if (row.hasNewContents() || row.hasLoggedBody()) {
         unreadable.forget(row.key()); // readers get the changed row
       }
     }
@@ -158,11 +158,13 @@ public final class TableBatch implements AutoCloseable {
   private void putBody(ChangedRow row) {
     long oldParts = row.replaced().hasParts() ? bodies.partsOf(row.key()) : 0;
     Body held = row.elements() == null ? null : row.row().body();
-    byte[] body = held == null ? row.body() : BodyCodec.encode(held.id(), row.row().entry());
-    if (body != null && held != null && held.isLarge()) {
-      bodies.putLarge(row.key(), body, pages.newCollection(), into);
-    } else if (body != null) {
-      into.put(Family.BODIES, row.rowKey(), body);
+    if (held != null) {
+      byte[] body = BodyCodec.encode(held.id(), row.row().entry());
+      if (held.isLarge()) {
+        bodies.putLarge(row.key(), body, pages.newCollection(), into);
+      } else {
+        into.put(Family.BODIES, row.rowKey(), body);
+      }
     } else if (row.replaced().hasBody()) {
       into.delete(Family.BODIES, row.rowKey());
     }

@@ -15,8 +15,8 @@ public record TableLimits(long maxBytes) {
   /** Applying a record takes about as long as reading so many bytes of the log. */
   private static final long RECORD_COST = 256;
 
-  /** A new session is seldom replaced soon, so holding more of them saves no writes. */
-  private static final long MAX_BODY_BYTES = 64 << 20;
+  /** Bodies are only checked, and only those that were not forced. */
+  private static final int BODY_BYTES_PER_COST = 8;
 
   private static final long MIN_BYTES = 1 << 20;
 
@@ -26,8 +26,8 @@ public record TableLimits(long maxBytes) {
   }
 
   /** The work of reading a part of the log after a crash, in bytes. */
-  public static long replayCost(long logBytes, int records) {
-    return logBytes + RECORD_COST * records;
+  public static long replayCost(long logBytes, long bodyBytes, int records) {
+    return logBytes + bodyBytes / BODY_BYTES_PER_COST + RECORD_COST * records;
   }
 
   /**
@@ -36,7 +36,6 @@ public record TableLimits(long maxBytes) {
    */
   boolean isDue(Generation generation) {
     return generation.weightBytes() >= maxBytes / 2
-        || generation.bodyBytes() >= MAX_BODY_BYTES
         || generation.heaviestTreeBytes() >= maxBytes / 5
         || generation.replayCost() >= MAX_REPLAY_COST;
   }

@@ -1,6 +1,7 @@
 package dev.rondo.storage.writeback;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.Backpressure;
 import dev.rondo.storage.log.Log;
 import dev.rondo.storage.memory.RowMemory;
@@ -31,6 +32,7 @@ public final class TableWriter implements AutoCloseable {
   private final GenerationWriter generations;
   private final RowMemory memory;
   private final Log log;
+  private final BodyLog bodies;
   private final TableLimits limits;
   private final Backpressure backpressure;
   private final GrowthThrottle throttle;
@@ -43,6 +45,7 @@ public final class TableWriter implements AutoCloseable {
   private final AtomicBoolean isScheduled = new AtomicBoolean();
 
   private long countedLogEnd;
+  private long countedBodiesEnd;
   private volatile boolean closing;
   private volatile boolean failing;
   private volatile boolean isAsked;
@@ -51,6 +54,7 @@ public final class TableWriter implements AutoCloseable {
       GenerationWriter generations,
       RowMemory memory,
       Log log,
+      BodyLog bodies,
       TableLimits limits,
       Backpressure backpressure,
       GrowthThrottle throttle,
@@ -58,7 +62,9 @@ public final class TableWriter implements AutoCloseable {
     this.generations = generations;
     this.memory = memory;
     this.log = log;
+    this.bodies = bodies;
     this.countedLogEnd = log.end();
+    this.countedBodiesEnd = bodies.end();
     this.limits = limits;
     this.backpressure = backpressure;
     this.throttle = throttle;
@@ -76,7 +82,12 @@ public final class TableWriter implements AutoCloseable {
   /** The log has more records; cheap, called after each commit by one thread at a time. */
   public void logged(int records) {
     long logEnd = log.end();
-    memory.current().addReplayCost(TableLimits.replayCost(logEnd - countedLogEnd, records));
+    long bodiesEnd = bodies.end();
+    memory
+        .current()
+        .addReplayCost(
+            TableLimits.replayCost(logEnd - countedLogEnd, bodiesEnd - countedBodiesEnd, records));
+    countedBodiesEnd = bodiesEnd;
     countedLogEnd = logEnd;
     if (!isScheduled.get() && limits.isDue(memory.current())) {
       schedule(0);

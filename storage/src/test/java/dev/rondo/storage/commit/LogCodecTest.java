@@ -69,6 +69,11 @@ class LogCodecTest {
           }
 
           @Override
+          public void head(Key key, Entry entry, Body body) {
+            read.add("head " + key + " " + body.id() + " " + body.recordBytes());
+          }
+
+          @Override
           public void change(Key key, EntryDelta delta) {
             read.add("change " + key + " " + delta.seen() + " " + delta.expireAtMillis());
           }
@@ -150,6 +155,22 @@ class LogCodecTest {
                 + " [patch 3/k 1 "
                 + after
                 + "]");
+  }
+
+  @Test
+  void headNamesItsPlaceInTheBodyLog() {
+    assertThat(written(RowChange.head(KEY, StoredRow.ABSENT, FIRST, Body.logged(300, 38))))
+        .isEqualTo(
+            "0e03016b"
+                + "0000001a"
+                + "070100" // row version 7 of a string
+                + "ac02" // position
+                + "26" // length
+                + "00" // created
+                + "59" // size
+                + "01000000000000000101"
+                + "0000000000000005"
+                + " [head 3/k 300 38]");
   }
 
   @Test

@@ -161,6 +161,8 @@ class CrashTest {
       case 17 -> {
         if (random.nextInt(4) == 0) {
           store.store.parts().purger.purge();
+        } else if (random.nextInt(4) == 0) {
+          store.store.parts().collector.collectAll();
         }
       }
       default -> store.set(key, "v" + random.nextInt(1000) + "x".repeat(random.nextInt(3000)));
@@ -247,14 +249,17 @@ class CrashTest {
         List<Map<Key, String>> states = new ArrayList<>();
         states.add(new HashMap<>(model));
         long forced = store.store.parts().log.forcedUpTo();
+        long forcedBodies = store.store.parts().bodies.end();
         for (int i = random.nextInt(20); i >= 0; i--) {
           change(store);
           store.commit();
           states.add(new HashMap<>(model));
         }
         Path copy = crashed(store, path);
-        forced = Math.max(forced, store.store.parts().log.forcedUpTo());
-        loseSomething(copy.resolve("log"), forced);
+        if (store.store.parts().log.forcedUpTo() == forced) {
+          loseSomething(copy.resolve("bodies"), forcedBodies);
+        }
+        loseSomething(copy.resolve("log"), store.store.parts().log.forcedUpTo());
         try (TestStore reopened = TestStore.open(settings(copy), ExpiryRules.NONE)) {
           assertThat(contents(reopened)).as("seed %s, round %s", seed, round).isIn(states);
         }
@@ -262,7 +267,7 @@ class CrashTest {
     }
   }
 
-  /** Spoils any bytes behind a position of the log. */
+  /** Spoils any bytes behind a position of a log. */
   private void loseSomething(Path log, long forced) throws IOException {
     try (Stream<Path> files = Files.list(log)) {
       for (Path file : files.toList()) {

@@ -12,15 +12,20 @@ final class CrashedFiles {
 
   static Path copy(TestStore store, Path from, Path copy) throws IOException {
     // the log first: what is deleted from it afterwards is in the table by then
-    while (!copiesLog(from.resolve("log"), copy.resolve("log"))) {
+    while (!copies(from.resolve("log"), copy.resolve("log"))) {
       // a file was deleted in between, and what it had is in the table
     }
     store.store.parts().table.checkpoint(copy.resolve("db"));
+    // last: both refer to bodies
+    if (Files.exists(from.resolve("bodies"))
+        && !copies(from.resolve("bodies"), copy.resolve("bodies"))) {
+      throw new IOException("bodies were collected during the copy");
+    }
     Files.copy(from.resolve("NODE"), copy.resolve("NODE"));
     return copy;
   }
 
-  private static boolean copiesLog(Path from, Path to) throws IOException {
+  private static boolean copies(Path from, Path to) throws IOException {
     Files.createDirectories(to);
     try (Stream<Path> stale = Files.list(to);
         Stream<Path> files = Files.list(from)) {

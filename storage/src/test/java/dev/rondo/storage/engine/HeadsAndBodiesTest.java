@@ -1,17 +1,19 @@
 package dev.rondo.storage.engine;
 
 import static dev.rondo.storage.engine.TestStore.key;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.table.Family;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -168,7 +170,7 @@ class HeadsAndBodiesTest {
             Family.ROWS,
             () -> {
               store.set(KEY, "n".repeat(3000));
-              store.writeTable();
+              store.store.parts().collector.collectAll();
               store.evict();
             });
 
@@ -180,7 +182,8 @@ class HeadsAndBodiesTest {
   @Test
   void headWithoutItsBodyIsUnreadable() {
     coldSession();
-    store.table().delete(Family.BODIES, RowKey.encode(KEY));
+    BodyLog bodies = store.store.parts().bodies;
+    bodies.segments().forEach(bodies::delete);
 
     assertThatThrownBy(() -> store.read(KEY))
         .isInstanceOfSatisfying(
@@ -214,8 +217,9 @@ class HeadsAndBodiesTest {
     }
     store.sweep();
     store.store.parts().purger.purge();
-    store.writeTable();
+    store.store.parts().collector.collectAll();
 
+    assertThat(store.store.parts().bodies.diskBytes()).isZero();
     assertThat(store.table().rows(Family.BODIES)).isZero();
     assertThat(store.table().rows(Family.PAGES)).isZero();
   }
@@ -234,7 +238,7 @@ class HeadsAndBodiesTest {
   }
 
   @Test
-  void failedAppendRestoresABodyThatOnlyTheMemoryHad() {
+  void failedAppendRestoresABodyThatTheTableDoesNotKnow() {
     store.mutate(KEY, store.settingFields(Map.of("data", DATA, "seen", "1")));
     store.commit();
     set(KEY, "seen", "lost");
@@ -250,6 +254,97 @@ class HeadsAndBodiesTest {
     assertThat(store.store.parts().lookup.find(KEY, true).row().entry())
         .extracting(TestStore::fieldsOf)
         .isEqualTo(Map.of("data", DATA, "seen", "1"));
+  }
+
+  @Test
+  void sessionIsWrittenOnce() {
+    long logged = store.store.parts().log.end();
+
+    store.set(KEY, DATA, LATER);
+    store.writeTable();
+
+    assertThat(store.table().putBytes(Family.BODIES)).isBetween(2000L, 2100L);
+    assertThat(store.table().putBytes(Family.ROWS)).isLessThan(100);
+    assertThat(store.store.parts().log.end() - logged).isLessThan(200);
+  }
+
+  @Test
+  void transactionWritesOnlyTheLastBodyOfASession() throws IOException {
+    store.transact(
+        List.of(KEY),
+        rows -> {
+          Stream.of("a", "b", "c")
+              .forEach(f -> rows.mutate(KEY, store.settingFields(Map.of(f, DATA))));
+          return rows.mutate(KEY, store.touching(LATER));
+        });
+    crash(table -> {});
+
+    assertThat(store.store.parts().bodies.diskBytes()).isBetween(6000L, 6200L);
+    assertThat(store.fields(KEY)).isEqualTo(Map.of("a", DATA, "b", DATA, "c", DATA));
+    assertThat(Objects.requireNonNull(store.read(KEY)).expireAtMillis()).isEqualTo(LATER);
+  }
+
+  @Test
+  void bodyCanBeReadBeforeItIsCommitted() {
+    store.set(KEY, DATA);
+    store.evict();
+
+    assertThat(store.store.parts().lookup.find(KEY, true).row().entry().stringValue())
+        .hasSize(2000);
+    assertThat(store.store.parts().bodies.diskBytes()).isZero();
+  }
+
+  @Test
+  void changeIsLostIfItsBodyCannotBeWritten() throws IOException {
+    store.set(KEY, "old" + DATA);
+    store.commit();
+    store.bodies.failing = true;
+    store.set(KEY, "lost" + DATA);
+    assertThatThrownBy(store::commit).isInstanceOf(StoreException.class);
+    store.bodies.failing = false;
+    store.store.parts().commits.tryAgain();
+
+    store.set("later", "later" + DATA);
+    crash(table -> {});
+
+    assertThat(store.get(KEY)).startsWith("old");
+    assertThat(store.get("later")).startsWith("later");
+  }
+
+  private void spoilBodies() throws IOException {
+    try (Stream<Path> files = Files.list(copy.resolve("bodies"))) {
+      for (Path file : files.toList()) {
+        Files.write(
+            file, Files.readString(file, ISO_8859_1).replace("bad", "BAD").getBytes(ISO_8859_1));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void damagedBodyEndsTheLogOnlyIfItWasNeverForced(boolean wasForced) throws IOException {
+    store.set(KEY, "old" + DATA);
+    store.commit();
+    store.set(KEY, "bad" + DATA);
+    store.commit();
+    if (wasForced) {
+      store.store.parts().sync();
+    }
+    store.set("later", "v");
+    store.commit();
+    CrashedFiles.copy(store, data, copy);
+    close();
+    spoilBodies();
+
+    store = TestStore.open(copy);
+
+    if (wasForced) {
+      assertThatThrownBy(() -> store.read(KEY)).hasMessageContaining("damaged");
+      assertThat(store.get("later")).isEqualTo("v");
+    } else {
+      assertThat(store.get(KEY)).startsWith("old");
+      assertThat(store.get("later")).isNull();
+    }
   }
 
   /** A checkpoint has no log that could complete half of a transaction. */

@@ -157,7 +157,7 @@ class LogAndTableTest {
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
     await().until(() -> parts.memory.ended() != null && !parts.locks.isHeldExclusively());
-    parts.memory.current().addReplayCost(TableLimits.replayCost(0, 2_000_000));
+    parts.memory.current().addReplayCost(TableLimits.replayCost(0, 0, 2_000_000));
     CompletableFuture<Void> set = CompletableFuture.runAsync(() -> store.set("k", "later"));
     await().until(() -> parts.backpressure.parkedEver() > 0);
     gate.countDown();
@@ -177,7 +177,7 @@ class LogAndTableTest {
 
   @Test
   void tableHasNothingThatTheLogCouldLose() {
-    store.set("k", "v".repeat(5000));
+    store.set("k", "v".repeat(50_000));
     store.commit();
     assertThat(store.store.parts().log.forcedUpTo()).isLessThan(5000);
 

@@ -79,7 +79,8 @@ class SessionModelTest {
     for (int i = 0; i < KEYS; i++) {
       store.mutate(key("k" + i), TestStore.purging());
     }
-    store.writeTable();
+    store.store.parts().collector.collectAll();
+    assertThat(store.store.parts().bodies.diskBytes()).isZero();
     for (Family family : List.of(Family.ROWS, Family.BODIES, Family.PAGES)) {
       assertThat(store.table().rows(family)).as("%s", family).isZero();
     }
@@ -102,7 +103,10 @@ class SessionModelTest {
       loseSomeChanges();
     } else if (choice < 26) {
       compareEverything();
-    } else if (choice < 27) {
+    } else if (choice < 29) {
+      store.table().heal();
+      store.store.parts().collector.collectAll();
+    } else if (choice < 30) {
       store.flushAll();
       model.clear();
     } else {

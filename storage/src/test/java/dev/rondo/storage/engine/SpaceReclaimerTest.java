@@ -21,7 +21,7 @@ class SpaceReclaimerTest {
   private long usedBytes() throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       return files
-          .filter(file -> file.toString().matches(".*\\.(sst|blob|log)"))
+          .filter(file -> file.toString().matches(".*\\.(sst|blob|log|bodies)"))
           .mapToLong(file -> file.toFile().length())
           .sum();
     }

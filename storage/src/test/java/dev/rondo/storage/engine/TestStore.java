@@ -60,9 +60,11 @@ public final class TestStore implements AutoCloseable {
 
   final ManualClock clock;
   final DiskStore store;
+  final ControlledBodies bodies;
   private final HybridClock hybrid;
 
-  private TestStore(DiskStore store, ManualClock clock) {
+  private TestStore(DiskStore store, ControlledBodies bodies, ManualClock clock) {
+    this.bodies = bodies;
     this.store = store;
     this.clock = clock;
     this.hybrid = new HybridClock(clock);
@@ -102,6 +104,7 @@ public final class TestStore implements AutoCloseable {
     StoreResources real = StoreResources.onDisk(settings, clock, new Random(7));
     ControlledTable table = new ControlledTable(real.table());
     prepare.accept(table);
+    ControlledBodies bodies = new ControlledBodies(real.bodies(), table);
     StoreResources controlled =
         new StoreResources(
             real.actor(),
@@ -109,11 +112,12 @@ public final class TestStore implements AutoCloseable {
             clock,
             table,
             real.log(),
+            bodies,
             real.guard(),
             real.quarantine(),
             real.threads(),
             real.limits());
-    return new TestStore(DiskStore.open(settings, controlled, rules, aroundSink), clock);
+    return new TestStore(DiskStore.open(settings, controlled, rules, aroundSink), bodies, clock);
   }
 
   ControlledTable table() {

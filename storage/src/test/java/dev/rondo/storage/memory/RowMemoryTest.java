@@ -128,7 +128,10 @@ class RowMemoryTest {
     RowMemory large = new RowMemory(new RowMemory.Limits(512 * MB, 1024 * MB), clock, 1, 42, true);
 
     keys("session:000000", 20_000)
-        .forEach(key -> large.show(RowChange.put(key, StoredRow.ABSENT, string(2000), () -> 1)));
+        .forEach(
+            key ->
+                large.show(
+                    RowChange.head(key, StoredRow.ABSENT, string(2000), Body.logged(1, 2050))));
 
     assertThat(large.heapBytes() / 20_000).isBetween(2100L, 2250L);
   }

@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bodies of rows in the table. A large one is stored in parts, because RocksDB holds several
- * copies of each value that it writes. See {@code storage/FORMAT.md}, "Heads and bodies".
+ * The bodies that are not in the body log. A large one is stored in parts, because RocksDB holds
+ * several copies of each value that it writes. See {@code storage/FORMAT.md}, "Heads and bodies".
  */
-public final class Bodies {
-  private static final Logger LOG = LoggerFactory.getLogger(Bodies.class);
+public final class TableBodies {
+  private static final Logger LOG = LoggerFactory.getLogger(TableBodies.class);
 
   private final Table table;
 
-  public Bodies(Table table) {
+  public TableBodies(Table table) {
     this.table = table;
   }
 

@@ -18,10 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Directories that commit 4be53934 has written (on-disk format 4): a checkpoint, and the same node
- * after more changes and {@code kill -9}. Their sessions have no heads.
+ * Directories of on-disk formats 4 (commit 4be53934) and 5 (commit b394c238): a checkpoint, and the
+ * same node after more changes and {@code kill -9}. Sessions have no heads in format 4, and their
+ * bodies in the table in format 5.
  */
-class FourthFormatTest {
+class LaterFormatsTest {
   private static final long FAR_AWAY_MILLIS = 4_102_444_800_000L;
   private static final String DATA = "d".repeat(2000);
   private static final int KEYS = 7;
@@ -29,8 +30,23 @@ class FourthFormatTest {
   @TempDir Path directory;
 
   private Path unpack(String name) throws IOException {
-    PackedDirectory.unpack("/format4/" + name + ".zip", directory.resolve("data"));
+    PackedDirectory.unpack("/" + name + ".zip", directory.resolve("data"));
     return directory.resolve("data");
+  }
+
+  @Test
+  void replacedSessionLeavesNoBodyInTheTable() throws IOException {
+    try (TestStore store = TestStore.open(unpack("format5/node"))) {
+      store.writeTable();
+      int bodies = store.table().rows(Family.BODIES);
+
+      store.set("untouched", DATA);
+      store.store.parts().collector.collectAll();
+      store.evict();
+
+      assertThat(store.table().rows(Family.BODIES)).isEqualTo(bodies - 1);
+      assertWhole(store);
+    }
   }
 
   private static long expiry(TestStore store, String key) {
@@ -50,9 +66,10 @@ class FourthFormatTest {
     assertThat(store.store.size(0)).isEqualTo(KEYS).isEqualTo(store.scan(0, 3).size());
   }
 
-  @Test
-  void killedNodeOpensWithTheChangesInItsLog() throws IOException {
-    Path data = unpack("node");
+  @ParameterizedTest
+  @CsvSource({"format4/node", "format5/node"})
+  void killedNodeOpensWithTheChangesInItsLog(String name) throws IOException {
+    Path data = unpack(name);
     try (TestStore store = TestStore.open(data)) {
       assertWhole(store);
     }
@@ -64,7 +81,7 @@ class FourthFormatTest {
 
   @Test
   void firstTouchGivesARowItsHead() throws IOException {
-    Path data = unpack("node");
+    Path data = unpack("format4/node");
     try (TestStore store = TestStore.open(data)) {
       store.writeTable();
       int bodies = store.table().rows(Family.BODIES);
@@ -74,14 +91,20 @@ class FourthFormatTest {
       store.writeTable();
       store.evict();
 
-      assertThat(store.table().rows(Family.BODIES)).isEqualTo(bodies + 2);
+      assertThat(store.table().rows(Family.BODIES)).isEqualTo(bodies + 1);
+      assertThat(store.store.parts().bodies.diskBytes()).isBetween(2000L, 2100L);
       assertThat(expiry(store, "untouched")).isEqualTo(FAR_AWAY_MILLIS + 5);
       assertWhole(store);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"node, 2", "checkpoint, 1"})
+  @CsvSource({
+    "format4/node, 2",
+    "format4/checkpoint, 1",
+    "format5/node, 2",
+    "format5/checkpoint, 1"
+  })
   void isReadWithoutBeingChanged(String name, String seen) throws IOException {
     Path data = unpack(name);
     Map<Key, Map<String, String>> rows = new HashMap<>();

@@ -1,0 +1,100 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.storage.bodies.BodyFiles;
+import dev.rondo.storage.log.LogFile;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The files of a body log in arrays. A power loss keeps what was forced. */
+final class SimBodyFiles implements BodyFiles {
+
+  private static final class File implements LogFile {
+    byte[] bytes = {};
+    int forced;
+
+    @Override
+    public void append(byte[] more, int from, int length) {
+      int end = bytes.length;
+      bytes = Arrays.copyOf(bytes, end + length);
+      System.arraycopy(more, from, bytes, end, length);
+    }
+
+    @Override
+    public void truncate(long length) {
+      bytes = Arrays.copyOf(bytes, (int) length);
+    }
+
+    @Override
+    public void force() {
+      forced = bytes.length;
+    }
+
+    @Override
+    public void close() {
+      // the array is the disk
+    }
+  }
+
+  private final Map<Long, File> files = new TreeMap<>();
+
+  /** Other files with the same bytes. */
+  SimBodyFiles copy() {
+    SimBodyFiles copy = new SimBodyFiles();
+    files.forEach((start, file) -> copy.create(start).bytes = file.bytes);
+    return copy;
+  }
+
+  void losePower() {
+    files.values().forEach(file -> file.truncate(file.forced));
+  }
+
+  @Override
+  public Map<Long, Long> list() {
+    Map<Long, Long> lengths = new TreeMap<>();
+    files.forEach((start, file) -> lengths.put(start, (long) file.bytes.length));
+    return lengths;
+  }
+
+  @Override
+  public File create(long start) {
+    File file = new File();
+    files.put(start, file);
+    return file;
+  }
+
+  @Override
+  public byte @Nullable [] read(long start, long offset, int length) {
+    File file = files.get(start);
+    return file == null || offset + length > file.bytes.length
+        ? null
+        : Arrays.copyOfRange(file.bytes, (int) offset, (int) offset + length);
+  }
+
+  @Override
+  public void force(long start) {
+    files.get(start).force();
+  }
+
+  @Override
+  public void forceNames() {
+    // names are never lost
+  }
+
+  @Override
+  public void delete(long start) {
+    files.remove(start);
+  }
+
+  @Override
+  public void copy(long start, Path dataDirectory) {
+    throw new UnsupportedOperationException("the simulator makes no checkpoints");
+  }
+
+  @Override
+  public void close() {
+    // the arrays are the disk
+  }
+}

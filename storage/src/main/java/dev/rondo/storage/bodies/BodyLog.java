@@ -1,0 +1,346 @@
+package dev.rondo.storage.bodies;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.log.DiskReserve;
+import dev.rondo.storage.log.LogFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends bodies, and reads them. A <i>position</i> counts the bytes since the first one, and is
+ * the id of the body that begins there. A body can be read as soon as it is appended. It is in a
+ * file after the next {@link #write}, and on the disk after the {@link #force} that follows.
+ *
+ * <p>Thread-safe; failures are {@link StoreException}s.
+ */
+public final class BodyLog implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BodyLog.class);
+
+  /** A file that is not forced in time ends at so many times the usual length. */
+  private static final int MAX_FILE_FACTOR = 4;
+
+  private static final int SCRATCH_BYTES = 32 << 10;
+
+  /** Records are encoded outside the lock of the tail. */
+  private static final ThreadLocal<byte[]> SCRATCH =
+      ThreadLocal.withInitial(() -> new byte[SCRATCH_BYTES]);
+
+  /** A file that does not change any more. */
+  public record Segment(long start, long bytes) {}
+
+  /** A file of this process that is not known to be on the disk whole. */
+  private static final class OpenFile {
+    final long start;
+    final LogFile file;
+    long bytes;
+    long forcedBytes;
+
+    OpenFile(long start, LogFile file) {
+      this.start = start;
+      this.file = file;
+    }
+  }
+
+  private final BodyFiles files;
+  private final DiskReserve reserve;
+  private final long fileBytes;
+  private final Tail tail;
+
+  /** The length of each file, by its start. */
+  private final ConcurrentNavigableMap<Long, Long> lengths;
+
+  /** Held while a file is appended to; guards the two fields below. */
+  private final Object writing = new Object();
+
+  private @Nullable OpenFile current;
+  private final List<OpenFile> ended = new ArrayList<>();
+
+  /** Held while files are forced; guards the two fields below. */
+  private final Object forcing = new Object();
+
+  private @Nullable IOException forceFailure;
+
+  /** The files of earlier processes that were forced. */
+  private final Set<Long> confirmed = new HashSet<>();
+
+  /** Held while files are deleted or copied. */
+  private final Object deleting = new Object();
+
+  /**
+   * Continues a log; it changes no file that exists.
+   *
+   * @param reserve room that is given back when the disk is full
+   * @param fileBytes about how long a file gets
+   */
+  public BodyLog(BodyFiles files, DiskReserve reserve, long fileBytes) {
+    this.files = files;
+    this.reserve = reserve;
+    this.fileBytes = fileBytes;
+    try {
+      this.lengths = new ConcurrentSkipListMap<>(files.list());
+    } catch (IOException e) {
+      throw StoreException.io("cannot list the files of the body log: " + e.getMessage(), e);
+    }
+    Map.Entry<Long, Long> last = lengths.lastEntry();
+    this.tail = new Tail(last == null ? Body.NO_ID + 1 : last.getKey() + last.getValue());
+  }
+
+  /** Appends the contents of an entry, which are {@linkplain Body#isSmall small}. */
+  public Body append(Key physical, Entry entry) {
+    int length = BodyRecord.sizeOf(physical, entry);
+    byte[] record = length <= SCRATCH_BYTES ? SCRATCH.get() : new byte[length];
+    BodyRecord.encode(physical, entry, record);
+    return Body.logged(tail.add(record, length), length);
+  }
+
+  /** Appends a record again, and returns its new position. */
+  public long append(BodyRecord record) {
+    return tail.add(record.bytes(), record.bytes().length);
+  }
+
+  /** Where the next body goes. */
+  public long end() {
+    return tail.end();
+  }
+
+  /**
+   * The bytes of a key's body; null if the log does not have them any more.
+   *
+   * @throws StoreException CORRUPT when they are damaged
+   */
+  public byte @Nullable [] read(Key physical, Body body) {
+    BodyRecord record = read(body.id(), body.recordBytes());
+    if (record != null && !record.key().equals(physical)) {
+      throw StoreException.corrupt("a head names the body of another key");
+    }
+    return record == null ? null : record.body();
+  }
+
+  /** As the other method, for a body of any key. */
+  public @Nullable BodyRecord read(long position, int length) {
+    byte[] bytes = position >= tail.start() ? tail.copy(position, length) : null;
+    Long start = bytes == null ? lengths.floorKey(position) : null;
+    try {
+      bytes = start == null ? bytes : files.read(start, position - start, length);
+    } catch (IOException e) {
+      throw StoreException.io("the body log cannot be read: " + e.getMessage(), e);
+    }
+    return bytes == null ? null : BodyRecord.decode(bytes);
+  }
+
+  /** Whether a body has survived the end of an earlier process; if so, it is on the disk now. */
+  public boolean confirm(Key physical, Body body) {
+    try {
+      if (read(physical, body) == null) {
+        return false;
+      }
+    } catch (StoreException e) {
+      if (e.kind() != StoreException.Kind.CORRUPT) {
+        throw e;
+      }
+      return false;
+    }
+    long start = Objects.requireNonNull(lengths.floorKey(body.id()));
+    synchronized (forcing) {
+      try {
+        if (confirmed.add(start)) {
+          files.force(start);
+          files.forceNames();
+        }
+      } catch (IOException e) {
+        throw notForced(e);
+      }
+    }
+    return true;
+  }
+
+  /** Gives all appended bodies to the operating system. After a failure they stay in memory. */
+  public void write() {
+    long wanted = tail.end();
+    if (tail.start() == wanted) {
+      return;
+    }
+    synchronized (writing) {
+      try {
+        while (tail.start() < wanted) {
+          Tail.Chunk chunk = tail.sealFirst();
+          reserve.write(() -> write(chunk));
+          tail.removeFirst();
+        }
+      } catch (IOException e) {
+        throw StoreException.io("the body log cannot be written: " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private void write(Tail.Chunk chunk) throws IOException {
+    endFileFrom(MAX_FILE_FACTOR * fileBytes);
+    if (current == null) {
+      current = new OpenFile(chunk.position, files.create(chunk.position));
+      lengths.put(chunk.position, 0L);
+    }
+    OpenFile open = current;
+    try {
+      open.file.append(chunk.bytes, 0, chunk.length);
+    } catch (IOException e) {
+      cutTorn(open);
+      throw e;
+    }
+    open.bytes += chunk.length;
+    lengths.put(open.start, open.bytes);
+  }
+
+  private void cutTorn(OpenFile open) {
+    try {
+      open.file.truncate(open.bytes);
+    } catch (IOException e) {
+      LOG.debug("a part of a record stays at the end of a file, to which nothing refers", e);
+      endFile();
+    }
+  }
+
+  /** Drops the bodies that are not written. No head may refer to them, and none is appended. */
+  public void discard() {
+    synchronized (writing) {
+      if (tail.start() < tail.end()) {
+        endFile(); // their positions are not used again
+      }
+      while (tail.start() < tail.end()) {
+        tail.removeFirst();
+      }
+    }
+  }
+
+  /** The next bodies go to a new file. */
+  private void endFile() {
+    endFileFrom(0);
+  }
+
+  private void endFileFrom(long minBytes) {
+    if (current != null && current.bytes >= minBytes) {
+      ended.add(current);
+      current = null;
+    }
+  }
+
+  /**
+   * Waits until everything written before this call is on the disk. After a failure all later calls
+   * fail, too, as those of the commit log do.
+   */
+  public void force() {
+    synchronized (forcing) {
+      if (forceFailure != null) {
+        throw notForced(forceFailure);
+      }
+      List<OpenFile> complete;
+      OpenFile last;
+      synchronized (writing) {
+        endFileFrom(fileBytes); // the system delays appends to a file that is being forced
+        complete = List.copyOf(ended);
+        ended.clear();
+        last = current;
+      }
+      try {
+        for (OpenFile open : complete) {
+          try (LogFile unused = open.file) {
+            force(open);
+          }
+        }
+        if (last != null) {
+          force(last);
+        }
+      } catch (IOException e) {
+        forceFailure = e;
+        throw notForced(e);
+      }
+    }
+  }
+
+  private void force(OpenFile open) throws IOException {
+    long bytes = lengths.getOrDefault(open.start, 0L);
+    if (bytes > open.forcedBytes) {
+      open.file.force();
+      if (open.forcedBytes == 0) {
+        files.forceNames();
+      }
+      open.forcedBytes = bytes;
+    }
+  }
+
+  private static StoreException notForced(IOException cause) {
+    return StoreException.io("the body log cannot be forced to disk: " + cause.getMessage(), cause);
+  }
+
+  /** The length of all files. */
+  public long diskBytes() {
+    return lengths.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Ends the current file, and returns all files with bodies, the oldest first. */
+  public List<Segment> segments() {
+    synchronized (writing) {
+      endFile();
+      return lengths.entrySet().stream()
+          .filter(file -> file.getValue() > 0) // the next file may have the name of an empty one
+          .map(file -> new Segment(file.getKey(), file.getValue()))
+          .toList();
+    }
+  }
+
+  /** Deletes a file to which no head refers, even after a crash. */
+  public void delete(Segment segment) {
+    synchronized (deleting) {
+      try {
+        files.delete(segment.start());
+        lengths.remove(segment.start());
+      } catch (IOException e) {
+        throw StoreException.io("cannot delete a file of the body log: " + e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Adds all written bodies to another data directory. */
+  public void checkpoint(Path dataDirectory) {
+    synchronized (deleting) {
+      try {
+        for (Segment segment : segments()) {
+          files.copy(segment.start(), dataDirectory);
+        }
+      } catch (IOException e) {
+        throw StoreException.io("cannot copy the body log: " + e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Closes the files; what was not forced stays with the system. */
+  @Override
+  public void close() {
+    synchronized (writing) {
+      endFile();
+      for (OpenFile open : ended) {
+        try {
+          open.file.close();
+        } catch (IOException e) {
+          LOG.warn("a file of the body log cannot be closed", e);
+        }
+      }
+      ended.clear();
+    }
+    files.close();
+  }
+}

@@ -1,0 +1,73 @@
+package dev.rondo.storage.bodies;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.BodyCodec;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * A body with its key, as the body log has it: see {@code storage/FORMAT.md}, "Body log".
+ *
+ * @param key the physical key
+ * @param bytes the whole record
+ * @param bodyStart where the body begins in them
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
+
+  private static final byte VERSION = 1;
+  private static final int CHECKSUM_BYTES = 4;
+
+  /** How many bytes {@link #encode} writes. */
+  static int sizeOf(Key key, Entry entry) {
+    int keyLength = key.bytes().length;
+    return CHECKSUM_BYTES
+        + 2
+        + Varint.sizeOf(keyLength)
+        + keyLength
+        + BodyCodec.sizeOf(Body.NO_ID, entry);
+  }
+
+  /** Writes a record to the beginning of an array. */
+  static void encode(Key key, Entry entry, byte[] into) {
+    ByteBuffer out = ByteBuffer.wrap(into).position(CHECKSUM_BYTES);
+    out.put(VERSION).put((byte) key.database());
+    Varint.write(key.bytes().length, out);
+    BodyCodec.encode(Body.NO_ID, entry, out.put(key.bytes()));
+    out.putInt(0, checksum(into, out.position()));
+  }
+
+  /**
+   * Checks a record, and reads its key.
+   *
+   * @throws StoreException CORRUPT when it is damaged
+   */
+  static BodyRecord decode(byte[] bytes) {
+    ByteBuffer from = ByteBuffer.wrap(bytes);
+    if (bytes.length <= CHECKSUM_BYTES + 2
+        || from.getInt() != checksum(bytes, bytes.length)
+        || from.get() != VERSION) {
+      throw StoreException.corrupt("a record of the body log is damaged");
+    }
+    int database = from.get() & 0xFF;
+    byte[] key = new byte[Varint.readCount(from, 1)];
+    from.get(key);
+    return new BodyRecord(new Key(database, key), bytes, from.position());
+  }
+
+  private static int checksum(byte[] bytes, int end) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
+    return (int) crc.getValue();
+  }
+
+  /** A copy of the body, for {@link BodyCodec}. */
+  byte[] body() {
+    return Arrays.copyOfRange(bytes, bodyStart, bytes.length);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.rondo.storage.rows;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bodies.BodyRecord;
+import dev.rondo.storage.change.PhysicalDatabases;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.entry.StoredRow;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves single bodies to the end of the body log. For threads that may wait for the disk. */
+public final class BodyMover {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BodyMover.class);
+
+  private final BodyLog bodies;
+  private final RowLookup lookup;
+  private final RowPublisher publisher;
+  private final PhysicalDatabases databases;
+
+  public BodyMover(
+      BodyLog bodies, RowLookup lookup, RowPublisher publisher, PhysicalDatabases databases) {
+    this.bodies = bodies;
+    this.lookup = lookup;
+    this.publisher = publisher;
+    this.databases = databases;
+  }
+
+  /** Moves a body if its row still has it; false if it may be needed where it is. */
+  public boolean moves(long position, int length) {
+    BodyRecord record = readOrNull(position, length);
+    return record != null && lookup.whileLocked(record.key(), row -> moves(record, position, row));
+  }
+
+  private @Nullable BodyRecord readOrNull(long position, int length) {
+    try {
+      return bodies.read(position, length);
+    } catch (StoreException e) {
+      if (e.kind() != StoreException.Kind.CORRUPT) {
+        throw e;
+      }
+      LOG.warn(
+          "the body at position {} is damaged; its file stays until its key changes", position);
+      return null;
+    }
+  }
+
+  private boolean moves(BodyRecord record, long position, StoredRow row) {
+    Body body = row.body();
+    // a row of a flushed database must not change, because its id is given to another one
+    if (body != null
+        && body.isLogged()
+        && body.id() == position
+        && databases.isInUse(record.key().database())) {
+      publisher.publish(RowChange.moveBody(record.key(), row, bodies.append(record)));
+    }
+    return !row.isUnreadable();
+  }
+}

@@ -1,0 +1,186 @@
+package dev.rondo.storage.writeback;
+
+import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.counts.RowCounts;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.rows.BodyMover;
+import dev.rondo.storage.table.Family;
+import dev.rondo.storage.table.RowWalk;
+import dev.rondo.storage.table.Table;
+import dev.rondo.storage.table.UnreadableRows;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Frees the disk space of replaced and removed bodies. A <i>round</i> reads all heads of the table
+ * to find the sparse files of the body log, moves their live bodies to its end, and deletes them.
+ * So nothing is counted while rows change, and a crash leaves nothing to correct.
+ *
+ * <p>A move changes only a head, and the commit log does not get it. So a file is deleted only when
+ * the table has the new heads. Thread-safe; not for event loops.
+ */
+public final class BodyCollector {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BodyCollector.class);
+
+  /**
+   * A round begins at so many bytes of garbage for each live one. Sessions that are replaced at
+   * random are then moved once for five writes; with 1, three times as often.
+   */
+  private static final int GARBAGE_FACTOR = 2;
+
+  /** The share of live bodies up to which an idle node rewrites a file. */
+  private static final double IDLE_SHARE = 0.9;
+
+  /** Moves that are committed together. */
+  private static final int STEP_BODIES = 128;
+
+  private final BodyLog bodies;
+  private final TableWriter writer;
+  private final Table table;
+  private final UnreadableRows unreadable;
+  private final BodyMover mover;
+  private final CommitQueue commits;
+  private final DiskGuard guard;
+  private final RowCounts counts;
+  private final long fileBytes;
+
+  /** The files of the round under way. */
+  private @Nullable List<SparseFiles.Sparse> round;
+
+  /** The garbage that the last round has left, in bytes. */
+  private long leftBytes;
+
+  private volatile boolean isCancelled;
+
+  /**
+   * @param fileBytes about how long a file of the body log gets
+   */
+  public BodyCollector(
+      BodyLog bodies,
+      TableWriter writer,
+      Table table,
+      UnreadableRows unreadable,
+      BodyMover mover,
+      CommitQueue commits,
+      DiskGuard guard,
+      RowCounts counts,
+      long fileBytes) {
+    this.bodies = bodies;
+    this.writer = writer;
+    this.table = table;
+    this.unreadable = unreadable;
+    this.mover = mover;
+    this.commits = commits;
+    this.guard = guard;
+    this.counts = counts;
+    this.fileBytes = fileBytes;
+  }
+
+  /** Begins a round or ends one: two calls, so that the simulator lets rows change between. */
+  public synchronized void tick() {
+    if (round != null) {
+      finish();
+    } else if (commits.failure() == null && !writer.isFailing() && isDue()) {
+      // a little above the average, so that equal files are all taken
+      double average = (double) counts.bytes() / bodies.diskBytes();
+      begin(average + (1 - average) / 16);
+    }
+  }
+
+  /** Frees nearly all garbage. */
+  public synchronized void collectAll() {
+    begin(IDLE_SHARE);
+    finish();
+  }
+
+  /** Ends the round under way early, now and in future. */
+  public void cancel() {
+    isCancelled = true;
+  }
+
+  /** At least so much is garbage: the counts include rows without a body in the log. */
+  private long garbageBytes() {
+    return Math.max(0, bodies.diskBytes() - counts.bytes());
+  }
+
+  private boolean isDue() {
+    long garbage = garbageBytes();
+    leftBytes = Math.min(leftBytes, garbage);
+    if (garbage == leftBytes) {
+      return false;
+    }
+    long live = counts.bytes();
+    long allowed = Math.min(GARBAGE_FACTOR * live + 2 * fileBytes, guard.roomBytes() / 2);
+    // on a full disk, too, a round must free enough to be worth reading all heads
+    long worthwhile = Math.max(allowed / 2, Math.max(live, fileBytes) / 32);
+    return garbage > allowed && garbage - leftBytes > worthwhile;
+  }
+
+  private void begin(double maxShare) {
+    round = null;
+
+    SparseFiles files = new SparseFiles(bodies.segments(), maxShare);
+    // After this, a head refers to one of these files only if its row in the table does.
+    List<Table.Cursor> cursor = new ArrayList<>(1);
+    writer.writeAllThen(() -> cursor.add(table.cursor(Family.ROWS, null, true)));
+    try (Table.Cursor heads = cursor.get(0)) {
+      RowWalk rows = new RowWalk(heads, unreadable);
+      for (boolean more = rows.seek(new byte[0]); more && !isCancelled; more = rows.next()) {
+        Body body = rows.body();
+        if (body != null && body.isLogged()) {
+          files.add(body);
+        }
+      }
+    }
+    if (unreadable.isWhole(0, Slots.COUNT - 1)) {
+      round = files.emptiest(guard.freeBytes() / 4);
+    } else {
+      LOG.warn("no disk space is freed: the heads in a damaged file may refer to any body");
+      leftBytes = garbageBytes();
+    }
+  }
+
+  private void finish() {
+    List<SparseFiles.Sparse> ending = round;
+    round = null;
+    if (ending == null || isCancelled) {
+      return;
+    }
+    List<BodyLog.Segment> emptied = new ArrayList<>();
+    for (SparseFiles.Sparse file : ending) {
+      if (file.count() == 0) {
+        bodies.delete(file.segment);
+      } else if (empties(file)) {
+        emptied.add(file.segment);
+      }
+    }
+    if (!emptied.isEmpty()) {
+      // Throws if any commit has failed meanwhile, which may bring back a row that looked replaced.
+      writer.writeAll();
+      emptied.forEach(bodies::delete);
+    }
+    leftBytes = garbageBytes();
+  }
+
+  /** Moves the bodies out of a file; false if one stays. */
+  private boolean empties(SparseFiles.Sparse file) {
+    boolean isEmpty = true;
+    for (int i = 0; i < file.count() && !isCancelled; i++) {
+      isEmpty &= mover.moves(file.position(i), file.length(i));
+      if ((i + 1) % STEP_BODIES == 0 || i + 1 == file.count()) {
+        commits.commitAndWait();
+        if (writer.isBehind()) {
+          writer.writeAll();
+        }
+      }
+    }
+    return isEmpty && !isCancelled;
+  }
+}

@@ -1,0 +1,111 @@
+package dev.rondo.storage.writeback;
+
+import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.entry.Body;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Finds the files of the body log in which few bodies are left, and where these are. It is given
+ * the body of each head. Not thread-safe.
+ */
+final class SparseFiles {
+
+  /** So many bodies are remembered, with 8 bytes each. Files with further ones have to wait. */
+  static final int MAX_BODIES = 1 << 21;
+
+  /** A number has a body's offset in its file and, in so many bits, its length. */
+  private static final int LENGTH_BITS = 24;
+
+  /** A file with its live bodies. */
+  static final class Sparse {
+    final BodyLog.Segment segment;
+    private long[] bodies = {};
+    private int count;
+    private long liveBytes;
+    private boolean isDense;
+
+    private Sparse(BodyLog.Segment segment) {
+      this.segment = segment;
+    }
+
+    int count() {
+      return count;
+    }
+
+    long position(int index) {
+      return segment.start() + (bodies[index] >>> LENGTH_BITS);
+    }
+
+    int length(int index) {
+      return (int) bodies[index] & ((1 << LENGTH_BITS) - 1);
+    }
+
+    private double share() {
+      return (double) liveBytes / segment.bytes();
+    }
+  }
+
+  private final long[] starts;
+  private final Sparse[] files;
+  private final double maxShare;
+  private int remembered;
+
+  /**
+   * @param segments ascending
+   * @param maxShare a file is sparse if at most this share of it is live
+   */
+  SparseFiles(List<BodyLog.Segment> segments, double maxShare) {
+    this.starts = segments.stream().mapToLong(BodyLog.Segment::start).toArray();
+    this.files = segments.stream().map(Sparse::new).toArray(Sparse[]::new);
+    this.maxShare = maxShare;
+  }
+
+  /** A head refers to a body of the log, which may be in a later file. */
+  void add(Body body) {
+    int found = Arrays.binarySearch(starts, body.id());
+    int index = found >= 0 ? found : -found - 2;
+    if (index < 0 || files[index].isDense) {
+      return;
+    }
+    Sparse file = files[index];
+    long offset = body.id() - starts[index];
+    if (offset >= file.segment.bytes()) {
+      return;
+    }
+    file.liveBytes += body.recordBytes();
+    if (file.share() > maxShare || remembered == MAX_BODIES) {
+      remembered -= file.count;
+      file.bodies = new long[0];
+      file.isDense = true;
+      return;
+    }
+    if (file.count == file.bodies.length) {
+      file.bodies = Arrays.copyOf(file.bodies, Math.max(8, file.count + file.count / 2));
+    }
+    file.bodies[file.count++] = offset << LENGTH_BITS | body.recordBytes();
+    remembered++;
+  }
+
+  /**
+   * The sparse files, the emptiest first, each with its bodies in their order.
+   *
+   * @param maxLiveBytes of all of them
+   */
+  List<Sparse> emptiest(long maxLiveBytes) {
+    List<Sparse> chosen = new ArrayList<>();
+    long left = maxLiveBytes;
+    for (Sparse file :
+        Stream.of(files).sorted(Comparator.comparingDouble(Sparse::share)).toList()) {
+      if (!file.isDense && file.liveBytes <= left) {
+        left -= file.liveBytes;
+        Arrays.sort(file.bodies, 0, file.count);
+        chosen.add(file);
+      }
+    }
+    return chosen;
+  }
+}
