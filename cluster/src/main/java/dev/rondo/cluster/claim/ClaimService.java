@@ -317,7 +317,10 @@ public final class ClaimService {
     return new Writes.Request(List.of(key), null, claimant.level(), isTarget, deadlineNanos);
   }
 
-  /** A write whose claim or lease has ended is an ordinary write, which its version protects. */
+  /**
+   * A write whose claim has ended is an ordinary write, which its version protects. If only its
+   * lease has, as after a pause, it keeps the key and waits for the next lease.
+   */
   private void apply(
       Writes.Request request,
       @Nullable Holding holding,
@@ -332,18 +335,25 @@ public final class ClaimService {
     holding.claim.beginWriting();
     Runnable release = () -> holding.release(key);
     Consumer<Completion<Boolean>> again = then -> coordinated.transact(request, work, then);
-    Completion<Boolean> ordinary =
-        Completions.orElseOn(
-            LeaseEndedException.class,
-            local.claims().repeating(done, request.deadlineNanos(), again),
-            ended -> again.accept(done));
+    Completion<Boolean> released =
+        Completions.after(release, local.claims().repeating(done, request.deadlineNanos(), again));
+    Transaction<Boolean> claimed = work.under(holding.claim);
+    Consumer<LeaseEndedException> withNextLease =
+        ended -> {
+          if (writes.isSwitching()) {
+            release.run(); // what the slot waits for may wait for that key
+            again.accept(done);
+          } else {
+            coordinated.transact(request, claimed, Completions.after(release, done));
+          }
+        };
     coordinated.transactAllowed(
         request,
         grant.lease(),
         ChangeGuard.NONE,
-        work.under(holding.claim),
+        claimed,
         release,
-        Completions.after(release, ordinary));
+        Completions.orElseOn(LeaseEndedException.class, released, withNextLease));
   }
 
   private ClaimReply reply(Status status) {

@@ -304,6 +304,11 @@ public final class Writes {
         : new Decision.Run(null);
   }
 
+  /** Whether a change of the ring may be waiting for open writes. */
+  public boolean isSwitching() {
+    return state.isSwitching();
+  }
+
   /** Whether a write could not run now, but may later. */
   public boolean hasToWait(Request request) {
     return decide(request) instanceof Decision.Wait;

@@ -130,7 +130,7 @@ public final class Claims {
     private final Kind kind;
     private final Age age;
     private final Set<Key> keys = new LinkedHashSet<>();
-    private boolean isClosed;
+    private volatile boolean isClosed;
     private volatile boolean isWriting;
 
     private Claim(Kind kind, Age age) {
@@ -260,7 +260,7 @@ public final class Claims {
       long deadlineNanos,
       Consumer<Completion<T>> request,
       Completion<T> done) {
-    Claim own = claimed.own;
+    Claim own = claimed.own == null || claimed.own.isClosed ? null : claimed.own;
     Completion<Boolean> next =
         new Completion<>() {
           @Override

@@ -119,6 +119,31 @@ final class ClaimSimulationTest {
         });
   }
 
+  /** The lease of the grant has ended, but no other node has taken over. */
+  @Test
+  void claimOutlastsItsLease() {
+    scenes(
+        s -> {
+          String key = s.cluster.keyOf(s.b, "k");
+          String line = "MSET " + key + " 1 " + s.cluster.keyOf(s.c, "other") + " 1";
+          for (int millis = 400; millis <= 800; millis += 200) {
+            s.afterNext(s.b, Message.ForwardReply.class, s.a::pause);
+            CompletableFuture<Answer> first = s.begin(s.a, line);
+            s.pass(10);
+            CompletableFuture<Answer> second = s.begin(s.b, "SET " + key + " 2");
+            s.pass(5);
+            s.b.pause();
+            s.a.resume();
+            s.pass(millis);
+            s.b.resume();
+            assertThat(s.await(first).text()).as("after %d ms", millis).isEqualTo("OK");
+            assertThat(s.await(second).text()).isEqualTo("OK");
+            assertThat(s.done(s.c, "GET " + key)).isEqualTo("2");
+            s.pass(3000);
+          }
+        });
+  }
+
   @Test
   void claimOfAPausedNodeEndsAndItsLateWriteIsRefused() {
     scenes(
