@@ -109,7 +109,9 @@ public final class Reads {
         Completions.<@Nullable Entry>then(
             done,
             stored -> {
-              long beganMillis = timeAt(startMillis);
+              long nowMillis = local.nowMillis();
+              boolean isLive = stored == null || stored.isLive(nowMillis);
+              long beganMillis = isLive ? nowMillis : timeAt(startMillis);
               if (stored == null || stored.isLive(beganMillis)) {
                 done.success(stored);
               } else if (stored.isExpired(beganMillis) && mayBeRenewedElsewhere(request)) {

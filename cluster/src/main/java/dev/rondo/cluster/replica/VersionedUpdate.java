@@ -328,7 +328,12 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private long timeAfter(@Nullable Entry seen) {
-    long time = versioning.clock().nextAfter(seen == null ? 0 : seen.latestHybridTime());
+    long after = seen == null ? 0 : seen.latestHybridTime();
+    // a lease must hold at the present time
+    long time =
+        isOnlyCopy
+            ? versioning.clock().nextAfter(after, nowMillis)
+            : versioning.clock().nextAfter(after);
     if (!authority.allows(time)) {
       throw new LeaseEndedException();
     }

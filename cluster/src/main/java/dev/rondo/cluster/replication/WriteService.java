@@ -111,7 +111,7 @@ public final class WriteService {
       if (row != null) {
         keys.add(row.key());
         EntryDelta delta = row.delta();
-        withContents |= delta != null && !delta.changed().isEmpty() && !delta.changesFields();
+        withContents |= delta == null || (!delta.changed().isEmpty() && !delta.changesFields());
       }
     }
     leases.prefetch(keys);

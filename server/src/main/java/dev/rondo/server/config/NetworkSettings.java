@@ -107,7 +107,7 @@ public final class NetworkSettings {
               "io-threads",
               integer(0, MAX_IO_THREADS),
               0,
-              "Event loops that serve clients; 0 for one per processor, at most 8.")
+              "Event loops that serve clients; 0 for one less than processors, 1 to 8.")
           .alias("event-loops");
 
   public static final Setting<Guard> ENABLE_DEBUG_COMMAND =

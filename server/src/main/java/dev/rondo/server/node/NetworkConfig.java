@@ -20,12 +20,14 @@ final class NetworkConfig {
     this.config = config;
   }
 
-  /** How many event loops serve clients. */
+  /**
+   * How many event loops serve clients. One processor is left to the table, the log and the system.
+   */
   int eventLoops() {
     int configured = config.get(NetworkSettings.IO_THREADS);
     return configured > 0
         ? configured
-        : Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
+        : Math.max(1, Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors() - 1));
   }
 
   /**

@@ -14,11 +14,20 @@ class LentMemoryTest {
   private final LentMemory memory = new LentMemory(ALL, collections::get, lent::set);
 
   @Test
-  void halvesTheLoanAtEachFullCollectionAndLetsItGrowBack() {
+  void rareFullCollectionsLeaveTheLoan() {
+    for (int tick = 0; tick < 3000; tick++) {
+      collections.addAndGet(tick % 1000 == 0 ? 1 : 0);
+      memory.tick();
+      assertThat(lent).hasValue(ALL);
+    }
+  }
+
+  @Test
+  void halvesTheLoanAtEachFurtherFullCollectionAndLetsItGrowBack() {
     memory.tick();
     assertThat(lent).hasValue(ALL);
 
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 3; i++) {
       collections.incrementAndGet();
       memory.tick();
     }

@@ -25,21 +25,32 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
 
   /** How many bytes {@link #encode} writes. */
   static int sizeOf(Key key, Entry entry) {
-    int keyLength = key.bytes().length;
-    return CHECKSUM_BYTES
-        + 2
-        + Varint.sizeOf(keyLength)
-        + keyLength
-        + BodyCodec.sizeOf(Body.NO_ID, entry);
+    return headerBytes(key) + BodyCodec.sizeOf(Body.NO_ID, entry);
+  }
+
+  private static int headerBytes(Key key) {
+    return CHECKSUM_BYTES + 2 + Varint.sizeOf(key.bytes().length) + key.bytes().length;
   }
 
   /** Writes a record to the beginning of an array. */
   static void encode(Key key, Entry entry, byte[] into) {
+    ByteBuffer out = begin(key, into);
+    BodyCodec.encode(Body.NO_ID, entry, out);
+    out.putInt(0, checksum(into, out.position()));
+  }
+
+  /** The record of a body that is encoded already. */
+  public static BodyRecord of(Key key, byte[] body) {
+    byte[] bytes = new byte[headerBytes(key) + body.length];
+    begin(key, bytes).put(body).putInt(0, checksum(bytes, bytes.length));
+    return new BodyRecord(key, bytes, headerBytes(key));
+  }
+
+  private static ByteBuffer begin(Key key, byte[] into) {
     ByteBuffer out = ByteBuffer.wrap(into).position(CHECKSUM_BYTES);
     out.put(VERSION).put((byte) key.database());
     Varint.write(key.bytes().length, out);
-    BodyCodec.encode(Body.NO_ID, entry, out.put(key.bytes()));
-    out.putInt(0, checksum(into, out.position()));
+    return out.put(key.bytes());
   }
 
   /**

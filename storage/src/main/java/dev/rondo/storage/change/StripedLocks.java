@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * One lock for each group of keys ("stripe"), with a version that every change of its keys
@@ -17,13 +16,13 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class StripedLocks {
   static final int STRIPES = 1024;
 
-  private final ReentrantLock[] locks = new ReentrantLock[STRIPES];
+  private final StripeLock[] locks = new StripeLock[STRIPES];
   private final AtomicLongArray versions = new AtomicLongArray(STRIPES);
   private volatile boolean exclusive;
 
   public StripedLocks() {
     for (int i = 0; i < STRIPES; i++) {
-      locks[i] = new ReentrantLock();
+      locks[i] = new StripeLock();
     }
   }
 
@@ -70,7 +69,7 @@ public final class StripedLocks {
    */
   public boolean lockSoon(int stripe) {
     try {
-      return tryLock(stripe) || locks[stripe].tryLock(1, TimeUnit.MILLISECONDS);
+      return tryLock(stripe) || locks[stripe].tryAcquireNanos(1, TimeUnit.MILLISECONDS.toNanos(1));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -133,9 +132,8 @@ public final class StripedLocks {
   }
 
   /** Waits until all changes that are under way now are visible. */
-  @SuppressWarnings("LockNotBeforeTry") // the lock is only used to wait for it
   public void awaitChanges() {
-    for (ReentrantLock lock : locks) {
+    for (StripeLock lock : locks) {
       lock.lock();
       lock.unlock();
     }
@@ -154,7 +152,7 @@ public final class StripedLocks {
   /** Starts to make changes of locked stripes visible. */
   public void beginChange(int[] stripes) {
     for (int stripe : stripes) {
-      versions.incrementAndGet(stripe);
+      beginChange(stripe);
     }
   }
 
@@ -163,11 +161,12 @@ public final class StripedLocks {
     beginChange(stripes);
   }
 
+  /** Only the lock's holder writes a version. A row's latch publishes it with the change. */
   public void beginChange(int stripe) {
-    versions.incrementAndGet(stripe);
+    versions.setRelease(stripe, versions.getPlain(stripe) + 1);
   }
 
   public void endChange(int stripe) {
-    versions.setRelease(stripe, versions.getPlain(stripe) + 1); // only the lock's holder writes it
+    beginChange(stripe);
   }
 }

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class CommitQueue implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);
 
-  private static final OpenBatch.Taken NOTHING = new OpenBatch.Taken(List.of(), 0, List.of());
+  private static final OpenBatch.Taken NOTHING =
+      new OpenBatch.Taken(List.of(), new Records(0), 0, List.of());
 
   private final OpenBatch open;
   private final BatchSink sink;

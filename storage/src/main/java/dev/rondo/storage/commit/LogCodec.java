@@ -74,7 +74,7 @@ public final class LogCodec {
   static void encode(BatchOperation operation, Frame into) {
     if (operation instanceof RowChange change) {
       if (change.isLogged()) {
-        encode(change, into);
+        encodeLogged(change, into);
       }
     } else if (operation instanceof BatchOperation.RemoveEverything) {
       into.room(1).put(REMOVE_EVERYTHING);
@@ -83,7 +83,7 @@ public final class LogCodec {
     }
   }
 
-  private static void encode(RowChange change, Frame into) {
+  private static void encodeLogged(RowChange change, Frame into) {
     Key key = change.key();
     switch (change.kind()) {
       case PUT -> {

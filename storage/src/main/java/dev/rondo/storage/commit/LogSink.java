@@ -6,6 +6,7 @@ import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.log.Frame;
 import dev.rondo.storage.log.Log;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Writes batches to the log, each as one frame, after the bodies that it refers to. For one thread
@@ -27,35 +28,33 @@ public final class LogSink implements BatchSink {
   @Override
   public void write(OpenBatch.Taken batch) {
     bodies.write();
-    List<BatchOperation> operations = batch.operations();
+    Records records = batch.records();
     int from = 0;
-    for (int i = 0; i < operations.size(); i++) {
-      if (operations.get(i) instanceof BatchOperation.EndOfFile end) {
-        append(operations.subList(from, i), List.of(), batch.weightBytes());
+    for (int part = 0; part < records.parts(); part++) {
+      if (records.endOf(part) instanceof BatchOperation.EndOfFile end) {
+        append(batch, from, part + 1, List.of());
         end.reached(log.roll());
-        from = i + 1;
+        from = part + 1;
       }
     }
-    append(operations.subList(from, operations.size()), batch.counts(), batch.weightBytes());
+    append(batch, from, records.parts(), batch.counts());
   }
 
-  private void append(
-      List<BatchOperation> operations, List<RowCounts.Of> counts, long weightBytes) {
-    if (weightBytes > MAX_FRAME_BYTES && !operations.isEmpty()) {
-      log.append(into -> encode(operations, counts, into));
+  private void append(OpenBatch.Taken batch, int from, int to, List<RowCounts.Of> counts) {
+    Consumer<Frame> contents =
+        into -> {
+          batch.records().encode(from, to, into);
+          counts.forEach(each -> LogCodec.encode(each, into));
+        };
+    if (batch.weightBytes() > MAX_FRAME_BYTES && from < to) {
+      log.append(contents);
       return;
     }
     frame.clear();
-    encode(operations, counts, frame);
+    contents.accept(frame);
     if (!frame.isEmpty()) {
       log.append(frame);
     }
-  }
-
-  private static void encode(
-      List<BatchOperation> operations, List<RowCounts.Of> counts, Frame into) {
-    operations.forEach(operation -> LogCodec.encode(operation, into));
-    counts.forEach(each -> LogCodec.encode(each, into));
   }
 
   @Override

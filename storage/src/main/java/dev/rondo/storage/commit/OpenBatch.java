@@ -7,13 +7,17 @@ import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.counts.MerkleLeaves;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.counts.SlotCounts;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.log.Frame;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,25 +34,33 @@ public final class OpenBatch {
   /** For larger changes, the log gets only the last one of each row in a batch. */
   private static final long LARGE_BYTES = 4 << 10;
 
+  private static final ThreadLocal<Frame> SCRATCH = ThreadLocal.withInitial(Frame::new);
+
   /**
    * What one commit writes.
    *
    * @param operations in order
+   * @param records the same for the log
    * @param weightBytes about how many bytes
    * @param counts the counts of the databases where they changed, as they are after the batch
    */
   public record Taken(
-      List<BatchOperation> operations, long weightBytes, List<RowCounts.Of> counts) {}
+      List<BatchOperation> operations,
+      Records records,
+      long weightBytes,
+      List<RowCounts.Of> counts) {}
 
   private final RowCounts counts;
   private final SlotCounts slots;
   private final MerkleLeaves leaves;
   private final Object lock = new Object();
   private List<BatchOperation> operations = new ArrayList<>();
+  private Records records = new Records(0);
   private final BitSet counted = new BitSet(DatabaseMap.IDS);
   private Map<Key, RowChange> large = new HashMap<>();
-  private volatile int size;
-  private volatile long weightBytes;
+  // Written under the lock, whose end publishes them; read without it.
+  private final AtomicInteger size = new AtomicInteger();
+  private final AtomicLong weightBytes = new AtomicLong();
   private volatile @Nullable StoreException refusal;
 
   public OpenBatch(RowCounts counts, SlotCounts slots, MerkleLeaves leaves) {
@@ -58,21 +70,21 @@ public final class OpenBatch {
   }
 
   boolean isEmpty() {
-    return size == 0;
+    return size() == 0;
   }
 
   /** How many operations wait in it. */
   public int size() {
-    return size;
+    return size.get();
   }
 
   public long weightBytes() {
-    return weightBytes;
+    return weightBytes.get();
   }
 
   /** Whether the limit is reached, so that new changes must wait. */
   public boolean isFull() {
-    return size >= MAX_OPERATIONS || weightBytes >= MAX_BYTES;
+    return size() >= MAX_OPERATIONS || weightBytes() >= MAX_BYTES;
   }
 
   /**
@@ -81,9 +93,11 @@ public final class OpenBatch {
    * @throws StoreException when the store does not accept changes any more
    */
   public void append(BatchOperation operation) {
+    long weight = operation.weightBytes();
+    Frame encoded = encodedOrNull(operation, weight);
     synchronized (lock) {
       checkAccepts();
-      add(operation);
+      add(operation, weight, encoded);
     }
   }
 
@@ -91,7 +105,10 @@ public final class OpenBatch {
   public void append(List<? extends BatchOperation> together) {
     synchronized (lock) {
       checkAccepts();
-      together.forEach(this::add);
+      for (BatchOperation operation : together) {
+        long weight = operation.weightBytes();
+        add(operation, weight, encodedOrNull(operation, weight));
+      }
     }
   }
 
@@ -103,8 +120,20 @@ public final class OpenBatch {
     }
   }
 
-  private void add(BatchOperation operation) {
-    long weight = operation.weightBytes();
+  /** The record of a small change, until this thread's next call; see {@link Records}. */
+  private static @Nullable Frame encodedOrNull(BatchOperation operation, long weight) {
+    if (!(operation instanceof RowChange change)
+        || (weight >= LARGE_BYTES && change.kind() != RowChange.Kind.HEAD)
+        || change.after().entry().elements() instanceof TreeElements) {
+      return null;
+    }
+    Frame record = SCRATCH.get();
+    record.clear();
+    LogCodec.encode(change, record);
+    return record;
+  }
+
+  private void add(BatchOperation operation, long weight, @Nullable Frame encoded) {
     if (operation instanceof RowChange change) {
       if (counts.add(change)) {
         counted.set(change.key().database());
@@ -121,9 +150,13 @@ public final class OpenBatch {
       }
     }
     operations.add(operation);
-    long grown = weightBytes + weight;
-    weightBytes = grown;
-    size = operations.size();
+    if (encoded == null) {
+      records.add(operation);
+    } else {
+      records.add(encoded);
+    }
+    weightBytes.setRelease(weightBytes.getPlain() + weight);
+    size.setRelease(operations.size());
     if (operation instanceof RowChange change) {
       // a slot is counted without changes that were not in the batch when counting began
       leaves.changed(change.key(), change.before(), change.after());
@@ -157,14 +190,15 @@ public final class OpenBatch {
   /** Takes all appended operations and begins a new batch. */
   Taken take() {
     synchronized (lock) {
-      Taken taken = new Taken(operations, weightBytes, changedCounts());
-      operations = new ArrayList<>();
+      Taken taken = new Taken(operations, records, weightBytes(), changedCounts());
+      operations = new ArrayList<>(size());
+      records = new Records(records.encodedBytes());
       counted.clear();
       if (!large.isEmpty()) {
         large = new HashMap<>();
       }
-      weightBytes = 0;
-      size = 0;
+      weightBytes.set(0);
+      size.set(0);
       return taken;
     }
   }

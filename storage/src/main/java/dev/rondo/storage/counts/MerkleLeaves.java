@@ -7,6 +7,7 @@ import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.VersionHash;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +23,20 @@ public final class MerkleLeaves {
   /** If so many rows change while their slot is counted, counting is cancelled. */
   static final int MAX_CHANGED = 100_000;
 
+  private static final int MAX_LATER = 128;
+
   /** Shared by the slots without rows, until their first change. */
   private static final long[] NO_SUMS = new long[SlotLeaves.COUNT];
 
   private final long[][] sums = new long[Slots.COUNT][];
+  private final BitSet isKnown = new BitSet(Slots.COUNT);
   private final int[] tombstones = new int[Slots.COUNT];
   private final @Nullable Counting[] counting = new Counting[Slots.COUNT];
+
+  // What is still to be added to known leaves. Adding many at once waits less for memory.
+  private final int[] laterLeaves = new int[MAX_LATER];
+  private final long[] laterSums = new long[MAX_LATER];
+  private int laterCount;
 
   /** How many slots are known or being counted. */
   private volatile int watched;
@@ -99,25 +108,27 @@ public final class MerkleLeaves {
     }
     int slot = physical.slot();
     synchronized (this) {
-      long[] known = sums[slot];
-      Counting current = known == null ? counting[slot] : null;
-      if (known == null && current == null) {
+      boolean known = isKnown.get(slot);
+      Counting current = known ? null : counting[slot];
+      if (!known && current == null) {
         return;
       }
-      if (known != null && before.isUnreadable()) {
+      if (known && before.isUnreadable()) {
         // it was counted with its previous version, or as unreadable
+        addLater();
         sums[slot] = null;
+        isKnown.clear(slot);
         watched--;
         return;
       }
       Share less = Share.of(physical, before);
       Share more = Share.of(physical, after);
-      if (known != null) {
-        if (known == NO_SUMS) {
-          known = NO_SUMS.clone();
-          sums[slot] = known;
+      if (known) {
+        laterLeaves[laterCount] = slot * SlotLeaves.COUNT + SlotLeaves.leafOf(physical);
+        laterSums[laterCount++] = more.hash() - less.hash();
+        if (laterCount == MAX_LATER) {
+          addLater();
         }
-        known[SlotLeaves.leafOf(physical)] += more.hash() - less.hash();
         if (more.tombstones() != less.tombstones()) {
           tombstones[slot] += more.tombstones() - less.tombstones();
         }
@@ -130,8 +141,21 @@ public final class MerkleLeaves {
     }
   }
 
+  private void addLater() {
+    for (int i = 0; i < laterCount; i++) {
+      int slot = laterLeaves[i] / SlotLeaves.COUNT;
+      if (sums[slot] == NO_SUMS) {
+        sums[slot] = NO_SUMS.clone();
+      }
+      sums[slot][laterLeaves[i] % SlotLeaves.COUNT] += laterSums[i];
+    }
+    laterCount = 0;
+  }
+
   /** Many rows were removed at once: all slots are unknown again. */
   public synchronized void forgetAll() {
+    laterCount = 0;
+    isKnown.clear();
     Arrays.fill(sums, null);
     Arrays.fill(counting, null);
     watched = 0;
@@ -139,6 +163,7 @@ public final class MerkleLeaves {
 
   /** The leaves of a slot; null when they are unknown. */
   public synchronized @Nullable SlotLeaves known(int slot) {
+    addLater();
     long[] known = sums[slot];
     if (known == null) {
       return null;
@@ -156,6 +181,8 @@ public final class MerkleLeaves {
   }
 
   private synchronized void become(int slot, long[] known, int knownTombstones) {
+    addLater();
+    isKnown.set(slot);
     watched += sums[slot] == null ? 1 : 0;
     sums[slot] = Arrays.equals(known, NO_SUMS) ? NO_SUMS : known;
     tombstones[slot] = knownTombstones;

@@ -166,7 +166,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             rules);
     purger =
         new DatabasePurger(writer, table, memory, publisher, commits, locks, databases, unreadable);
-    BodyMover mover = new BodyMover(bodies, lookup, publisher, databases);
+    BodyMover mover = new BodyMover(bodies, memory, lookup, publisher, databases);
     collector =
         new BodyCollector(
             bodies, writer, table, unreadable, mover, commits, guard, counts, bodyFileBytes);
@@ -240,21 +240,23 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   /** The log has a batch. */
   @Override
   public void written(OpenBatch.Taken batch, boolean forced) {
-    for (BatchOperation operation : batch.operations()) {
-      if (operation instanceof RowChange change) {
-        throttle.grown(change.key(), change.treeGrowthBytes());
-      } else if (operation instanceof BatchOperation.RemoveEverything removal) {
-        removal.logged();
-      } else if (operation instanceof BatchOperation.OfMeta ofMeta) {
-        meta.add(ofMeta);
-        if (operation instanceof BatchOperation.MapDatabases mapped) {
-          loggedMap = mapped.map();
-        }
-      }
-    }
+    batch.records().forEachOther(this::logged);
     batch.counts().forEach(loggedCounts::set);
     syncer.written(forced);
     writer.logged(batch.operations().size());
+  }
+
+  private void logged(BatchOperation operation) {
+    if (operation instanceof RowChange change) {
+      throttle.grown(change.key(), change.treeGrowthBytes());
+    } else if (operation instanceof BatchOperation.RemoveEverything removal) {
+      removal.logged();
+    } else if (operation instanceof BatchOperation.OfMeta ofMeta) {
+      meta.add(ofMeta);
+      if (operation instanceof BatchOperation.MapDatabases mapped) {
+        loggedMap = mapped.map();
+      }
+    }
   }
 
   /** Rolls back lost changes, the last one first. */

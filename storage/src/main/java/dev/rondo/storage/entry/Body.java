@@ -24,6 +24,11 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
   /** Rows up to this size have no body: a second look-up would cost more than their bytes. */
   static final int MAX_WHOLE_ROW_BYTES = 256;
 
+  /** The most that a short string takes beside its value and its clock, and an actor in that. */
+  private static final int MAX_FIXED_BYTES = 80;
+
+  private static final int MAX_ACTOR_BYTES = 18;
+
   /** A heavier entry cannot be that short, and need not be measured. */
   private static final long MAX_WHOLE_WEIGHT_BYTES = 8 << 10;
 
@@ -70,6 +75,13 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
 
   /** Whether a loaded entry that is no tree is stored in one piece. */
   public static boolean isShort(Entry entry) {
+    if (entry.elements() instanceof SingleElement string && string.siblings() == 1) {
+      int length = string.value(0).length;
+      int most = length + MAX_FIXED_BYTES + MAX_ACTOR_BYTES * entry.clock().size();
+      if (length > MAX_WHOLE_ROW_BYTES || most <= MAX_WHOLE_ROW_BYTES) {
+        return length <= MAX_WHOLE_ROW_BYTES; // without measuring it
+      }
+    }
     return entry.isTombstone()
         || (entry.elements().weightBytes() <= MAX_WHOLE_WEIGHT_BYTES
             && EntryCodec.sizeOfStored(StoredRow.of(entry)) <= MAX_WHOLE_ROW_BYTES);

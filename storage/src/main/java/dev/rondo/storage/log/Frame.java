@@ -48,6 +48,15 @@ public sealed class Frame permits PartedFrame {
     return Arrays.copyOfRange(bytes.array(), HEADER_BYTES, bytes.position());
   }
 
+  public int contentBytes() {
+    return bytes.position() - HEADER_BYTES;
+  }
+
+  /** Copies the contents to a place in an array. */
+  public void copyContents(byte[] into, int at) {
+    System.arraycopy(bytes.array(), HEADER_BYTES, into, at, contentBytes());
+  }
+
   /** The array behind {@link #room}. */
   byte[] array() {
     return bytes.array();

@@ -2,7 +2,9 @@ package dev.rondo.storage.memory;
 
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,22 +22,28 @@ final class ChangedNames {
 
   private static final long[] NONE = {};
 
-  private static final int MAX_NEW = 256;
+  private static final int CHUNK_ROWS = 256;
+
+  /** Rows that have no range yet. */
+  private static final class Chunk {
+    final long[] positions = new long[CHUNK_ROWS];
+    final int[] names = new int[CHUNK_ROWS];
+    int count;
+  }
 
   private static final class Range {
-    /** Ascending; replaced under this range's lock and never changed, because readers keep it. */
+    /** Ascending; replaced and never changed, because readers keep it. */
     long[] sorted = NONE;
 
     long[] added = NONE;
     int addedCount;
   }
 
+  /** Guarded by itself. */
   private final @Nullable Range[] ranges = new Range[RANGES];
 
-  // Rows that have no range yet. Distributing many at once waits less for memory.
-  private final long[] newPositions = new long[MAX_NEW];
-  private final int[] newNames = new int[MAX_NEW];
-  private int newCount;
+  /** Readers put these into ranges, which mostly waits for memory. Guarded by this. */
+  private List<Chunk> fresh = new ArrayList<>();
 
   /** The range of a position, see {@link ScanPage#cursorAt}. */
   static int rangeOf(long position) {
@@ -56,16 +64,23 @@ final class ChangedNames {
   }
 
   synchronized void add(long position, int name) {
-    newPositions[newCount] = position;
-    newNames[newCount++] = name;
-    if (newCount == MAX_NEW) {
-      distribute();
+    if (fresh.isEmpty() || fresh.get(fresh.size() - 1).count == CHUNK_ROWS) {
+      fresh.add(new Chunk());
     }
+    Chunk last = fresh.get(fresh.size() - 1);
+    last.positions[last.count] = position;
+    last.names[last.count++] = name;
   }
 
-  private void distribute() {
-    for (int i = 0; i < newCount; i++) {
-      int index = rangeOf(newPositions[i]);
+  private synchronized List<Chunk> takeFresh() {
+    List<Chunk> taken = fresh;
+    fresh = new ArrayList<>();
+    return taken;
+  }
+
+  private void distribute(Chunk chunk) {
+    for (int i = 0; i < chunk.count; i++) {
+      int index = rangeOf(chunk.positions[i]);
       Range range = ranges[index];
       if (range == null) {
         range = new Range();
@@ -75,34 +90,25 @@ final class ChangedNames {
         range.added = Arrays.copyOf(range.added, Math.max(8, 2 * range.addedCount));
       }
       range.added[range.addedCount++] =
-          groupAt(newPositions[i]) << RowTable.NAME_BITS | newNames[i];
+          groupAt(chunk.positions[i]) << RowTable.NAME_BITS | chunk.names[i];
     }
-    newCount = 0;
   }
 
   /** The entries of a range, ascending; must not be changed. */
   long[] sorted(int index) {
-    Range range;
-    synchronized (this) {
-      distribute();
-      range = ranges[index];
-    }
-    if (range == null) {
-      return NONE;
-    }
-    synchronized (range) {
-      long[] added = takeAdded(range);
+    synchronized (ranges) {
+      takeFresh().forEach(this::distribute);
+      Range range = ranges[index];
+      if (range == null) {
+        return NONE;
+      }
+      long[] added = Arrays.copyOf(range.added, range.addedCount);
       Arrays.sort(added);
       range.sorted = merge(range.sorted, added);
+      range.added = NONE;
+      range.addedCount = 0;
       return range.sorted;
     }
-  }
-
-  private synchronized long[] takeAdded(Range range) {
-    long[] added = Arrays.copyOf(range.added, range.addedCount);
-    range.added = NONE;
-    range.addedCount = 0;
-    return added;
   }
 
   /** The entries of two ascending arrays; may be one of them. */

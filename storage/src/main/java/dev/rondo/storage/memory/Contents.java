@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
@@ -172,6 +173,12 @@ final class Contents {
   /** Whether some contents would displace too many others. */
   boolean isTooLarge(Elements elements) {
     return elements.memoryBytes() > budget.maxKeptBytes() / 16;
+  }
+
+  /** The bytes of a cell; null for other contents. */
+  byte @Nullable [] copyCached(long handle) {
+    ByteBuffer cell = isCached(handle) ? bytes(handle) : null;
+    return cell == null ? null : Arrays.copyOfRange(cell.array(), cell.position(), cell.limit());
   }
 
   /** Another handle with the same objects. */

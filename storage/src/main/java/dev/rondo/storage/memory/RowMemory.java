@@ -1,10 +1,12 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PageSources;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.TreeElements;
@@ -38,6 +40,9 @@ public final class RowMemory {
   private final Budget budget;
   private final Watermark written;
   private final RowEditor editor;
+
+  /** The time of uses, in seconds since 1970. Asking the clock for each would cost too much. */
+  private volatile int second;
 
   // These change with everything locked, except when a generation was written.
   private int lastGeneration;
@@ -73,6 +78,7 @@ public final class RowMemory {
     this.written = new Watermark(opens);
     this.editor = new RowEditor(written);
     this.current = withoutRows(isTableEmpty, false);
+    var unused = nowSecond();
   }
 
   private Generation withoutRows(boolean isComplete, boolean replacesTable) {
@@ -85,8 +91,11 @@ public final class RowMemory {
     return new Generation(++lastGeneration, earlier.rows, earlier.evictor, false);
   }
 
+  /** Reads the clock, also for the uses that follow. */
   private int nowSecond() {
-    return (int) Math.max(1, clock.millis() / 1000);
+    int now = (int) Math.max(1, clock.millis() / 1000);
+    second = now;
+    return now;
   }
 
   // Reading.
@@ -98,7 +107,7 @@ public final class RowMemory {
    *     are missing if only the table has them
    */
   public @Nullable StoredRow get(Key physical, boolean needsElements) {
-    return current.rows.get(physical, needsElements, needsElements ? nowSecond() : 0);
+    return current.rows.get(physical, needsElements, needsElements ? second : 0);
   }
 
   /** As {@link #get} with the contents, but the key does not count as used. */
@@ -115,6 +124,29 @@ public final class RowMemory {
       names[i] = rows.nameOf(key.inDatabase(map.physical(key.database())));
     }
     rows.prefetcher.prefetch(names, withContents);
+  }
+
+  /** A number by which {@link #bodyAt} finds a key's row; several keys may have the same. */
+  public int nameOf(Key physical) {
+    return current.rows.nameOf(physical);
+  }
+
+  /** The body at a position of the body log, with its key; null if it is not in memory. */
+  public @Nullable BodyRecord bodyAt(long position, int name) {
+    RowTable rows = current.rows;
+    List<BodyRecord> found = new ArrayList<>(1);
+    rows.visit(
+        name,
+        (head, index, place) -> {
+          Body body = head.row().body();
+          boolean isThere = body != null && body.isLogged() && body.id() == position;
+          byte[] bytes = isThere ? rows.contents.copyCached(head.contents()) : null;
+          if (bytes != null) {
+            found.add(BodyRecord.of(RowKey.decode(ByteBuffer.wrap(head.copyRowKey())), bytes));
+          }
+          return true;
+        });
+    return found.isEmpty() ? null : found.get(0);
   }
 
   /** Whether a row is newer than the table's. */
@@ -188,7 +220,7 @@ public final class RowMemory {
   public void cache(Key physical, StoredRow row, byte @Nullable [] body) {
     Generation generation = current;
     if (!budget.isFarExceeded()) {
-      generation.rows.cache(physical, row, body, nowSecond());
+      generation.rows.cache(physical, row, body, second);
     }
     generation.evictor.makeRoom(FEW_STEPS);
   }
@@ -205,7 +237,7 @@ public final class RowMemory {
    */
   public void show(RowChange change, boolean knowsTable) {
     Generation generation = current;
-    editor.apply(change, generation, knowsTable, nowSecond());
+    editor.apply(change, generation, knowsTable, second);
     generation.evictor.makeRoom(FEW_STEPS);
   }
 
@@ -375,6 +407,7 @@ public final class RowMemory {
 
   /** Sets the limits, and frees some of what exceeds them; called regularly, not on event loops. */
   public void resize(Limits limits) {
+    var unused = nowSecond();
     budget.resize(limits.keptBytes(), limits.allBytes());
     // a second turn of the hand over a small memory would only find the same changed rows
     int steps = (int) Math.min(MANY_STEPS, budget.bytes() / MIN_STEP_BYTES);

@@ -16,8 +16,8 @@
  * contents before heads. Bodies that the table has are in memory that is only lent ({@code
  * Budget}).
  *
- * <p>In this module it may use {@code bytes}, {@code change}, {@code entry}, {@code key}, {@code
- * store} and {@code tree}.
+ * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code entry}, {@code
+ * key}, {@code store} and {@code tree}.
  */
 @NullMarked
 package dev.rondo.storage.memory;

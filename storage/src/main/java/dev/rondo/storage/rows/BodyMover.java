@@ -7,6 +7,8 @@ import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.memory.RowMemory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,21 +19,34 @@ public final class BodyMover {
   private static final Logger LOG = LoggerFactory.getLogger(BodyMover.class);
 
   private final BodyLog bodies;
+  private final RowMemory memory;
   private final RowLookup lookup;
   private final RowPublisher publisher;
   private final PhysicalDatabases databases;
 
   public BodyMover(
-      BodyLog bodies, RowLookup lookup, RowPublisher publisher, PhysicalDatabases databases) {
+      BodyLog bodies,
+      RowMemory memory,
+      RowLookup lookup,
+      RowPublisher publisher,
+      PhysicalDatabases databases) {
     this.bodies = bodies;
+    this.memory = memory;
     this.lookup = lookup;
     this.publisher = publisher;
     this.databases = databases;
   }
 
+  /** What {@link #moves} needs of a key, which would take more memory. */
+  public int nameOf(Key physical) {
+    return memory.nameOf(physical);
+  }
+
   /** Moves a body if its row still has it; false if it may be needed where it is. */
-  public boolean moves(long position, int length) {
-    BodyRecord record = readOrNull(position, length);
+  public boolean moves(long position, int length, int name) {
+    BodyRecord cached = memory.bodyAt(position, name);
+    BodyRecord record =
+        cached != null && cached.bytes().length == length ? cached : readOrNull(position, length);
     return record != null && lookup.whileLocked(record.key(), row -> moves(record, position, row));
   }
 

@@ -30,6 +30,7 @@ final class RocksOptions implements AutoCloseable {
   private static final int MAX_OPEN_FILES = 512;
   private static final int BLOOM_BITS = 10;
   private static final int LEVEL_0_FILES = 16;
+  private static final int LEVEL_0_FILES_OF_HEADS = 6;
 
   /**
    * The most that the first level of bodies holds. A file of level 0 has only some hundred
@@ -109,6 +110,8 @@ final class RocksOptions implements AutoCloseable {
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW, DELETION_WINDOW / 100 * 98, 0))));
     return new ColumnFamilyOptions(all)
+        // each file of level 0 may have a head of every session, over which a scan has to step
+        .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES_OF_HEADS)
         // the upper levels have the heads of touched sessions, which are soon replaced
         .setCompressionType(CompressionType.NO_COMPRESSION)
         .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);

@@ -26,7 +26,12 @@ public final class HybridClock {
 
   /** A time that is also later than a given one. */
   public long nextAfter(long seen) {
-    long wall = physical.millis() << LOGICAL_BITS;
+    return nextAfter(seen, physical.millis());
+  }
+
+  /** The same for a caller that has read the wall clock a moment ago. */
+  public long nextAfter(long seen, long nowMillis) {
+    long wall = nowMillis << LOGICAL_BITS;
     long previous;
     long reading;
     do {

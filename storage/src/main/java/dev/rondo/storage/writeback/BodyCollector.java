@@ -5,6 +5,7 @@ import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.rows.BodyMover;
 import dev.rondo.storage.table.Family;
@@ -13,6 +14,7 @@ import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.UnreadableRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,10 +134,15 @@ public final class BodyCollector {
     writer.writeAllThen(() -> cursor.add(table.cursor(Family.ROWS, null, true)));
     try (Table.Cursor heads = cursor.get(0)) {
       RowWalk rows = new RowWalk(heads, unreadable);
+      IntSupplier name =
+          () -> {
+            Key physical = rows.key();
+            return physical == null ? 0 : mover.nameOf(physical);
+          };
       for (boolean more = rows.seek(new byte[0]); more && !isCancelled; more = rows.next()) {
         Body body = rows.body();
         if (body != null && body.isLogged()) {
-          files.add(body);
+          files.add(body, name);
         }
       }
     }
@@ -173,7 +180,7 @@ public final class BodyCollector {
   private boolean empties(SparseFiles.Sparse file) {
     boolean isEmpty = true;
     for (int i = 0; i < file.count() && !isCancelled; i++) {
-      isEmpty &= mover.moves(file.position(i), file.length(i));
+      isEmpty &= mover.moves(file.position(i), file.length(i), file.name(i));
       if ((i + 1) % STEP_BODIES == 0 || i + 1 == file.count()) {
         commits.commitAndWait();
         if (writer.isBehind()) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -14,16 +15,19 @@ import java.util.stream.Stream;
  */
 final class SparseFiles {
 
-  /** So many bodies are remembered, with 8 bytes each. Files with further ones have to wait. */
-  static final int MAX_BODIES = 1 << 21;
-
-  /** A number has a body's offset in its file and, in so many bits, its length. */
-  private static final int LENGTH_BITS = 24;
+  /** So many bodies are remembered, with 16 bytes each. Files with further ones have to wait. */
+  static final int MAX_BODIES = 1 << 20;
 
   /** A file with its live bodies. */
   static final class Sparse {
     final BodyLog.Segment segment;
+
+    /** The offset of each body, and then its index in {@link #details}; 32 bits each. */
     private long[] bodies = {};
+
+    /** The name of a body's key, and then its length. */
+    private long[] details = {};
+
     private int count;
     private long liveBytes;
     private boolean isDense;
@@ -37,11 +41,20 @@ final class SparseFiles {
     }
 
     long position(int index) {
-      return segment.start() + (bodies[index] >>> LENGTH_BITS);
+      return segment.start() + (bodies[index] >>> Integer.SIZE);
     }
 
     int length(int index) {
-      return (int) bodies[index] & ((1 << LENGTH_BITS) - 1);
+      return (int) details[(int) bodies[index]];
+    }
+
+    int name(int index) {
+      return (int) (details[(int) bodies[index]] >>> Integer.SIZE);
+    }
+
+    private void resize(int capacity) {
+      bodies = Arrays.copyOf(bodies, capacity);
+      details = Arrays.copyOf(details, capacity);
     }
 
     private double share() {
@@ -64,8 +77,12 @@ final class SparseFiles {
     this.maxShare = maxShare;
   }
 
-  /** A head refers to a body of the log, which may be in a later file. */
-  void add(Body body) {
+  /**
+   * A head refers to a body of the log, which may be in a later file.
+   *
+   * @param name see {@link BodyMover#nameOf}
+   */
+  void add(Body body, IntSupplier name) {
     int found = Arrays.binarySearch(starts, body.id());
     int index = found >= 0 ? found : -found - 2;
     if (index < 0 || files[index].isDense) {
@@ -79,14 +96,15 @@ final class SparseFiles {
     file.liveBytes += body.recordBytes();
     if (file.share() > maxShare || remembered == MAX_BODIES) {
       remembered -= file.count;
-      file.bodies = new long[0];
+      file.resize(0);
       file.isDense = true;
       return;
     }
     if (file.count == file.bodies.length) {
-      file.bodies = Arrays.copyOf(file.bodies, Math.max(8, file.count + file.count / 2));
+      file.resize(Math.max(8, file.count + file.count / 2));
     }
-    file.bodies[file.count++] = offset << LENGTH_BITS | body.recordBytes();
+    file.bodies[file.count] = offset << Integer.SIZE | file.count;
+    file.details[file.count++] = (long) name.getAsInt() << Integer.SIZE | body.recordBytes();
     remembered++;
   }
 

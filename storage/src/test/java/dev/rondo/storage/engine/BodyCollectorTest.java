@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +50,8 @@ class BodyCollectorTest {
     for (int i = 0; i < 3 * KEYS; i++) {
       store.set("k" + i % KEYS, i % KEYS + DATA);
     }
-    store.commit();
+    store.writeTable();
+    store.evict(); // so that a round reads the files
   }
 
   @AfterEach
@@ -76,12 +79,27 @@ class BodyCollectorTest {
   @Test
   void onlyLiveBodiesStay() {
     long before = diskBytes();
+    store.get("k1");
     store.clock.advance(5000);
+    assertThat(store.store.idleMillis(key("k1"))).isEqualTo(5000);
 
     collect();
 
     assertThat(diskBytes()).isCloseTo(before / 3, within(200L));
     assertThat(store.store.idleMillis(key("k1"))).as("a move is no use").isEqualTo(5000);
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void bodiesInMemoryAreMovedWithoutTheDisk() {
+    IntStream.range(0, KEYS).forEach(i -> assertThat(store.get("k" + i)).isEqualTo(i + DATA));
+    long before = diskBytes();
+    LongAdder reads = store.table().countReads(Family.BODIES);
+
+    collect();
+
+    assertThat(reads.sum()).isZero();
+    assertThat(diskBytes()).isLessThan(before / 2);
     assertWhole(store, 0);
   }
 

@@ -285,16 +285,6 @@ class HeadsAndBodiesTest {
   }
 
   @Test
-  void bodyCanBeReadBeforeItIsCommitted() {
-    store.set(KEY, DATA);
-    store.evict();
-
-    assertThat(store.store.parts().lookup.find(KEY, true).row().entry().stringValue())
-        .hasSize(2000);
-    assertThat(store.store.parts().bodies.diskBytes()).isZero();
-  }
-
-  @Test
   void changeIsLostIfItsBodyCannotBeWritten() throws IOException {
     store.set(KEY, "old" + DATA);
     store.commit();

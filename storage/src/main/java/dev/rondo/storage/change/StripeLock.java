@@ -1,0 +1,56 @@
+package dev.rondo.storage.change;
+
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
+
+/**
+ * A reentrant lock. {@code ReentrantLock} stores a reference to its owner, which costs a barrier of
+ * the collector for each use; this one stores the thread's number.
+ */
+final class StripeLock extends AbstractQueuedSynchronizer {
+
+  private static final long serialVersionUID = 1L;
+
+  /** No thread has this number. */
+  private static final long NOBODY = 0;
+
+  /** Another thread may see a stale value, but never its own number. */
+  private long owner = NOBODY;
+
+  private int holds;
+
+  void lock() {
+    acquire(1);
+  }
+
+  boolean tryLock() {
+    return tryAcquire(1);
+  }
+
+  void unlock() {
+    var unused = release(1);
+  }
+
+  @Override
+  protected boolean tryAcquire(int one) {
+    long thread = Thread.currentThread().getId();
+    if (owner != thread && !compareAndSetState(0, 1)) {
+      return false;
+    }
+    owner = thread;
+    holds++;
+    return true;
+  }
+
+  @Override
+  protected boolean tryRelease(int one) {
+    if (owner != Thread.currentThread().getId()) {
+      throw new IllegalMonitorStateException();
+    }
+    if (--holds > 0) {
+      return false;
+    }
+    owner = NOBODY;
+    setState(0);
+    return true;
+  }
+}
