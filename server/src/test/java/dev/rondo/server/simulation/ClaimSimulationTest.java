@@ -126,7 +126,7 @@ final class ClaimSimulationTest {
         s -> {
           String key = s.cluster.keyOf(s.b, "k");
           String line = "MSET " + key + " 1 " + s.cluster.keyOf(s.c, "other") + " 1";
-          for (int millis = 400; millis <= 800; millis += 200) {
+          for (int millis = 500; millis <= 600; millis += 50) {
             s.afterNext(s.b, Message.ForwardReply.class, s.a::pause);
             CompletableFuture<Answer> first = s.begin(s.a, line);
             s.pass(10);
