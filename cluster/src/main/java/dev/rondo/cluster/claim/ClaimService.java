@@ -41,6 +41,8 @@ public final class ClaimService {
   /** A claim ends after so long without a request. */
   static final long LIFE_MILLIS = 1000;
 
+  private static final long RECHECK_MILLIS = 5;
+
   /** The extra time for each byte of a large value: a second for 8 MB. */
   private static final long NANOS_PER_BYTE = 120;
 
@@ -339,14 +341,14 @@ public final class ClaimService {
         Completions.after(release, local.claims().repeating(done, request.deadlineNanos(), again));
     Transaction<Boolean> claimed = work.under(holding.claim);
     Consumer<LeaseEndedException> withNextLease =
-        ended -> {
-          if (writes.isSwitching()) {
-            release.run(); // what the slot waits for may wait for that key
-            again.accept(done);
-          } else {
-            coordinated.transact(request, claimed, Completions.after(release, done));
-          }
-        };
+        ended ->
+            awaitLease(
+                request,
+                () -> coordinated.transact(request, claimed, Completions.after(release, done)),
+                () -> {
+                  release.run();
+                  again.accept(done);
+                });
     coordinated.transactAllowed(
         request,
         grant.lease(),
@@ -354,6 +356,20 @@ public final class ClaimService {
         claimed,
         release,
         Completions.orElseOn(LeaseEndedException.class, released, withNextLease));
+  }
+
+  /**
+   * @param switching runs instead if a slot begins to move, which may wait for the claimed key
+   */
+  private void awaitLease(Writes.Request request, Runnable ready, Runnable switching) {
+    if (writes.isSwitching()) {
+      switching.run();
+    } else if (writes.hasToWait(request)
+        && requests.deadlineIn(2 * RECHECK_MILLIS) - request.deadlineNanos() < 0) {
+      requests.later(RECHECK_MILLIS, () -> awaitLease(request, ready, switching));
+    } else {
+      ready.run();
+    }
   }
 
   private ClaimReply reply(Status status) {

@@ -25,6 +25,9 @@ public final class Requests {
   /** The approximate size of a request without its key and value. */
   private static final long OVERHEAD_BYTES = 200;
 
+  /** With 1, every twentieth read of a healthy cluster would be made twice. */
+  private static final int SLOW_FACTOR = 2;
+
   private static final long NEVER = Long.MAX_VALUE;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -179,7 +182,7 @@ public final class Requests {
       return;
     }
     boolean isRead = request instanceof Message.Read || outcome.isRead();
-    long slowNanos = isRead ? now + peer.readTimes.slowNanos() : NEVER;
+    long slowNanos = isRead ? now + SLOW_FACTOR * peer.readTimes.slowNanos() : NEVER;
     Pending entry =
         new Pending(
             node, address, connectionClass, bytes, now, slowNanos, deadlineNanos, request, outcome);

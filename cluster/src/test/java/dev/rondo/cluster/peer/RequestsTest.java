@@ -144,13 +144,13 @@ class RequestsTest {
     told.clear();
     send(ONE, ADDRESS);
     send(TWO, ADDRESS);
-    nowMillis += 4;
+    nowMillis += 8;
     requests.tick();
     assertThat(told).isEmpty();
-    nowMillis += 3;
+    nowMillis += 6;
     requests.tick();
     assertThat(told).containsExactly("slow");
-    nowMillis += 20;
+    nowMillis += 40;
     requests.tick();
     assertThat(told).containsExactly("slow", "slow");
   }

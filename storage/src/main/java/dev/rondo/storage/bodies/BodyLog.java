@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +78,8 @@ public final class BodyLog implements AutoCloseable {
 
   /** The files of earlier processes that were forced. */
   private final Set<Long> confirmed = new HashSet<>();
+
+  private final LongAdder releasedBytes = new LongAdder();
 
   /** Held while files are deleted or copied. */
   private final Object deleting = new Object();
@@ -257,9 +260,7 @@ public final class BodyLog implements AutoCloseable {
       }
       try {
         for (OpenFile open : complete) {
-          try (LogFile unused = open.file) {
-            force(open);
-          }
+          force(open);
         }
         if (last != null) {
           force(last);
@@ -267,6 +268,8 @@ public final class BodyLog implements AutoCloseable {
       } catch (IOException e) {
         forceFailure = e;
         throw notForced(e);
+      } finally {
+        complete.forEach(BodyLog::close);
       }
     }
   }
@@ -286,6 +289,18 @@ public final class BodyLog implements AutoCloseable {
     return StoreException.io("the body log cannot be forced to disk: " + cause.getMessage(), cause);
   }
 
+  /** A row has lost a body, which may be one in the table. */
+  public void release(@Nullable Body body) {
+    if (body != null && body.isLogged()) {
+      releasedBytes.add(body.recordBytes());
+    }
+  }
+
+  /** The length of all bodies that were released since the start. */
+  public long releasedBytes() {
+    return releasedBytes.sum();
+  }
+
   /** The length of all files. */
   public long diskBytes() {
     return lengths.values().stream().mapToLong(Long::longValue).sum();
@@ -296,7 +311,7 @@ public final class BodyLog implements AutoCloseable {
     synchronized (writing) {
       endFile();
       return lengths.entrySet().stream()
-          .filter(file -> file.getValue() > 0) // the next file may have the name of an empty one
+          .filter(file -> file.getKey() < tail.start()) // the next one may replace an empty file
           .map(file -> new Segment(file.getKey(), file.getValue()))
           .toList();
     }
@@ -332,15 +347,17 @@ public final class BodyLog implements AutoCloseable {
   public void close() {
     synchronized (writing) {
       endFile();
-      for (OpenFile open : ended) {
-        try {
-          open.file.close();
-        } catch (IOException e) {
-          LOG.warn("a file of the body log cannot be closed", e);
-        }
-      }
+      ended.forEach(BodyLog::close);
       ended.clear();
     }
     files.close();
+  }
+
+  private static void close(OpenFile open) {
+    try {
+      open.file.close();
+    } catch (IOException e) {
+      LOG.warn("a file of the body log cannot be closed", e);
+    }
   }
 }

@@ -31,7 +31,7 @@ public final class OpenBatch {
   /** The same in bytes. */
   public static final long MAX_BYTES = 16L << 20;
 
-  /** For larger changes, the log gets only the last one of each row in a batch. */
+  /** Larger records are encoded at the commit, and only the last one of each row in a batch. */
   private static final long LARGE_BYTES = 4 << 10;
 
   private static final ThreadLocal<Frame> SCRATCH = ThreadLocal.withInitial(Frame::new);

@@ -165,7 +165,8 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             memory, table, lookup, publisher, locks, databases, pages, commits, horizon, clock,
             rules);
     purger =
-        new DatabasePurger(writer, table, memory, publisher, commits, locks, databases, unreadable);
+        new DatabasePurger(
+            writer, table, bodies, memory, publisher, commits, locks, databases, unreadable);
     BodyMover mover = new BodyMover(bodies, memory, lookup, publisher, databases);
     collector =
         new BodyCollector(

@@ -155,7 +155,7 @@ final class Contents {
   }
 
   /**
-   * Keeps the contents of a row that was read from the table, unless they are too large.
+   * Keeps the contents of a row that was read from the disk, unless they are too large.
    *
    * @param body the bytes that they were decoded from; null for a row without a body
    */

@@ -213,7 +213,7 @@ final class RowEditor {
             ? head.replaced(change.after().indexedExpiryMillis())
             : ReplacedRow.UNKNOWN;
     long contents =
-        hasStoredBody(before) && !change.keepsBody()
+        hasStoredBody(before) && !(change.keepsBody() && before.entry().isLoaded())
             ? restoreBody(change, rows, head.contents(), name)
             : contentsOf(rows, head.contents(), value, hasStoredBody(before), name);
     int bytes = value.headBytes(change.key(), replaced);
@@ -221,6 +221,7 @@ final class RowEditor {
     write(cell, value, replaced, generation, contents, superseded);
   }
 
+  /** The contents of a row that was not loaded are on the disk; those in memory may be newer. */
   private static long restoreBody(RowChange change, RowTable rows, long present, int name) {
     rows.contents.free(present);
 

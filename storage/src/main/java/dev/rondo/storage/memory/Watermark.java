@@ -8,8 +8,8 @@ import java.util.function.Supplier;
  * The last generation that the table has. Raising it makes all rows of a generation evictable at
  * once. Thread-safe.
  *
- * <p>A generation writes at most one body for a key. So its id is the generation's number, together
- * with the number of times that the store was opened.
+ * <p>A generation writes at most one body for a key to the table. So its id is the generation's
+ * number, together with the number of times that the store was opened.
  */
 final class Watermark {
   private final long opens;

@@ -3,18 +3,17 @@
  * that are newer than the disk's and for those that are cached.
  *
  * <p><b>A row</b> has a {@code Head}: a cell with its key, its version, and the contents if they
- * are short. Longer {@code Contents} are a second cell, which never changes, or objects. {@code
- * Cells} are parts of large arrays, and the {@code RowIndex} is arrays of numbers. So the collector
- * has little to visit, however many sessions there are. Readers get copies.
+ * are short. Longer {@code Contents} are a second cell, or objects. {@code Cells} are parts of
+ * large arrays, and the {@code RowIndex} is arrays of numbers. So the collector has little to
+ * visit, however many sessions there are. Readers get copies.
  *
  * <p><b>A change</b> rewrites the head in place ({@code RowEditor}), and gives it the number of the
  * current {@code Generation}. A generation ends when it is large enough, and the table's writer
  * takes copies of its rows ({@code EndedGeneration}). If a row changes before that, its old head
  * stays for the writer. So the table always gets the rows of one moment.
  *
- * <p><b>Eviction</b> ({@code RowEvictor}) takes only what the table has ({@code Watermark}),
- * contents before heads. Bodies that the table has are in memory that is only lent ({@code
- * Budget}).
+ * <p><b>Eviction</b> ({@code RowEvictor}) takes only what the disk has ({@code Watermark}),
+ * contents before heads. The cells of bodies are in memory that is only lent ({@code Budget}).
  *
  * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code entry}, {@code
  * key}, {@code store} and {@code tree}.

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds rows: in memory, or else in the table. Keys are physical here.
+ * Finds rows: in memory, or else on the disk. Keys are physical here.
  *
  * <p>What is found without the key's lock is a row as it was at some moment during the call, unless
  * a change was being made visible: see {@link StripedLocks#isChanging}.

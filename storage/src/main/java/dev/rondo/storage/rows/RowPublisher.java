@@ -103,6 +103,7 @@ public final class RowPublisher {
   private void show(RowChange change) {
     memory.show(change);
     if (!change.keepsBody()) { // a touch does not repair a body
+      bodies.release(change.before().body());
       unreadable.forget(change.key());
     }
   }

@@ -9,8 +9,8 @@ import java.nio.file.Path;
  * @param databases the number of logical databases, 1 to 64
  * @param fsync when writes are forced to disk
  * @param cacheBytes the heap memory that belongs to rows
- * @param lentBytes more heap memory, for bodies that the table has; the collector takes it back
- *     when others need it
+ * @param lentBytes more heap memory, for copies of bodies; the collector takes it back when others
+ *     need it
  * @param blockCacheBytes the limit of RocksDB's block cache with its write buffers, outside the
  *     heap
  * @param minFreeDiskBytes with less free disk, changes that add data are refused

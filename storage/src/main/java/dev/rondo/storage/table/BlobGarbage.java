@@ -6,8 +6,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Decides when RocksDB copies bodies out of its oldest blob files, so that it can delete these. If
- * it always may, each compaction does that, however little it frees. Thread-safe.
+ * Decides when RocksDB copies the table's bodies out of its oldest blob files, so that it can
+ * delete these. If it always may, each compaction does that, however little it frees. Thread-safe.
  */
 final class BlobGarbage {
   /** Copying begins when this share of the files is garbage. The oldest have few bodies by then. */

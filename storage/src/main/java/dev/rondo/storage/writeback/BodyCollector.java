@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Frees the disk space of replaced and removed bodies. A <i>round</i> reads all heads of the table
  * to find the sparse files of the body log, moves their live bodies to its end, and deletes them.
- * So nothing is counted while rows change, and a crash leaves nothing to correct.
+ * An estimate decides only when a round begins, so a crash leaves nothing to correct.
  *
  * <p>A move changes only a head, and the commit log does not get it. So a file is deleted only when
  * the table has the new heads. Thread-safe; not for event loops.
@@ -56,7 +56,13 @@ public final class BodyCollector {
   /** The files of the round under way. */
   private @Nullable List<SparseFiles.Sparse> round;
 
-  /** The garbage that the last round has left, in bytes. */
+  /** Whether a round has measured the garbage since the start. */
+  private boolean isMeasured;
+
+  /** The garbage, less what the body log counts as released. */
+  private long correctionBytes;
+
+  /** The garbage that the last round was not meant to free, or could not. */
   private long leftBytes;
 
   private volatile boolean isCancelled;
@@ -91,7 +97,7 @@ public final class BodyCollector {
       finish();
     } else if (commits.failure() == null && !writer.isFailing() && isDue()) {
       // a little above the average, so that equal files are all taken
-      double average = (double) counts.bytes() / bodies.diskBytes();
+      double average = 1 - (double) garbageBytes() / Math.max(1, bodies.diskBytes());
       begin(average + (1 - average) / 16);
     }
   }
@@ -107,27 +113,32 @@ public final class BodyCollector {
     isCancelled = true;
   }
 
-  /** At least so much is garbage: the counts include rows without a body in the log. */
+  /** The counts of all rows also show what an earlier process or a FLUSHALL has left. */
   private long garbageBytes() {
-    return Math.max(0, bodies.diskBytes() - counts.bytes());
+    long all = bodies.diskBytes();
+    long counted = Math.min(all, correctionBytes + bodies.releasedBytes());
+    return Math.max(0, Math.max(counted, all - counts.bytes()));
   }
 
   private boolean isDue() {
+    if (!isMeasured && guard.isFull()) {
+      return bodies.diskBytes() > 0;
+    }
     long garbage = garbageBytes();
-    leftBytes = Math.min(leftBytes, garbage);
-    if (garbage == leftBytes) {
+    if (garbage <= leftBytes) {
       return false;
     }
-    long live = counts.bytes();
-    long allowed = Math.min(GARBAGE_FACTOR * live + 2 * fileBytes, guard.roomBytes() / 2);
+    long live = bodies.diskBytes() - garbage;
+    long allowed = Math.min(GARBAGE_FACTOR * live + 2 * fileBytes, guard.roomBytes());
     // on a full disk, too, a round must free enough to be worth reading all heads
-    long worthwhile = Math.max(allowed / 2, Math.max(live, fileBytes) / 32);
+    long worthwhile = Math.max(allowed / 2, Math.max(counts.bytes(), fileBytes) / 32);
     return garbage > allowed && garbage - leftBytes > worthwhile;
   }
 
   private void begin(double maxShare) {
     round = null;
 
+    long released = bodies.releasedBytes();
     SparseFiles files = new SparseFiles(bodies.segments(), maxShare);
     // After this, a head refers to one of these files only if its row in the table does.
     List<Table.Cursor> cursor = new ArrayList<>(1);
@@ -146,6 +157,9 @@ public final class BodyCollector {
         }
       }
     }
+    isMeasured = true;
+    correctionBytes = files.garbageBytes() - released;
+    leftBytes = files.denseGarbageBytes();
     if (unreadable.isWhole(0, Slots.COUNT - 1)) {
       round = files.emptiest(guard.freeBytes() / 4);
     } else {
@@ -160,20 +174,28 @@ public final class BodyCollector {
     if (ending == null || isCancelled) {
       return;
     }
-    List<BodyLog.Segment> emptied = new ArrayList<>();
+    long before = correctionBytes;
+    List<SparseFiles.Sparse> emptied = new ArrayList<>();
     for (SparseFiles.Sparse file : ending) {
       if (file.count() == 0) {
-        bodies.delete(file.segment);
+        delete(file);
       } else if (empties(file)) {
-        emptied.add(file.segment);
+        emptied.add(file);
       }
     }
     if (!emptied.isEmpty()) {
       // Throws if any commit has failed meanwhile, which may bring back a row that looked replaced.
       writer.writeAll();
-      emptied.forEach(bodies::delete);
+      emptied.forEach(this::delete);
     }
-    leftBytes = garbageBytes();
+    if (correctionBytes == before) {
+      leftBytes = garbageBytes(); // another round would free nothing either
+    }
+  }
+
+  private void delete(SparseFiles.Sparse file) {
+    bodies.delete(file.segment);
+    correctionBytes -= file.garbageBytes();
   }
 
   /** Moves the bodies out of a file; false if one stays. */

@@ -1,5 +1,6 @@
 package dev.rondo.storage.writeback;
 
+import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
@@ -28,6 +29,7 @@ public final class DatabasePurger {
 
   private final TableWriter writer;
   private final Table table;
+  private final BodyLog bodies;
   private final RowMemory memory;
   private final RowPublisher publisher;
   private final CommitQueue commits;
@@ -38,6 +40,7 @@ public final class DatabasePurger {
   public DatabasePurger(
       TableWriter writer,
       Table table,
+      BodyLog bodies,
       RowMemory memory,
       RowPublisher publisher,
       CommitQueue commits,
@@ -46,6 +49,7 @@ public final class DatabasePurger {
       UnreadableRows unreadable) {
     this.writer = writer;
     this.table = table;
+    this.bodies = bodies;
     this.memory = memory;
     this.publisher = publisher;
     this.commits = commits;
@@ -97,6 +101,7 @@ public final class DatabasePurger {
 
   private void delete(Key physical, StoredRow row, TableBatch batch) {
     batch.deleteDropped(physical, row);
+    bodies.release(row.body());
     memory.forget(physical);
     unreadable.forget(physical);
   }

@@ -30,7 +30,9 @@ final class SparseFiles {
 
     private int count;
     private long liveBytes;
-    private boolean isDense;
+
+    /** Whether its bodies are not remembered. */
+    private boolean isSkipped;
 
     private Sparse(BodyLog.Segment segment) {
       this.segment = segment;
@@ -58,7 +60,11 @@ final class SparseFiles {
     }
 
     private double share() {
-      return (double) liveBytes / segment.bytes();
+      return (double) liveBytes / Math.max(1, segment.bytes());
+    }
+
+    long garbageBytes() {
+      return segment.bytes() - liveBytes;
     }
   }
 
@@ -85,7 +91,7 @@ final class SparseFiles {
   void add(Body body, IntSupplier name) {
     int found = Arrays.binarySearch(starts, body.id());
     int index = found >= 0 ? found : -found - 2;
-    if (index < 0 || files[index].isDense) {
+    if (index < 0) {
       return;
     }
     Sparse file = files[index];
@@ -94,10 +100,12 @@ final class SparseFiles {
       return;
     }
     file.liveBytes += body.recordBytes();
-    if (file.share() > maxShare || remembered == MAX_BODIES) {
+    if (!file.isSkipped && (file.share() > maxShare || remembered == MAX_BODIES)) {
       remembered -= file.count;
       file.resize(0);
-      file.isDense = true;
+      file.isSkipped = true;
+    }
+    if (file.isSkipped) {
       return;
     }
     if (file.count == file.bodies.length) {
@@ -106,6 +114,19 @@ final class SparseFiles {
     file.bodies[file.count] = offset << Integer.SIZE | file.count;
     file.details[file.count++] = (long) name.getAsInt() << Integer.SIZE | body.recordBytes();
     remembered++;
+  }
+
+  /** The garbage in all files. */
+  long garbageBytes() {
+    return Stream.of(files).mapToLong(Sparse::garbageBytes).sum();
+  }
+
+  /** The garbage in the files that are not sparse. */
+  long denseGarbageBytes() {
+    return Stream.of(files)
+        .filter(file -> file.share() > maxShare)
+        .mapToLong(Sparse::garbageBytes)
+        .sum();
   }
 
   /**
@@ -118,7 +139,7 @@ final class SparseFiles {
     long left = maxLiveBytes;
     for (Sparse file :
         Stream.of(files).sorted(Comparator.comparingDouble(Sparse::share)).toList()) {
-      if (!file.isDense && file.liveBytes <= left) {
+      if (!file.isSkipped && file.liveBytes <= left) {
         left -= file.liveBytes;
         Arrays.sort(file.bodies, 0, file.count);
         chosen.add(file);

@@ -1,8 +1,8 @@
 /**
  * Brings the table up to date with the log. {@link dev.rondo.storage.writeback.TableWriter} writes
  * generations of changed rows, and {@link dev.rondo.storage.writeback.LogReplay} restores those
- * that a crash has interrupted. Rows of flushed databases, and the space of deleted ones, are
- * removed in the background.
+ * that a crash has interrupted. Rows of flushed databases, and the space of deleted rows and
+ * replaced bodies, are removed in the background.
  *
  * <p>In this module it may use {@code bodies}, {@code change}, {@code commit}, {@code counts},
  * {@code entry}, {@code key}, {@code log}, {@code memory}, {@code pages}, {@code rows}, {@code

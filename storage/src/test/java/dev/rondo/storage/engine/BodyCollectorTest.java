@@ -125,6 +125,16 @@ class BodyCollectorTest {
   }
 
   @Test
+  void garbageIsNoticedBesideMuchLargerValues() {
+    for (int i = 0; i < 100; i++) {
+      store.set("large" + i, "l".repeat(1 << 20));
+      store.commit();
+    }
+
+    beginsByItselfWhenMostIsGarbage();
+  }
+
+  @Test
   void changesDuringARoundAreKept() {
     store
         .table()

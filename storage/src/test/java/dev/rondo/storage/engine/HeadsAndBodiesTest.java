@@ -8,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.ControlledSink;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.HeadFields;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.table.Family;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +31,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -250,6 +255,39 @@ class HeadsAndBodiesTest {
 
     store.writeTable();
     store.evict();
+
+    assertThat(store.store.parts().lookup.find(KEY, true).row().entry())
+        .extracting(TestStore::fieldsOf)
+        .isEqualTo(Map.of("data", DATA, "seen", "1"));
+  }
+
+  @Test
+  void failedAppendUndoesAChangeOfTheHeadBelowANewBody() {
+    store.mutate(KEY, store.settingFields(Map.of("data", DATA)));
+    store.commit();
+    set(KEY, "seen", "1");
+    store.commit();
+    Entry head = Objects.requireNonNull(store.store.parts().memory.get(KEY, false)).entry();
+    Entry whole = Objects.requireNonNull(store.read(KEY));
+    Entry edited = store.settingFields(Map.of("seen", "lost")).apply(whole).entry();
+    EntryDelta delta = EntryDelta.between(whole, Objects.requireNonNull(edited));
+    Entry changed = HeadFields.afterMerge(head, Objects.requireNonNull(delta));
+    store.mutate(
+        KEY,
+        new Mutation<Boolean>() {
+          @Override
+          public boolean needsElements() {
+            return false;
+          }
+
+          @Override
+          public Outcome<Boolean> apply(@Nullable Entry stored) {
+            return Outcome.put(true, Objects.requireNonNull(changed));
+          }
+        });
+    set(KEY, "more", DATA);
+    sink.failing = true;
+    assertThatThrownBy(store::commit).isInstanceOf(StoreException.class);
 
     assertThat(store.store.parts().lookup.find(KEY, true).row().entry())
         .extracting(TestStore::fieldsOf)

@@ -90,7 +90,7 @@ class RowMemoryTest {
 
   /** A hash of so many fields is kept as objects. */
   @Test
-  void contentsThatWereCachedDuringAChangeOfTheHeadFollowItAndItsUndoing() {
+  void contentsThatWereCachedDuringAChangeOfTheHeadFollowItUnlessItIsUndone() {
     ElementEdits fields = new ElementEdits();
     IntStream.range(0, 50)
         .forEach(i -> fields.put(new byte[] {(byte) i}, HashFields.encode(new byte[9])));
@@ -120,7 +120,7 @@ class RowMemoryTest {
     assertThat(seenValue(key)).containsExactly(3);
 
     memory.undo(change);
-    assertThat(seenValue(key)).containsExactly(2);
+    assertThat(memory.peek(key)).isEqualTo(head);
   }
 
   @Test
