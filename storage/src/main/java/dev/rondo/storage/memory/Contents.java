@@ -6,7 +6,6 @@ import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
@@ -178,7 +177,12 @@ final class Contents {
   /** The bytes of a cell; null for other contents. */
   byte @Nullable [] copyCached(long handle) {
     ByteBuffer cell = isCached(handle) ? bytes(handle) : null;
-    return cell == null ? null : Arrays.copyOfRange(cell.array(), cell.position(), cell.limit());
+    if (cell == null) {
+      return null;
+    }
+    byte[] copy = new byte[cell.remaining()];
+    cell.get(copy);
+    return copy;
   }
 
   /** Another handle with the same objects. */
