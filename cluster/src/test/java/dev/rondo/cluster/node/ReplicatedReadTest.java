@@ -73,7 +73,7 @@ class ReplicatedReadTest {
   void slowReadAsksAnotherReplica() {
     read(coordinator(5), Consistency.ONE);
     Sent first = peers.takeSent().get(0);
-    peers.pass(19);
+    peers.pass(39);
     assertThat(peers.takeSent()).isEmpty();
     peers.pass(2);
     List<Sent> second = peers.takeSent();
@@ -97,7 +97,7 @@ class ReplicatedReadTest {
   void lateStaleReplicaIsRepaired() {
     read(coordinator(5), Consistency.ONE);
     Sent slow = peers.takeSent().get(0);
-    peers.pass(21);
+    peers.pass(41);
     Sent quick = peers.takeSent().get(0);
     peers.answerRead(quick, NEW);
     assertThat(answers).containsExactly("new");
@@ -113,7 +113,7 @@ class ReplicatedReadTest {
   void lateNewerEntryIsSentToOthers() {
     read(coordinator(5), Consistency.ONE);
     Sent slow = peers.takeSent().get(0);
-    peers.pass(21);
+    peers.pass(41);
     Sent quick = peers.takeSent().get(0);
     peers.answerRead(quick, OLD);
     peers.answerRead(slow, NEW);
@@ -128,7 +128,7 @@ class ReplicatedReadTest {
   void ignoresEqualLateAnswer() {
     read(coordinator(5), Consistency.ONE);
     Sent slow = peers.takeSent().get(0);
-    peers.pass(21);
+    peers.pass(41);
     peers.answerRead(peers.takeSent().get(0), OLD);
     peers.answerRead(slow, OLD);
     assertThat(peers.takeSent()).isEmpty();

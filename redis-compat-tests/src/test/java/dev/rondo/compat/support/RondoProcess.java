@@ -223,6 +223,10 @@ public final class RondoProcess extends ServerProcess {
     line.add("-Dio.netty.leakDetection.level=advanced");
     line.addAll(List.of("-cp", lib.resolve("*").toString(), MAIN, "server"));
     line.addAll(List.of("--port", "0", "--dir", dataDirectory().toString()));
+    if (options.stream()
+        .noneMatch(option -> option.equals("--config") || option.endsWith(".conf"))) {
+      line.addAll(List.of("--io-threads", "2")); // races between loops show on two cores, too
+    }
     line.addAll(options);
     return line;
   }

@@ -151,8 +151,9 @@ class MaxMemoryTest {
   void evictsLeastRecentlyUsed() throws Exception {
     setMany(0, "k");
     clock.advanceMillis(HOUR_MILLIS);
+    // asking also moves the time that the store notes for uses, as its timer would
+    assertThat(store.idleMillis(key(0, "k0"))).isEqualTo(HOUR_MILLIS);
     assertThat(left(0, "k", 0, KEYS / 2)).isEqualTo(KEYS / 2);
-
     evict(limits(bytes() * 7 / 10, EvictionPolicy.ALLKEYS_LRU, List.of(), List.of()));
 
     assertThat(left(0, "k", 0, KEYS / 2)).isGreaterThan(KEYS * 45 / 100);

@@ -2,7 +2,7 @@ package dev.rondo.storage.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,10 +91,21 @@ public final class DurableFiles {
 
   /** Saves the content of a file, or the names in a directory. */
   public static void force(Path path) throws IOException {
-    // a FileChannel fails when its thread is interrupted, as at a shutdown
-    try (AsynchronousFileChannel channel =
-        AsynchronousFileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
+    boolean wasInterrupted = false;
+    try {
+      while (true) {
+        wasInterrupted |= Thread.interrupted();
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+          channel.force(true);
+          return;
+        } catch (ClosedByInterruptException asAtAShutdown) {
+          wasInterrupted = true; // a log whose forcing has failed accepts nothing more
+        }
+      }
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

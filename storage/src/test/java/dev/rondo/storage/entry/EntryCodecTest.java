@@ -281,8 +281,8 @@ class EntryCodecTest {
 
   @Test
   void refusesAnUnknownVersion() {
-    assertThatThrownBy(() -> EntryCodec.decode(ByteBuffer.wrap(new byte[] {7, 1, 1, 0})))
-        .hasMessageContaining("version 7");
+    assertThatThrownBy(() -> EntryCodec.decode(ByteBuffer.wrap(new byte[] {8, 1, 1, 0})))
+        .hasMessageContaining("version 8");
   }
 
   /**
