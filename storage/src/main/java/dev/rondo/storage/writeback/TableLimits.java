@@ -9,8 +9,8 @@ import dev.rondo.storage.memory.RowMemory;
  * @param maxBytes memory for changed rows; beyond it, changes wait
  */
 public record TableLimits(long maxBytes) {
-  /** After a crash the log of two generations is read again: each takes a second or so. */
-  private static final long MAX_REPLAY_COST = 256L << 20;
+  /** After a crash the log of two generations is read again: each takes two seconds or so. */
+  private static final long MAX_REPLAY_COST = 192L << 20;
 
   /** Applying a record takes about as long as reading so many bytes of the log. */
   private static final long RECORD_COST = 256;
