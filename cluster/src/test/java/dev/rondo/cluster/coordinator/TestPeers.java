@@ -73,9 +73,10 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   public TestPeers(Path directory, InFlightLimits limits) {
     InstantSource clock = InstantSource.system();
+    // so large that no generation ends, which would move a write to another thread
     store =
         DiskStore.open(
-            new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
+            new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 64 << 20, 1 << 20, 0, 1),
             clock,
             new Random(1));
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
