@@ -6,9 +6,9 @@ import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.log.Frame;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * A body with its key, as the body log has it: see {@code storage/FORMAT.md}, "Body log".
@@ -72,9 +72,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
   }
 
   private static int checksum(byte[] bytes, int end) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
-    return (int) crc.getValue();
+    return Frame.checksum(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
   }
 
   /** A copy of the body, for {@link BodyCodec}. */

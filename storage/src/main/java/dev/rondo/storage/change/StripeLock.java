@@ -11,10 +11,10 @@ final class StripeLock extends AbstractQueuedSynchronizer {
   private static final long serialVersionUID = 1L;
 
   /** No thread has this number. */
-  private static final long NOBODY = 0;
+  private static final long NO_THREAD = 0;
 
   /** Another thread may see a stale value, but never its own number. */
-  private long owner = NOBODY;
+  private long owner = NO_THREAD;
 
   private int holds;
 
@@ -49,7 +49,7 @@ final class StripeLock extends AbstractQueuedSynchronizer {
     if (--holds > 0) {
       return false;
     }
-    owner = NOBODY;
+    owner = NO_THREAD;
     setState(0);
     return true;
   }

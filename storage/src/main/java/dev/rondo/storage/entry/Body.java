@@ -58,6 +58,11 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
     return recordBytes > 0;
   }
 
+  /** Whether it is the record at a position of the body log. */
+  public boolean isAt(long position) {
+    return isLogged() && id == position;
+  }
+
   /** Whether some contents are cheap enough to be encoded and decoded whole for a command. */
   public static boolean isSmall(Elements contents) {
     return contents.weightBytes() <= MAX_SMALL_BYTES

@@ -88,7 +88,8 @@ public sealed class Frame permits PartedFrame {
     into.putInt(MARKER).putInt(contentBytes).putLong(forced);
   }
 
-  static int checksum(byte[] bytes, int from, int length) {
+  /** The CRC-32C of a part of an array. */
+  public static int checksum(byte[] bytes, int from, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, from, length);
     return (int) crc.getValue();

@@ -139,7 +139,7 @@ public final class RowMemory {
         name,
         (head, index, place) -> {
           Body body = head.row().body();
-          boolean isThere = body != null && body.isLogged() && body.id() == position;
+          boolean isThere = body != null && body.isAt(position);
           byte[] bytes = isThere ? rows.contents.copyCached(head.contents()) : null;
           if (bytes != null) {
             found.add(BodyRecord.of(RowKey.decode(ByteBuffer.wrap(head.copyRowKey())), bytes));
