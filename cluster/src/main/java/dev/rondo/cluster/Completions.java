@@ -64,6 +64,11 @@ public final class Completions {
           done.failure(cause);
         }
       }
+
+      @Override
+      public boolean borrows() {
+        return done.borrows();
+      }
     };
   }
 

@@ -36,6 +36,9 @@ public final class ReplyWriter {
   /** A type byte, a sign, 19 digits and the line end. */
   private static final int MAX_HEADER_BYTES = 23;
 
+  /** The line of such a number has at most eight bytes, which are written at once. */
+  private static final int MAX_SHORT_NUMBER = 99_999;
+
   private static final int VERBATIM_FORMAT_BYTES = 3;
 
   private final ReplyBuffer out;
@@ -288,6 +291,24 @@ public final class ReplyWriter {
 
   /** Writes {@code type}, the number in decimal and a line end. */
   private void number(char type, long value) {
+    ByteBuf room = out.room(MAX_HEADER_BYTES).ensureWritable(MAX_HEADER_BYTES);
+    if (value < 0 || value > MAX_SHORT_NUMBER) {
+      longNumber(type, value, room);
+      return;
+    }
+    long line = (long) LINE_END << (Long.SIZE - Short.SIZE);
+    int length = 1 + LINE_END_BYTES;
+    int rest = (int) value;
+    do {
+      line = prepend('0' + rest % 10, line);
+      length++;
+      rest /= 10;
+    } while (rest != 0);
+    int at = room.writerIndex();
+    room.setLong(at, prepend(type, line)).writerIndex(at + length);
+  }
+
+  private void longNumber(char type, long value, ByteBuf room) {
     int start = MAX_HEADER_BYTES;
     header[--start] = '\n';
     header[--start] = '\r';
@@ -301,8 +322,11 @@ public final class ReplyWriter {
       header[--start] = '-';
     }
     header[--start] = (byte) type;
-    int length = MAX_HEADER_BYTES - start;
-    out.room(length).writeBytes(header, start, length);
+    room.writeBytes(header, start, MAX_HEADER_BYTES - start);
+  }
+
+  private static long prepend(int character, long line) {
+    return (long) character << (Long.SIZE - Byte.SIZE) | line >>> Byte.SIZE;
   }
 
   /** Writes bytes and a line end. */

@@ -2,6 +2,7 @@ package dev.rondo.resp;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,6 @@ public final class RequestDecoder implements AutoCloseable {
   private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
 
   private static final byte[] NO_BYTES = {};
-  private static final byte[][] NO_ARGUMENTS = {};
 
   /** What is expected next in the input. */
   private enum State {
@@ -91,7 +91,9 @@ public final class RequestDecoder implements AutoCloseable {
 
   private int expectedArguments;
   private int receivedArguments;
-  private byte[][] arguments = NO_ARGUMENTS;
+
+  /** Null between requests: the collector makes any other store cost more. */
+  private byte @Nullable [][] arguments;
 
   private int bulkBytes;
   private byte[] largeBulk = NO_BYTES;
@@ -187,8 +189,9 @@ public final class RequestDecoder implements AutoCloseable {
     byte[] line = new byte[length];
     in.readBytes(line).skipBytes(1);
     // The splitter treats a carriage return at the end as a blank.
-    arguments = InlineArguments.split(line);
-    return arguments.length > 0 ? State.COMPLETE : State.START;
+    byte[][] words = InlineArguments.split(line);
+    arguments = words;
+    return words.length > 0 ? State.COMPLETE : State.START;
   }
 
   private @Nullable State readCount(ByteBuf in) {
@@ -269,7 +272,7 @@ public final class RequestDecoder implements AutoCloseable {
   }
 
   private @Nullable State handOver(RequestSink sink) {
-    byte[][] complete = arguments;
+    byte[][] complete = Objects.requireNonNull(arguments);
     clear();
     if (state != State.START) {
       state = State.START;
@@ -339,11 +342,12 @@ public final class RequestDecoder implements AutoCloseable {
   }
 
   private State addArgument(byte[] argument) {
-    if (receivedArguments == arguments.length) {
-      int capacity = (int) Math.min(expectedArguments, 2L * arguments.length);
-      arguments = Arrays.copyOf(arguments, capacity);
+    byte[][] all = Objects.requireNonNull(arguments);
+    if (receivedArguments == all.length) {
+      all = Arrays.copyOf(all, (int) Math.min(expectedArguments, 2L * all.length));
+      arguments = all;
     }
-    arguments[receivedArguments++] = argument;
+    all[receivedArguments++] = argument;
     return receivedArguments == expectedArguments ? State.COMPLETE : State.LENGTH;
   }
 
@@ -373,7 +377,7 @@ public final class RequestDecoder implements AutoCloseable {
     searchedBytes = 0;
     expectedArguments = 0;
     receivedArguments = 0;
-    arguments = NO_ARGUMENTS;
+    arguments = null;
     bulkBytes = 0;
     announcedBytes = 0;
     allocatedBytes = 0;

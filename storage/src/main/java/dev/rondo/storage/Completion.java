@@ -17,4 +17,12 @@ public interface Completion<T extends @Nullable Object> {
    * error.
    */
   void failure(Throwable cause);
+
+  /**
+   * Whether {@link #success}, if the calling thread runs it, has finished with the result before it
+   * returns or reads again. A read then need not give long values memory of their own.
+   */
+  default boolean borrows() {
+    return false;
+  }
 }

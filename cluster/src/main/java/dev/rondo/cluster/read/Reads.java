@@ -106,20 +106,36 @@ public final class Reads {
     long startMillis = monotonicMillis();
     read(
         request,
-        Completions.<@Nullable Entry>then(
-            done,
-            stored -> {
-              long nowMillis = local.nowMillis();
-              boolean isLive = stored == null || stored.isLive(nowMillis);
-              long beganMillis = isLive ? nowMillis : timeAt(startMillis);
-              if (stored == null || stored.isLive(beganMillis)) {
-                done.success(stored);
-              } else if (stored.isExpired(beganMillis) && mayBeRenewedElsewhere(request)) {
-                finalExpiry.make(request, done);
-              } else {
-                done.success(null);
-              }
-            }));
+        new Completion<>() {
+          @Override
+          public void success(@Nullable Entry stored) {
+            if (stored == null || stored.isLive(local.nowMillis())) {
+              done.success(stored);
+            } else {
+              hasEnded(stored, timeAt(startMillis));
+            }
+          }
+
+          private void hasEnded(Entry stored, long beganMillis) {
+            if (stored.isLive(beganMillis)) {
+              done.success(stored);
+            } else if (stored.isExpired(beganMillis) && mayBeRenewedElsewhere(request)) {
+              finalExpiry.make(request, done);
+            } else {
+              done.success(null);
+            }
+          }
+
+          @Override
+          public void failure(Throwable cause) {
+            done.failure(cause);
+          }
+
+          @Override
+          public boolean borrows() {
+            return done.borrows();
+          }
+        });
   }
 
   /** The present moment, for {@link #timeAt}. */
@@ -187,11 +203,18 @@ public final class Reads {
             @Override
             public void success(@Nullable Entry stored) {
               // checked after the read: this process may have paused before it
-              if (leases.isSettled(request.slot()) && leases.held(request.slot()) != null) {
-                answerConfirmed(stored);
-              } else {
+              if (!leases.isSettled(request.slot()) || leases.held(request.slot()) == null) {
                 askAll();
+              } else if (unconfirmed.isListed(request.key())) {
+                answerConfirmed(stored == null ? null : stored.owned()); // it may have to wait
+              } else {
+                succeed(stored);
               }
+            }
+
+            @Override
+            public boolean borrows() {
+              return done.borrows();
             }
 
             @Override

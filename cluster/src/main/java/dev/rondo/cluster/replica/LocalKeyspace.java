@@ -61,6 +61,11 @@ final class LocalKeyspace implements Keyspace {
           }
 
           @Override
+          public boolean borrows() {
+            return done.borrows();
+          }
+
+          @Override
           public void failure(Throwable cause) {
             done.failure(cause);
           }

@@ -40,6 +40,11 @@ public interface PutListener {
       }
 
       @Override
+      public boolean wants(@Nullable Entry written) {
+        return one.wants(written) || other.wants(written);
+      }
+
+      @Override
       public void put(Key key, Entry entry) {
         one.put(key, entry);
         other.put(key, entry);
@@ -82,6 +87,11 @@ public interface PutListener {
    * that is enabled, and then reads a key, either sees a change or is notified of it.
    */
   boolean isListening();
+
+  /** As {@link #isListening}, for one change; the entry is null if none is left. */
+  default boolean wants(@Nullable Entry written) {
+    return isListening();
+  }
 
   /**
    * The contents of a key have changed.

@@ -75,6 +75,11 @@ final class RowRecovery {
           }
 
           @Override
+          public boolean borrows() {
+            return done.borrows();
+          }
+
+          @Override
           public void failure(Throwable cause) {
             if (lostBy(cause) == null) {
               done.failure(cause);

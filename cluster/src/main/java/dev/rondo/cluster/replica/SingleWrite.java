@@ -94,7 +94,7 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
     if (kind == Kind.REPLICATED) {
       write.computeDelta();
     }
-    notifies = write.changes() && replica.listener().isListening();
+    notifies = write.changes() && replica.listener().wants(write.written());
     return outcome;
   }
 

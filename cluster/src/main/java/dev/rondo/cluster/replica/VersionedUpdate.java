@@ -331,7 +331,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     long after = seen == null ? 0 : seen.latestHybridTime();
     // a lease must hold at the present time
     long time =
-        isOnlyCopy
+        authority == Authority.WITHOUT_LEASE
             ? versioning.clock().nextAfter(after, nowMillis)
             : versioning.clock().nextAfter(after);
     if (!authority.allows(time)) {

@@ -155,6 +155,11 @@ public final class UnconfirmedKeys {
     return new TrackedWrite(key);
   }
 
+  /** Whether a {@link #verdict} can be another one than CONFIRMED. */
+  public boolean isListed(Key key) {
+    return byKey.containsKey(key);
+  }
+
   /** Those of some keys that are listed here. */
   public List<Key> among(List<Key> keys) {
     return byKey.isEmpty() ? List.of() : keys.stream().filter(byKey::containsKey).toList();

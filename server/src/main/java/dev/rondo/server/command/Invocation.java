@@ -162,8 +162,7 @@ public final class Invocation {
 
   /** Sends a reply. If it throws before writing anything, sends that error instead. */
   public void reply(Reply reply) {
-    endTurn();
-    target.deliver(out -> write(reply, out));
+    new Answer<Reply>(Reply::writeTo).success(reply);
   }
 
   /**
@@ -211,9 +210,14 @@ public final class Invocation {
   }
 
   private void write(Reply reply, ReplyWriter out) {
+    write(Reply::writeTo, reply, out);
+  }
+
+  private <T extends @Nullable Object> void write(
+      BiConsumer<T, ReplyWriter> reply, T result, ReplyWriter out) {
     long before = out.buffer().readableBytes();
     try {
-      reply.writeTo(out);
+      reply.accept(result, out);
     } catch (RuntimeException e) {
       if (out.buffer().readableBytes() != before) {
         throw e;
@@ -254,30 +258,51 @@ public final class Invocation {
       BiConsumer<@Nullable Entry, ReplyWriter> reply,
       @Nullable Function<Entry, LongReply> inParts) {
     noteUse(key);
-    keyspace.read(key, true, consistency, answeringEntry(counting(key, reply), inParts));
+    keyspace.read(key, true, consistency, new EntryAnswer(key, reply, inParts));
   }
 
-  private Completion<@Nullable Entry> answeringEntry(
-      BiConsumer<@Nullable Entry, ReplyWriter> whole,
-      @Nullable Function<Entry, LongReply> inParts) {
-    return new Completion<>() {
-      @Override
-      @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
-      public void success(@Nullable Entry entry) {
-        if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) {
-          replyLong(entry, inParts);
-        } else if (entry != null && entry.isTemporary()) {
-          replyEncodedNow(out -> whole.accept(entry, out));
-        } else {
-          reply(out -> whole.accept(entry, out));
-        }
-      }
+  /** The end of a read, which counts as a look-up when its reply is written. */
+  @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
+  private final class EntryAnswer extends Answer<@Nullable Entry> {
+    private final @Nullable Key key;
+    private final @Nullable Function<Entry, LongReply> inParts;
 
-      @Override
-      public void failure(Throwable cause) {
-        fail(cause);
+    /**
+     * @param key for {@code keymiss}; null for none
+     */
+    EntryAnswer(
+        @Nullable Key key,
+        BiConsumer<@Nullable Entry, ReplyWriter> whole,
+        @Nullable Function<Entry, LongReply> inParts) {
+      super(whole);
+      this.key = key;
+      this.inParts = inParts;
+    }
+
+    @Override
+    public boolean borrows() {
+      return target.writesAtOnce();
+    }
+
+    @Override
+    public void success(@Nullable Entry entry) {
+      if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) {
+        replyLong(entry, inParts);
+      } else if (entry != null && entry.isTemporary()) {
+        replyEncodedNow(out -> accept(entry, out));
+      } else {
+        super.success(entry);
       }
-    };
+    }
+
+    @Override
+    public void accept(@Nullable Entry entry, ReplyWriter out) {
+      noteLookup(entry != null);
+      if (entry == null && key != null) {
+        keyspace.happened(key, KeyEvent.MISSED);
+      }
+      super.accept(entry, out);
+    }
   }
 
   private void replyLong(Entry entry, Function<Entry, LongReply> inParts) {
@@ -319,33 +344,13 @@ public final class Invocation {
 
   /** Reads existence, type, version and expiry of a key; the entry may be unloaded. */
   public void readVersion(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
-    keyspace.read(key, false, consistency, answering(counting(key, reply)));
+    keyspace.read(key, false, consistency, new EntryAnswer(key, reply, null));
   }
 
   /** As {@link #read} or {@link #readVersion}, without {@code keymiss}. */
   public void inspect(
       Key key, boolean needsElements, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
-    keyspace.read(
-        key,
-        needsElements,
-        consistency,
-        answeringEntry(
-            (entry, out) -> {
-              noteLookup(entry != null);
-              reply.accept(entry, out);
-            },
-            null));
-  }
-
-  private BiConsumer<@Nullable Entry, ReplyWriter> counting(
-      Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
-    return (entry, out) -> {
-      noteLookup(entry != null);
-      if (entry == null) {
-        keyspace.happened(key, KeyEvent.MISSED);
-      }
-      reply.accept(entry, out);
-    };
+    keyspace.read(key, needsElements, consistency, new EntryAnswer(null, reply, null));
   }
 
   /** Records an access to a key, if the eviction policy needs it. */
@@ -486,16 +491,40 @@ public final class Invocation {
 
   /** A completion that answers with the result, or with the failure. */
   public <T extends @Nullable Object> Completion<T> answering(BiConsumer<T, ReplyWriter> reply) {
-    return new Completion<>() {
-      @Override
-      public void success(T value) {
-        reply(out -> reply.accept(value, out));
-      }
+    return new Answer<>(reply);
+  }
 
-      @Override
-      public void failure(Throwable cause) {
-        fail(cause);
-      }
-    };
+  /** The end of this call's operation, and then its reply: one object, as each request needs it. */
+  private class Answer<T extends @Nullable Object>
+      implements Completion<T>, Reply, BiConsumer<T, ReplyWriter> {
+    private final BiConsumer<T, ReplyWriter> reply;
+    private @Nullable T result;
+
+    Answer(BiConsumer<T, ReplyWriter> reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void success(T value) {
+      result = value;
+      endTurn();
+      target.deliver(this);
+    }
+
+    @Override
+    public void failure(Throwable cause) {
+      fail(cause);
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the result is null only if its type allows that
+    public void writeTo(ReplyWriter out) {
+      write(this, result, out);
+    }
+
+    @Override
+    public void accept(T value, ReplyWriter out) {
+      reply.accept(value, out);
+    }
   }
 }

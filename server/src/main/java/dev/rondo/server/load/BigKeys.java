@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the largest values that were written to this node's copies since its start, by clients
@@ -40,6 +41,11 @@ public final class BigKeys implements PutListener {
   @Override
   public boolean isListening() {
     return true;
+  }
+
+  @Override
+  public boolean wants(@Nullable Entry written) {
+    return !found.isEmpty() || (written != null && written.elements().weightBytes() >= minBytes);
   }
 
   @Override

@@ -101,6 +101,7 @@ final class ConnectionInput implements RequestSink {
 
   /** Decodes and runs received requests, until none is left or one must wait. */
   private void decode() {
+    session.activity().active(context.clock().millis());
     decoding = true;
     stopped = false;
     decoder.authenticated(!session.access().mustAuthenticate());
@@ -125,7 +126,6 @@ final class ConnectionInput implements RequestSink {
       received.releaseDecoded();
     }
     if (!received.isEmpty()) {
-      session.activity().active(context.clock().millis());
       flow.partReceived();
     }
     readOn();
@@ -348,6 +348,11 @@ final class ConnectionInput implements RequestSink {
       } else if (channel.isActive()) {
         write(reply);
       }
+    }
+
+    @Override
+    public boolean writesAtOnce() {
+      return channel.eventLoop().inEventLoop();
     }
 
     @Override

@@ -21,8 +21,11 @@ final class Lookahead {
   private final Keyspace keyspace;
   private final Executor afterReading;
   private final Runnable last = this::runLast;
-  private final List<Key> keys = new ArrayList<>();
   private final Queue<ConnectionInput> inputs = new ArrayDeque<>();
+
+  /** A new list for each run, because the collector makes a store into an old one cost more. */
+  private List<Key> keys = new ArrayList<>();
+
   private boolean withContents;
   private boolean isScheduled;
 
@@ -62,7 +65,9 @@ final class Lookahead {
     if (keys.size() > 1) {
       keyspace.prefetch(keys, withContents);
     }
-    keys.clear();
+    if (!keys.isEmpty()) {
+      keys = new ArrayList<>(Store.PREFETCHED_KEYS);
+    }
     withContents = false;
     for (int left = inputs.size(); left > 0 && !inputs.isEmpty(); left--) {
       inputs.remove().lookaheadEnded();

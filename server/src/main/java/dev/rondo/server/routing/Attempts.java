@@ -155,6 +155,11 @@ final class Attempts implements ReplyTarget {
   }
 
   @Override
+  public boolean writesAtOnce() {
+    return client.writesAtOnce();
+  }
+
+  @Override
   public void deliverAlways(Reply reply) {
     client.deliverAlways(reply);
   }

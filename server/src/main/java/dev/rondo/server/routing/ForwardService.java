@@ -355,6 +355,11 @@ public final class ForwardService implements ForwardHandler {
       }
 
       @Override
+      public boolean writesAtOnce() {
+        return true;
+      }
+
+      @Override
       public void deliver(Reply reply) {
         byte[] encoded;
         try {

@@ -28,13 +28,14 @@ public final class Activity {
   }
 
   /** Records that a command came. */
-  public void touched(long nowMillis, String commandName) {
-    lastInteractionMillis = nowMillis;
-    lastCommand = commandName;
+  public void started(String commandName) {
+    if (!commandName.equals(lastCommand)) { // the collector makes the store cost more than the test
+      lastCommand = commandName;
+    }
     commands++;
   }
 
-  /** Resets the idle time while bytes are received or sent, though no new command has started. */
+  /** Resets the idle time: bytes were received or sent, or commands run. */
   public void active(long nowMillis) {
     lastInteractionMillis = nowMillis;
   }

@@ -10,6 +10,10 @@ import java.nio.ByteBuffer;
 public final class Varint {
   private static final int MAX_BYTES = 10;
 
+  // Times and positions are long numbers, so four bytes are handled at once.
+  private static final int WORD_BITS = 7 * Integer.BYTES;
+  private static final int ALL_CONTINUE = 0x80808080;
+
   private Varint() {}
 
   /** How many bytes a number takes. */
@@ -20,6 +24,15 @@ public final class Varint {
   /** Writes a number, taken as unsigned. */
   public static void write(long value, ByteBuffer into) {
     long rest = value;
+    for (; rest >>> WORD_BITS != 0; rest >>>= WORD_BITS) {
+      int low = (int) rest;
+      into.putInt(
+          low << 24
+              | (low << 9 & 0x7F0000)
+              | (low >> 6 & 0x7F00)
+              | (low >> 21 & 0x7F)
+              | ALL_CONTINUE);
+    }
     while ((rest & ~0x7FL) != 0) {
       into.put((byte) (rest | 0x80));
       rest >>>= 7;
@@ -40,7 +53,18 @@ public final class Varint {
 
   private static long readRest(long lowestBits, ByteBuffer from) {
     long value = lowestBits;
-    for (int i = 1; i < MAX_BYTES; i++) {
+    int i = 1;
+    for (; i + Integer.BYTES < MAX_BYTES && from.remaining() >= Integer.BYTES; i += Integer.BYTES) {
+      int word = from.getInt(from.position());
+      if ((word & ALL_CONTINUE) != ALL_CONTINUE) {
+        break;
+      }
+      long bits =
+          (word >> 24 & 0x7F) | (word >> 9 & 0x3F80) | (word << 6 & 0x1FC000) | (word & 0x7F) << 21;
+      value |= bits << (7 * i);
+      from.position(from.position() + Integer.BYTES);
+    }
+    for (; i < MAX_BYTES; i++) {
       byte next = from.get();
       value |= (next & 0x7FL) << (7 * i);
       if (next >= 0) {

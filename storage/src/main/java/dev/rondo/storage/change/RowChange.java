@@ -3,6 +3,7 @@ package dev.rondo.storage.change;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -24,11 +25,15 @@ public final class RowChange implements BatchOperation {
   public enum Kind {
     /** The whole entry. */
     PUT,
+    /** The row as the table gets it: a short one, or a head that keeps its body in the body log. */
+    ROW,
     /** The head of an entry whose new body is in the body log. */
     HEAD,
+    /** The same for an unchanged entry, whose body was copied to another place of the body log. */
+    BODY_MOVE,
     /** What differs from the version before. */
     DELTA,
-    /** A delta of elements that stay in the row's patch, so that replay needs no body. */
+    /** A delta of elements that stay in the patch of a body in the table, which replay skips. */
     PATCH,
     /** The entry with the roots of a {@link TreeDraft}, whose pages are on the disk. */
     ATTACH,
@@ -36,7 +41,7 @@ public final class RowChange implements BatchOperation {
     MOVE,
     /** The row's removal. */
     REMOVE,
-    /** Nothing: only the row's place in the expiry index, or that of its body, is another one. */
+    /** Nothing: only the row's place in the expiry index is another one. */
     LOCAL
   }
 
@@ -54,6 +59,7 @@ public final class RowChange implements BatchOperation {
   private final @Nullable EntryDelta delta;
   private @Nullable TreeMove move;
   private final int deltaBytes;
+  private byte @Nullable [] value;
 
   // For undoing it; see shown().
   private int generation;
@@ -100,6 +106,14 @@ public final class RowChange implements BatchOperation {
    * @param entry may be unloaded only if it keeps the contents of a row with a body
    */
   public static RowChange put(Key physical, StoredRow before, Entry entry, NewTrees trees) {
+    if (StoredRow.of(entry).isAbsent()) {
+      return purge(physical, before);
+    }
+    Body old = before.body();
+    Body same = old == null ? null : old.keptBy(before.entry().elements(), entry.elements());
+    if (same != null && same.isLogged()) {
+      return ofRow(physical, before, entry, same);
+    }
     EntryDelta delta = EntryDelta.between(before.entry(), entry);
     Entry kept = kept(before.entry().elements(), entry, trees);
     RowChange change = delta == null ? null : keepingBody(physical, before, kept, delta);
@@ -109,10 +123,18 @@ public final class RowChange implements BatchOperation {
     if (!entry.isLoaded()) {
       throw new IllegalArgumentException("only an entry with its contents can be stored");
     }
-    StoredRow after = indexed(before, kept, Body.of(kept));
+    Body body = Body.of(kept);
+    if (body == null && !(kept.elements() instanceof TreeElements)) {
+      return ofRow(physical, before, kept, null);
+    }
+    StoredRow after = indexed(before, kept, body);
     return delta == null || isCheaperWhole(before, entry, delta)
         ? new RowChange(physical, before, after, Kind.PUT, entry, null)
         : new RowChange(physical, before, after, Kind.DELTA, null, delta);
+  }
+
+  private static RowChange ofRow(Key physical, StoredRow before, Entry entry, @Nullable Body body) {
+    return new RowChange(physical, before, indexed(before, entry, body), Kind.ROW, null, null);
   }
 
   /** The change of only the head of a row; null if the row has no body, or needs a new one. */
@@ -124,10 +146,11 @@ public final class RowChange implements BatchOperation {
             ? null
             : old.after(
                 delta, before.entry().elements().weightBytes(), entry.elements().weightBytes());
+    if (body == null || body.isLogged()) {
+      return body == null ? null : ofRow(physical, before, entry, body);
+    }
     Kind kind = delta.changed().isEmpty() ? Kind.DELTA : Kind.PATCH;
-    return body == null
-        ? null
-        : new RowChange(physical, before, indexed(before, entry, body), kind, null, delta);
+    return new RowChange(physical, before, indexed(before, entry, body), kind, null, delta);
   }
 
   /** To replay a delta that replaces a body, that body has to be read from the disk. */
@@ -137,11 +160,6 @@ public final class RowChange implements BatchOperation {
         && body.id() != Body.NO_ID
         && !(entry.elements() instanceof TreeElements)
         && entry.elements().weightBytes() <= READ_COST_BYTES + 2L * EntryDeltaCodec.sizeOf(delta);
-  }
-
-  /** The row becomes an entry whose body is in the body log. */
-  public static RowChange head(Key physical, StoredRow before, Entry entry, Body body) {
-    return new RowChange(physical, before, indexed(before, entry, body), Kind.HEAD, null, null);
   }
 
   /** Whether the row gets a new body that belongs in the body log. */
@@ -219,7 +237,7 @@ public final class RowChange implements BatchOperation {
   public static RowChange moveBody(Key physical, StoredRow before, long position) {
     Body body = Objects.requireNonNull(before.body()).withId(position);
     StoredRow after = new StoredRow(before.entry(), before.indexedExpiryMillis(), body);
-    return new RowChange(physical, before, after, Kind.LOCAL, null, null);
+    return new RowChange(physical, before, after, Kind.BODY_MOVE, null, null);
   }
 
   /** Removes the row. */
@@ -242,6 +260,24 @@ public final class RowChange implements BatchOperation {
 
   public Kind kind() {
     return kind;
+  }
+
+  /** Whether the log and the memory get the same {@link #value}. */
+  public boolean hasValue() {
+    return kind == Kind.ROW || kind == Kind.HEAD || kind == Kind.BODY_MOVE;
+  }
+
+  /** The new row as the table gets it, if this {@link #hasValue}; must not be changed. */
+  public byte[] value() {
+    if (value == null) {
+      value = after.body() == null ? EntryCodec.encodeStored(after) : EntryCodec.encodeHead(after);
+    }
+    return value;
+  }
+
+  /** Whether the entry is another one, and not only stored in another way. */
+  public boolean changesEntry() {
+    return kind != Kind.LOCAL && kind != Kind.BODY_MOVE;
   }
 
   /** The entry as the log gets it, of a {@link Kind#PUT}: its elements are not in a tree. */
@@ -327,7 +363,9 @@ public final class RowChange implements BatchOperation {
   public long weightBytes() {
     long bytes = 64L + key.bytes().length;
     return switch (kind) {
-      case PUT, HEAD -> bytes + after.entry().elements().weightBytes();
+      case PUT -> bytes + after.entry().elements().weightBytes();
+      case HEAD -> bytes + value().length + after.entry().elements().weightBytes();
+      case ROW, BODY_MOVE -> bytes + value().length;
       case MOVE -> bytes + move().source().bytes().length;
       case DELTA, PATCH -> bytes + deltaBytes;
       case ATTACH, REMOVE, LOCAL -> bytes;

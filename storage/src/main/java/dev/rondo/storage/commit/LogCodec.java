@@ -40,6 +40,7 @@ public final class LogCodec {
   private static final byte MOVE = 12;
   private static final byte PATCH = 13;
   private static final byte HEAD = 14;
+  private static final byte ROW = 15;
 
   private LogCodec() {}
 
@@ -48,8 +49,13 @@ public final class LogCodec {
 
     default void put(Key key, Entry entry) {}
 
-    /** The row becomes an unloaded entry, whose body is in the body log. */
-    default void head(Key key, Entry entry, Body body) {}
+    /**
+     * The row becomes a short one, or a head whose body is in the body log; as the table has it.
+     */
+    default void row(Key key, ByteBuffer value) {}
+
+    /** The {@link #row} that follows is the first with this body. */
+    default void newBody(Key key, Body body) {}
 
     default void change(Key key, EntryDelta delta) {}
 
@@ -91,11 +97,7 @@ public final class LogCodec {
         int size = EntryCodec.sizeOfStored(row);
         EntryCodec.encodeStored(row, record(PUT, key, size, into));
       }
-      case HEAD -> {
-        StoredRow row =
-            new StoredRow(change.after().entry(), StoredRow.NOT_INDEXED, change.after().body());
-        EntryCodec.encodeHead(row, record(HEAD, key, EntryCodec.sizeOfHead(row), into));
-      }
+      case ROW, HEAD, BODY_MOVE -> encodeValue(change, into.room(sizeOfValue(change)));
       case DELTA ->
           EntryDeltaCodec.encode(change.delta(), record(DELTA, key, change.deltaBytes(), into));
       case PATCH -> encodePatch(change, into);
@@ -104,9 +106,20 @@ public final class LogCodec {
         EntryCodec.encodeStored(row, record(ATTACH, key, EntryCodec.sizeOfStored(row), into));
       }
       case MOVE -> encode(change.move(), into);
-      case REMOVE -> encodeKey(REMOVE, key, 0, into);
+      case REMOVE -> encodeKey(REMOVE, key, into.room(sizeOfKey(key)));
       case LOCAL -> throw new IllegalArgumentException("the entry has not changed");
     }
+  }
+
+  /** The length of the record of a change that {@linkplain RowChange#hasValue has a value}. */
+  static int sizeOfValue(RowChange change) {
+    return sizeOfKey(change.key()) + Integer.BYTES + change.value().length;
+  }
+
+  /** Writes that record. */
+  static void encodeValue(RowChange change, ByteBuffer into) {
+    encodeKey(change.kind() == RowChange.Kind.ROW ? ROW : HEAD, change.key(), into);
+    into.putInt(change.value().length).put(change.value());
   }
 
   private static void encodePatch(RowChange change, Frame into) {
@@ -128,17 +141,19 @@ public final class LogCodec {
   }
 
   private static ByteBuffer record(byte kind, Key key, int size, Frame into) {
-    ByteBuffer out = encodeKey(kind, key, Integer.BYTES + size, into);
+    ByteBuffer out = into.room(Math.addExact(sizeOfKey(key) + Integer.BYTES, size));
+    encodeKey(kind, key, out);
     return out.putInt(size);
   }
 
-  private static ByteBuffer encodeKey(byte kind, Key key, int moreBytes, Frame into) {
-    byte[] bytes = key.bytes();
-    int size = 2 + Varint.sizeOf(bytes.length) + bytes.length;
-    ByteBuffer out = into.room(Math.addExact(size, moreBytes));
-    out.put(kind).put((byte) key.database());
-    Varint.write(bytes.length, out);
-    return out.put(bytes);
+  private static int sizeOfKey(Key key) {
+    return 2 + Varint.sizeOf(key.bytes().length) + key.bytes().length;
+  }
+
+  private static void encodeKey(byte kind, Key key, ByteBuffer into) {
+    into.put(kind).put((byte) key.database());
+    Varint.write(key.bytes().length, into);
+    into.put(key.bytes());
   }
 
   /** Writes a database's counts as they are after what is in the frame. */
@@ -204,6 +219,7 @@ public final class LogCodec {
         receiver.change(key, EntryDeltaCodec.decode(bytes(from)));
       }
       case PATCH -> receiver.patch(key(from), EntryDeltaCodec.decode(bytes(from)), contents(from));
+      case ROW -> receiver.row(key(from), row(from));
       case HEAD -> decodeHead(key(from), part(from), receiver);
       case ATTACH -> receiver.attach(key(from), part(from));
       case MOVE -> receiver.move(move(from));
@@ -234,13 +250,28 @@ public final class LogCodec {
     }
   }
 
-  private static void decodeHead(Key key, ByteBuffer from, Receiver receiver) {
-    StoredRow row = EntryCodec.decodeVersion(from);
+  private static ByteBuffer row(ByteBuffer from) {
+    ByteBuffer value = part(from);
+    if (!value.hasRemaining()) {
+      throw StoreException.corrupt("the log has an empty row");
+    }
+    return value;
+  }
+
+  private static void decodeHead(Key key, ByteBuffer value, Receiver receiver) {
+    StoredRow row = EntryCodec.decodeVersion(value.duplicate());
     Body body = row.body();
     if (body == null || !body.isLogged()) {
       throw StoreException.corrupt("the log has a head without a body in the body log");
     }
-    receiver.head(key, row.entry(), body);
+    receiver.newBody(key, body);
+    long endMillis = row.entry().endMillis();
+    if (row.isIndexed() || endMillis == Entry.NO_EXPIRY) {
+      receiver.row(key, value);
+    } else { // format 6 leaves out the place in the expiry index
+      StoredRow indexed = new StoredRow(row.entry(), Math.max(0, endMillis), body);
+      receiver.row(key, ByteBuffer.wrap(EntryCodec.encodeHead(indexed)));
+    }
   }
 
   private static UnloadedElements contents(ByteBuffer from) {

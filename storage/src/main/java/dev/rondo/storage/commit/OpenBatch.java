@@ -93,7 +93,7 @@ public final class OpenBatch {
    * @throws StoreException when the store does not accept changes any more
    */
   public void append(BatchOperation operation) {
-    long weight = operation.weightBytes();
+    long weight = operation.weightBytes(); // encodes a short row or a head
     Frame encoded = encodedOrNull(operation, weight);
     synchronized (lock) {
       checkAccepts();
@@ -120,10 +120,14 @@ public final class OpenBatch {
     }
   }
 
-  /** The record of a small change, until this thread's next call; see {@link Records}. */
+  /**
+   * The record of a small change without a value, until this thread's next call; see {@link
+   * Records}.
+   */
   private static @Nullable Frame encodedOrNull(BatchOperation operation, long weight) {
     if (!(operation instanceof RowChange change)
-        || (weight >= LARGE_BYTES && change.kind() != RowChange.Kind.HEAD)
+        || change.hasValue()
+        || weight >= LARGE_BYTES
         || change.after().entry().elements() instanceof TreeElements) {
       return null;
     }
@@ -150,10 +154,12 @@ public final class OpenBatch {
       }
     }
     operations.add(operation);
-    if (encoded == null) {
-      records.add(operation);
-    } else {
+    if (encoded != null) {
       records.add(encoded);
+    } else if (operation instanceof RowChange change && change.hasValue()) {
+      records.addValue(change);
+    } else {
+      records.add(operation);
     }
     weightBytes.setRelease(weightBytes.getPlain() + weight);
     size.setRelease(operations.size());
@@ -172,7 +178,7 @@ public final class OpenBatch {
           weight >= LARGE_BYTES ? large.put(change.key(), change) : large.remove(change.key());
       boolean isWhole =
           change.kind() == RowChange.Kind.PUT
-              || change.kind() == RowChange.Kind.HEAD
+              || change.hasValue()
               || change.kind() == RowChange.Kind.REMOVE;
       if (earlier != null && isWhole) {
         earlier.supersede();

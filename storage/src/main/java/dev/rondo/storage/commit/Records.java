@@ -1,7 +1,9 @@
 package dev.rondo.storage.commit;
 
 import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.log.Frame;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,18 +20,19 @@ public final class Records {
 
   /** Encoded records, and the operation that follows them, if any. */
   private static final class Run {
-    final byte[] bytes;
-    int length;
+    final ByteBuffer bytes;
     @Nullable BatchOperation then;
 
     Run(int capacity) {
-      this.bytes = new byte[capacity];
+      this.bytes = ByteBuffer.allocate(capacity);
     }
   }
 
   private final List<Run> runs = new ArrayList<>();
   private final int expectedBytes;
   private int encodedBytes;
+  private int values;
+  private int valueBytes;
 
   /**
    * @param expectedBytes about how many will be encoded
@@ -42,13 +45,29 @@ public final class Records {
     return encodedBytes;
   }
 
-  /** Adds the contents of a frame. */
+  /** How many records have a {@linkplain RowChange#value value}, which replay only copies. */
+  public int values() {
+    return values;
+  }
+
+  /** The length of those records. */
+  public int valueBytes() {
+    return valueBytes;
+  }
+
+  /** Adds the record in a frame. */
   void add(Frame encoded) {
-    int length = encoded.contentBytes();
-    Run last = runWithRoom(length);
-    encoded.copyContents(last.bytes, last.length);
-    last.length += length;
+    encoded.copyContents(runWithRoom(encoded.contentBytes()).bytes);
+    encodedBytes += encoded.contentBytes();
+  }
+
+  /** Adds the record of a change that {@linkplain RowChange#hasValue has a value}. */
+  void addValue(RowChange change) {
+    int length = LogCodec.sizeOfValue(change);
+    LogCodec.encodeValue(change, runWithRoom(length).bytes);
     encodedBytes += length;
+    valueBytes += length;
+    values++;
   }
 
   void add(BatchOperation operation) {
@@ -57,9 +76,9 @@ public final class Records {
 
   private Run runWithRoom(int length) {
     Run last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-    if (last == null || last.then != null || length > last.bytes.length - last.length) {
+    if (last == null || last.then != null || length > last.bytes.remaining()) {
       // runs between other operations are short, unless they prove otherwise
-      int wanted = last == null ? expectedBytes : 2 * last.length;
+      int wanted = last == null ? expectedBytes : 2 * last.bytes.position();
       last = new Run(Math.max(length, Math.min(MAX_RUN_BYTES, wanted)));
       runs.add(last);
     }
@@ -79,7 +98,8 @@ public final class Records {
   /** Encodes the parts from one to another, which is not included. */
   void encode(int from, int to, Frame into) {
     for (Run run : runs.subList(from, to)) {
-      into.room(run.length).put(run.bytes, 0, run.length);
+      int length = run.bytes.position();
+      into.room(length).put(run.bytes.array(), 0, length);
       if (run.then != null) {
         LogCodec.encode(run.then, into);
       }

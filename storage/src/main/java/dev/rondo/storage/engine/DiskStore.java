@@ -108,7 +108,7 @@ public final class DiskStore implements Store {
     if (failsClosed(done)) {
       return;
     }
-    if (!completes(done, () -> rows.readInMemory(key, needsElements))) {
+    if (!completes(done, () -> rows.readInMemory(key, needsElements, done.borrows()))) {
       threads.execute(readOnThread(key, needsElements, done));
     }
   }
@@ -121,12 +121,12 @@ public final class DiskStore implements Store {
   @Override
   public <T extends @Nullable Object> void mutate(
       Key key, Mutation<T> mutation, Completion<T> done) {
-    Work<T> anywhere = () -> rows.mutateAnywhere(key, mutation);
     long pauseMillis = mutation.mayPause() ? pauseMillis(key) : 0;
     if (pauseMillis > 0) {
-      threads.executeAfter(pauseMillis, changeOnThread(done, anywhere));
-    } else {
-      change(done, () -> rows.mutateInMemory(key, mutation), anywhere);
+      threads.executeAfter(
+          pauseMillis, changeOnThread(done, () -> rows.mutateAnywhere(key, mutation)));
+    } else if (!changesHere(done, () -> rows.mutateInMemory(key, mutation))) {
+      changeElsewhere(done, () -> rows.mutateAnywhere(key, mutation));
     }
   }
 
@@ -140,8 +140,9 @@ public final class DiskStore implements Store {
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, StoreTransaction<T> work, Completion<T> done) {
     Set<Key> named = distinct(keys);
-    change(
-        done, () -> rows.transactInMemory(named, work), () -> rows.transactAnywhere(named, work));
+    if (!changesHere(done, () -> rows.transactInMemory(named, work))) {
+      changeElsewhere(done, () -> rows.transactAnywhere(named, work));
+    }
   }
 
   private static Set<Key> distinct(Iterable<Key> keys) {
@@ -294,17 +295,19 @@ public final class DiskStore implements Store {
     T run();
   }
 
-  private <T extends @Nullable Object> void change(
-      Completion<T> done, Attempt<T> inMemory, Work<T> anywhere) {
-    if (failsClosed(done)) {
-      return;
-    }
-    if (rows.isHeldExclusively()) {
-      threads.execute(changeOnThread(done, anywhere));
-    } else if (backpressure.isFull() && backpressure.park(changeOnThread(done, anywhere))) {
+  /** Completes a change on this thread; false if it has to wait for the disk or for room. */
+  private <T extends @Nullable Object> boolean changesHere(
+      Completion<T> done, Attempt<T> inMemory) {
+    return failsClosed(done)
+        || (!rows.isHeldExclusively() && !backpressure.isFull() && completes(done, inMemory));
+  }
+
+  private <T extends @Nullable Object> void changeElsewhere(Completion<T> done, Work<T> anywhere) {
+    StoreThreads.Task task = changeOnThread(done, anywhere);
+    if (!rows.isHeldExclusively() && backpressure.park(task)) {
       parts.commits.commitSoon();
-    } else if (!completes(done, inMemory)) {
-      threads.execute(changeOnThread(done, anywhere));
+    } else {
+      threads.execute(task);
     }
   }
 

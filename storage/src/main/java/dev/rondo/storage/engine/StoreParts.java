@@ -244,7 +244,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     batch.records().forEachOther(this::logged);
     batch.counts().forEach(loggedCounts::set);
     syncer.written(forced);
-    writer.logged(batch.operations().size());
+    writer.logged(batch);
   }
 
   private void logged(BatchOperation operation) {

@@ -102,6 +102,17 @@ public final class ArrayElements extends MapElements {
     return Arrays.binarySearch(keys, key, BY_BYTES);
   }
 
+  boolean isBorrowed() {
+    return Arrays.stream(values).anyMatch(SingleElement::isBorrowed);
+  }
+
+  /** The same elements, each with an array of its own. */
+  ArrayElements owned() {
+    SingleElement[] owned = new SingleElement[values.length];
+    Arrays.setAll(owned, i -> values[i].owned());
+    return new ArrayElements(keys, owned);
+  }
+
   @Override
   public ArrayElements inMemory() {
     return this;
@@ -234,7 +245,7 @@ public final class ArrayElements extends MapElements {
    *
    * @param changed in ascending order
    */
-  private Elements with(Collection<Map.Entry<byte[], SingleElement>> changed) {
+  Elements with(Collection<Map.Entry<byte[], SingleElement>> changed) {
     if (changed.size() == 1) { // the usual change of a session, which can share the keys
       Map.Entry<byte[], SingleElement> only = changed.iterator().next();
       int place = indexOf(only.getKey());

@@ -81,7 +81,7 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
   /** Whether a loaded entry that is no tree is stored in one piece. */
   public static boolean isShort(Entry entry) {
     if (entry.elements() instanceof SingleElement string && string.siblings() == 1) {
-      int length = string.value(0).length;
+      int length = string.length();
       int most = length + MAX_FIXED_BYTES + MAX_ACTOR_BYTES * entry.clock().size();
       if (length > MAX_WHOLE_ROW_BYTES || most <= MAX_WHOLE_ROW_BYTES) {
         return length <= MAX_WHOLE_ROW_BYTES; // without measuring it
@@ -109,6 +109,21 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
             ? null
             : Patch.with(patch, delta.changed(), maxPatchBytes(weightAfter));
     return longer == null ? null : new Body(id, recordBytes, isLarge, longer);
+  }
+
+  /**
+   * This body after a change that has not read it: a touch, or one of {@link HeadFields}. Null for
+   * other changes.
+   */
+  public @Nullable Body keptBy(Elements before, Elements after) {
+    if (after == before) {
+      return this;
+    }
+    return before instanceof UnloadedElements
+            && after instanceof UnloadedElements head
+            && head.patch().length > 0
+        ? new Body(id, recordBytes, isLarge, head.patch())
+        : null;
   }
 
   /** Whether a large element was removed, which must not stay on the disk. */

@@ -46,13 +46,24 @@ public final class BodyCodec {
 
   /** The row of a head, with the contents of its body and its patch. */
   public static StoredRow decode(StoredRow head, ByteBuffer from) {
+    return decode(head, from, false);
+  }
+
+  /**
+   * As the other method.
+   *
+   * @param borrows whether long values stay in the buffer's array instead of being copied; see
+   *     {@link Entry#isBorrowed}
+   */
+  public static StoredRow decode(StoredRow head, ByteBuffer from, boolean borrows) {
     var unused = decodeId(from);
-    Elements elements = EntryCodec.decode(from).entry().elements();
     Body body = head.body();
+    Elements elements;
     try {
+      elements = EntryCodec.decodeBody(from, borrows);
       elements = body == null ? elements : body.patched(elements);
     } catch (BufferUnderflowException tooShort) {
-      throw StoreException.corrupt("patch ends early");
+      throw StoreException.corrupt("body or patch ends early");
     }
     if (elements.latestHybridTime() != head.entry().elements().latestHybridTime()) {
       throw StoreException.corrupt("a body does not fit its head");

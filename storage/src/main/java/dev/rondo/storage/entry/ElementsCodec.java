@@ -16,6 +16,9 @@ final class ElementsCodec {
   /** actor, counter, time, length of the value. */
   private static final int MIN_SIBLING_BYTES = 4;
 
+  /** Shorter values are copied, because handlers compare them, which would copy them each time. */
+  private static final int MIN_BORROWED_BYTES = 64;
+
   private static final byte[] NO_KEY = {};
 
   private ElementsCodec() {}
@@ -76,18 +79,20 @@ final class ElementsCodec {
     }
   }
 
-  static Elements decode(DataType type, VectorClock clock, long latest, ByteBuffer from) {
+  static Elements decode(
+      DataType type, VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
     if (type != DataType.STRING) {
-      return decodeCollection(clock, latest, from);
+      return decodeCollection(clock, latest, from, borrows);
     }
     int start = from.position();
     boolean isWhole = Varint.read(from) == 1 && Varint.read(from) == 0;
     return isWhole
-        ? decodeElement(clock, latest, from)
-        : decodeCollection(clock, latest, from.position(start));
+        ? decodeElement(clock, latest, from, borrows)
+        : decodeCollection(clock, latest, from.position(start), borrows);
   }
 
-  private static Elements decodeCollection(VectorClock clock, long latest, ByteBuffer from) {
+  private static Elements decodeCollection(
+      VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
     int size = Varint.readCount(from, MIN_ELEMENT_BYTES);
     if (size == 0) {
       throw StoreException.corrupt("collection without elements");
@@ -96,18 +101,26 @@ final class ElementsCodec {
     SingleElement[] values = new SingleElement[size];
     for (int i = 0; i < size; i++) {
       keys[i] = decodeBytes(from);
-      values[i] = decodeElement(clock, latest, from);
+      values[i] = decodeElement(clock, latest, from, borrows);
     }
     return ArrayElements.decoded(keys, values);
   }
 
-  private static SingleElement decodeElement(VectorClock clock, long latest, ByteBuffer from) {
+  private static SingleElement decodeElement(
+      VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
     int siblings = Varint.readCount(from, MIN_SIBLING_BYTES);
     if (siblings == 0) {
       throw StoreException.corrupt("element without a value");
     }
     if (siblings == 1) {
-      return SingleElement.of(decodeDot(clock, latest, from), decodeBytes(from));
+      Dot dot = decodeDot(clock, latest, from);
+      int length = Varint.readCount(from, 1);
+      if (borrows && length >= MIN_BORROWED_BYTES) {
+        int start = from.position();
+        from.position(start + length);
+        return SingleElement.borrowing(dot, from.array(), from.arrayOffset() + start, length);
+      }
+      return SingleElement.of(dot, decodeBytes(length, from));
     }
     List<Dot> dots = new ArrayList<>(siblings);
     List<byte[]> values = new ArrayList<>(siblings);
@@ -132,7 +145,11 @@ final class ElementsCodec {
   }
 
   private static byte[] decodeBytes(ByteBuffer from) {
-    byte[] bytes = new byte[Varint.readCount(from, 1)];
+    return decodeBytes(Varint.readCount(from, 1), from);
+  }
+
+  private static byte[] decodeBytes(int length, ByteBuffer from) {
+    byte[] bytes = new byte[length];
     from.get(bytes);
     return bytes;
   }

@@ -3,6 +3,7 @@ package dev.rondo.storage.entry;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public record Entry(
   /** Gives all tombstones the same type, so that equal histories give equal tombstones. */
   public Entry {
     if (elements.isEmpty()) {
+      elements = Elements.NONE;
       type = DataType.STRING;
       createdMillis = 0;
     }
@@ -121,7 +123,7 @@ public record Entry(
 
   /** Whether the key was deleted. */
   public boolean isTombstone() {
-    return elements.isEmpty();
+    return elements == Elements.NONE;
   }
 
   /**
@@ -160,6 +162,26 @@ public record Entry(
   }
 
   /**
+   * Whether values are in an array of the reading thread, which its next read overwrites. Only a
+   * completion that {@linkplain dev.rondo.storage.Completion#borrows borrows} gets such an entry.
+   */
+  public boolean isBorrowed() {
+    return (elements instanceof SingleElement string && string.isBorrowed())
+        || (elements instanceof ArrayElements array && array.isBorrowed());
+  }
+
+  /** The same entry, not {@linkplain #isBorrowed borrowed}. */
+  public Entry owned() {
+    if (!isBorrowed()) {
+      return this;
+    }
+    return with(
+        elements instanceof ArrayElements array
+            ? array.owned()
+            : ((SingleElement) elements).owned());
+  }
+
+  /**
    * The value of a string; the latest one if there are siblings. Must not be changed.
    *
    * @throws ClassCastException when the entry is of another type or not loaded
@@ -174,14 +196,17 @@ public record Entry(
   public long stringLength() {
     return shownElements() instanceof MapElements parts
         ? StringParts.length(parts)
-        : stringValue().length;
+        : ((SingleElement) shownElements()).length();
   }
 
   /** The bytes of a string from one index to another, which is not included; reads no others. */
   public byte[] stringRange(long from, long to) {
-    return shownElements() instanceof MapElements parts
-        ? StringParts.range(parts, from, to)
-        : Arrays.copyOfRange(stringValue(), (int) from, (int) to);
+    if (shownElements() instanceof MapElements parts) {
+      return StringParts.range(parts, from, to);
+    }
+    SingleElement string = (SingleElement) shownElements();
+    int start = string.offset() + Objects.checkFromToIndex((int) from, (int) to, string.length());
+    return Arrays.copyOfRange(string.array(), start, start + (int) (to - from));
   }
 
   /**

@@ -73,8 +73,7 @@ public final class EntryCodec {
     }
   }
 
-  /** How many bytes {@link #encodeHead} writes. */
-  public static int sizeOfHead(StoredRow row) {
+  private static int sizeOfHead(StoredRow row) {
     int size = sizeOfVersion(row) + sizeOfStoredFields(row.entry());
     Body body = row.body();
     if (body != null) {
@@ -88,7 +87,8 @@ public final class EntryCodec {
    * Encodes a row without its contents, for {@link #decodeVersion}. Of a row with a body, this is
    * what the table has.
    */
-  public static void encodeHead(StoredRow row, ByteBuffer into) {
+  public static byte[] encodeHead(StoredRow row) {
+    ByteBuffer into = ByteBuffer.allocate(sizeOfHead(row));
     Body body = row.body();
     if (body == null) {
       encodeVersion(row, row.entry().elements().collection() == 0 ? STORED : STORED_TREE, into);
@@ -97,6 +97,12 @@ public final class EntryCodec {
       encodeVersion(row, version, into);
       into.put(body.patch());
     }
+    return into.array();
+  }
+
+  /** Whether the encoded row at a buffer's position is a head. */
+  public static boolean isHead(ByteBuffer row) {
+    return row.get(row.position()) >= HEAD;
   }
 
   private static int sizeOfVersion(StoredRow row) {
@@ -318,7 +324,7 @@ public final class EntryCodec {
                     patch)
                 : collection != 0
                     ? TreeElements.decodeRoots(type, collection, from, pages.apply(collection))
-                    : decodeContents(type, flags, clock, latest, from);
+                    : decodeContents(type, flags, clock, latest, from, false);
     Entry entry =
         created == UNKNOWN
             ? new Entry(type, clock, expireAt, expirySet, elements)
@@ -332,6 +338,30 @@ public final class EntryCodec {
     }
     return new StoredRow(
         entry, has(flags, INDEXED_AT_END) ? entry.endMillis() : indexedEarlier, body);
+  }
+
+  /**
+   * Decodes only the contents of the row in a body, which has no expiry.
+   *
+   * @param borrows see {@link BodyCodec#decode}
+   */
+  static Elements decodeBody(ByteBuffer from, boolean borrows) {
+    int version = from.get();
+    DataType type = DataType.ofCode(from.get());
+    int flags = from.get() & 0xFF;
+    if (version != SENT || has(flags, ~(CONFLICTING | FIELDS_END))) {
+      throw StoreException.corrupt("not the row of a body");
+    }
+    VectorClock clock = decodeClock(from);
+    long latest = from.getLong();
+    if (has(flags, FIELDS_END)) {
+      var unused = from.getLong(); // the head has it
+    }
+    Elements elements = decodeContents(type, flags, clock, latest, from, borrows);
+    if (from.hasRemaining()) {
+      throw StoreException.corrupt("body does not end where it should");
+    }
+    return elements;
   }
 
   private static int decodeRecordBytes(ByteBuffer from) {
@@ -361,15 +391,15 @@ public final class EntryCodec {
   }
 
   private static Elements decodeContents(
-      DataType type, int flags, VectorClock clock, long latest, ByteBuffer from) {
+      DataType type, int flags, VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
     if (!has(flags, CONFLICTING)) {
-      return ElementsCodec.decode(type, clock, latest, from);
+      return ElementsCodec.decode(type, clock, latest, from, borrows);
     }
     Map<DataType, Elements> byType = new EnumMap<>(DataType.class);
     int types = from.get();
     for (int i = 0; i < types; i++) {
       DataType each = DataType.ofCode(from.get());
-      byType.put(each, ElementsCodec.decode(each, clock, latest, from));
+      byType.put(each, ElementsCodec.decode(each, clock, latest, from, false));
     }
     if (byType.size() != types || types < 2) {
       throw StoreException.corrupt("row with " + types + " conflicting types");

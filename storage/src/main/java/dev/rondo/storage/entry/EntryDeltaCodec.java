@@ -64,18 +64,16 @@ public final class EntryDeltaCodec {
     into.putLong(delta.expireAtMillis()).putLong(delta.expiryHybridTime());
     Varint.write(delta.changed().size(), into);
     if (!delta.changed().isEmpty()) {
-      encodeElements(delta.changed(), into);
+      delta.changed().forEach((key, element) -> encodeElement(key, element, into));
     }
   }
 
-  static void encodeElements(SortedMap<byte[], SingleElement> changed, ByteBuffer into) {
-    for (var change : changed.entrySet()) {
-      Varint.write(change.getKey().length, into);
-      into.put(change.getKey());
-      Varint.write(sizeOf(change.getValue()), into);
-      if (!change.getValue().isEmpty()) {
-        StoredElement.encode(change.getValue(), into);
-      }
+  static void encodeElement(byte[] key, SingleElement element, ByteBuffer into) {
+    Varint.write(key.length, into);
+    into.put(key);
+    Varint.write(sizeOf(element), into);
+    if (!element.isEmpty()) {
+      StoredElement.encode(element, into);
     }
   }
 
@@ -108,7 +106,7 @@ public final class EntryDeltaCodec {
     }
   }
 
-  static void decodeElement(ByteBuffer from, SortedMap<byte[], SingleElement> into) {
+  private static void decodeElement(ByteBuffer from, SortedMap<byte[], SingleElement> into) {
     byte[] key = readBytes(from);
     byte[] element = readBytes(from);
     into.put(key, element.length == 0 ? SingleElement.NOTHING : StoredElement.decode(element));

@@ -54,6 +54,11 @@ public final class HashFields {
     return expireAtMillis(stored, 0, stored.length);
   }
 
+  /** As the other method, of an element's latest value. */
+  public static long expireAtMillis(SingleElement field) {
+    return expireAtMillis(field.array(), field.offset(), field.length());
+  }
+
   /** As the other method, of a part of an array. */
   static long expireAtMillis(byte[] bytes, int from, int length) {
     return offset(bytes, from, length) == 1
@@ -68,6 +73,11 @@ public final class HashFields {
    */
   public static int offset(byte[] stored) {
     return offset(stored, 0, stored.length);
+  }
+
+  /** The same for an element's latest value; counted from its {@link SingleElement#offset}. */
+  public static int offset(SingleElement field) {
+    return offset(field.array(), field.offset(), field.length());
   }
 
   private static int offset(byte[] bytes, int from, int length) {
@@ -94,7 +104,7 @@ public final class HashFields {
     long first = Entry.NO_EXPIRY;
     long last = 0;
     for (int i = 0; i < hash.size(); i++) {
-      long expireAt = expireAtMillis(hash.value(i));
+      long expireAt = expireAtMillis(hash.element(i));
       first = Math.min(first, expireAt);
       last = Math.max(last, expireAt);
     }

@@ -49,23 +49,21 @@ public final class HeadFields {
   /** The patch is enough if it has the old values, and the new ones fit there and never expire. */
   private static @Nullable UnloadedElements with(
       UnloadedElements head, SortedMap<byte[], SingleElement> changed) {
-    SortedMap<byte[], SingleElement> known = Patch.decode(head.patch());
     long latest = head.latestHybridTime();
     long weight = head.weightBytes();
     for (var change : changed.entrySet()) {
       SingleElement after = change.getValue();
-      SingleElement before = known.put(change.getKey(), after);
-      if (before == null
-          || before.isEmpty()
+      SingleElement before = Patch.find(head.patch(), change.getKey());
+      if (before.isEmpty()
           || after.isEmpty()
           || after.latestHybridTime() < before.latestHybridTime()
-          || HashFields.expireAtMillis(after.value(0)) != Entry.NO_EXPIRY) {
+          || HashFields.expireAtMillis(after) != Entry.NO_EXPIRY) {
         return null;
       }
       latest = Math.max(latest, after.latestHybridTime());
       weight += after.weightBytes() - before.weightBytes();
     }
-    byte[] patch = Patch.encode(known, Body.maxPatchBytes(weight));
+    byte[] patch = Patch.with(head.patch(), changed, Body.maxPatchBytes(weight));
     return patch == null || changed.isEmpty() || Body.hasShrunk(head.weightBytes(), weight)
         ? null
         : new UnloadedElements(latest, Entry.NO_EXPIRY, 0, weight, patch);
@@ -74,14 +72,8 @@ public final class HeadFields {
   /** What this class has changed in some contents; null if it has not made the later ones. */
   static @Nullable SortedMap<byte[], SingleElement> changes(
       Elements before, UnloadedElements after) {
-    if (after.patch().length == 0 || !(before instanceof UnloadedElements earlier)) {
-      return null;
-    }
-    SortedMap<byte[], SingleElement> changes = Patch.decode(after.patch());
-    Patch.decode(earlier.patch())
-        .forEach(
-            (key, old) ->
-                changes.computeIfPresent(key, (same, now) -> now.hasDotsOf(old) ? null : now));
-    return changes;
+    return after.patch().length > 0 && before instanceof UnloadedElements earlier
+        ? Patch.changes(earlier.patch(), after.patch())
+        : null;
   }
 }

@@ -1,44 +1,117 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Varint;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the elements of a collection that differ from those in its {@link Body}: see {@code
- * storage/FORMAT.md}, "Heads and bodies". Pure.
+ * The elements of a collection that differ from those in its {@link Body}, as bytes: see {@code
+ * storage/FORMAT.md}, "Heads and bodies". An instance walks over them in ascending order, and
+ * decodes only what it is asked for.
  */
 final class Patch {
   static final byte[] NONE = {};
 
-  private Patch() {}
+  private final ByteBuffer from;
+
+  // The present element: its key's length, its key, its value's length, and its value.
+  private int start;
+  private int keyStart;
+  private int keyEnd;
+  private int valueStart;
+  private int end;
+
+  private Patch(byte[] patch) {
+    this.from = ByteBuffer.wrap(patch);
+    next();
+  }
+
+  private void next() {
+    start = end;
+    if (from.position(start).hasRemaining()) {
+      int keyLength = Varint.readCount(from, 1);
+      keyStart = from.position();
+      keyEnd = keyStart + keyLength;
+      int valueLength = Varint.readCount(from.position(keyEnd), 1);
+      valueStart = from.position();
+      end = valueStart + valueLength;
+    }
+  }
+
+  private boolean hasElement() {
+    return start < end;
+  }
+
+  /** Passes the elements before a key; returns whether the key's own is next. */
+  private boolean seek(byte[] key) {
+    for (; hasElement(); next()) {
+      int order = Arrays.compareUnsigned(from.array(), keyStart, keyEnd, key, 0, key.length);
+      if (order >= 0) {
+        return order == 0;
+      }
+    }
+    return false;
+  }
+
+  private byte[] key() {
+    return Arrays.copyOfRange(from.array(), keyStart, keyEnd);
+  }
+
+  /** {@link SingleElement#NOTHING} for an element that was removed. */
+  private SingleElement element() {
+    if (valueStart == end) {
+      return SingleElement.NOTHING;
+    }
+    SingleElement element = StoredElement.decode(from.limit(end).position(valueStart));
+    from.limit(from.capacity());
+    return element;
+  }
+
+  /** An element of a patch; {@link SingleElement#NOTHING} if it is not there, or was removed. */
+  static SingleElement find(byte[] patch, byte[] key) {
+    Patch walk = new Patch(patch);
+    return walk.seek(key) ? walk.element() : SingleElement.NOTHING;
+  }
 
   /** A patch with later changes; null if it would be longer than a limit. */
   static byte @Nullable [] with(
       byte[] patch, SortedMap<byte[], SingleElement> changes, long maxBytes) {
-    if (EntryDeltaCodec.sizeOfElements(changes) > maxBytes) {
-      return null;
-    }
-    SortedMap<byte[], SingleElement> all = changes;
-    if (patch.length > 0) {
-      all = decode(patch);
-      all.putAll(changes);
-    }
-    return encode(all, maxBytes);
-  }
-
-  /** The patch of some elements; null if it would be longer than a limit. */
-  static byte @Nullable [] encode(SortedMap<byte[], SingleElement> all, long maxBytes) {
-    int size = EntryDeltaCodec.sizeOfElements(all);
+    int size = EntryDeltaCodec.sizeOfElements(changes);
     if (size > maxBytes) {
       return null;
     }
-    ByteBuffer into = ByteBuffer.allocate(size);
-    EntryDeltaCodec.encodeElements(all, into);
-    return into.array();
+    ByteBuffer into = ByteBuffer.allocate(patch.length + size);
+    Patch walk = new Patch(patch);
+    int copied = 0;
+    for (var change : changes.entrySet()) {
+      boolean isReplaced = walk.seek(change.getKey());
+      into.put(patch, copied, walk.start - copied);
+      copied = isReplaced ? walk.end : walk.start;
+      EntryDeltaCodec.encodeElement(change.getKey(), change.getValue(), into);
+    }
+    int length = into.put(patch, copied, patch.length - copied).position();
+    return length > maxBytes ? null : Arrays.copyOf(into.array(), length);
+  }
+
+  /** The elements of a patch that an earlier one does not have in the same version. */
+  static SortedMap<byte[], SingleElement> changes(byte[] before, byte[] after) {
+    SortedMap<byte[], SingleElement> changes = new TreeMap<>(Arrays::compareUnsigned);
+    Patch old = new Patch(before);
+    for (Patch walk = new Patch(after); walk.hasElement(); walk.next()) {
+      byte[] key = walk.key();
+      if (!old.seek(key)
+          || !Arrays.equals(before, old.start, old.end, after, walk.start, walk.end)) {
+        changes.put(key, walk.element());
+      }
+    }
+    return changes;
   }
 
   /** The elements of a body with its patch. Applying a patch twice changes nothing. */
@@ -49,15 +122,10 @@ final class Patch {
     if (!(body instanceof ArrayElements elements)) {
       throw StoreException.corrupt("a patch of a body that is no collection");
     }
-    return elements.with(decode(patch));
-  }
-
-  static SortedMap<byte[], SingleElement> decode(byte[] patch) {
-    SortedMap<byte[], SingleElement> elements = new TreeMap<>(Arrays::compareUnsigned);
-    ByteBuffer from = ByteBuffer.wrap(patch);
-    while (from.hasRemaining()) {
-      EntryDeltaCodec.decodeElement(from, elements);
+    List<Map.Entry<byte[], SingleElement>> changed = new ArrayList<>(2);
+    for (Patch walk = new Patch(patch); walk.hasElement(); walk.next()) {
+      changed.add(Map.entry(walk.key(), walk.element()));
     }
-    return elements;
+    return elements.with(changed);
   }
 }

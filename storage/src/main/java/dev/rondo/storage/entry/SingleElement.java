@@ -3,6 +3,7 @@ package dev.rondo.storage.entry;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -34,16 +35,31 @@ public final class SingleElement implements Elements {
   private final long counter;
   private final long hybridTime;
   private final byte[] value;
+
+  /** Where the value begins in that array; 0 unless the array is borrowed. */
+  private final int valueOffset;
+
   private final int valueLength;
   private final int siblings;
   private final @Nullable SingleElement earlier;
 
   private SingleElement(Dot dot, byte[] value, int siblings, @Nullable SingleElement earlier) {
+    this(dot, value, 0, value.length, siblings, earlier);
+  }
+
+  private SingleElement(
+      Dot dot,
+      byte[] value,
+      int offset,
+      int length,
+      int siblings,
+      @Nullable SingleElement earlier) {
     this.actor = dot.actor();
     this.counter = dot.counter();
     this.hybridTime = dot.hybridTime();
     this.value = value;
-    this.valueLength = value.length;
+    this.valueOffset = offset;
+    this.valueLength = length;
     this.siblings = siblings;
     this.earlier = earlier;
   }
@@ -51,6 +67,22 @@ public final class SingleElement implements Elements {
   /** One value, written by one write. The array is owned by the element from now on. */
   public static SingleElement of(Dot dot, byte[] value) {
     return new SingleElement(dot, value, 1, null);
+  }
+
+  /**
+   * One value that stays in a part of an array, not at its beginning; see {@link Entry#isBorrowed}.
+   */
+  static SingleElement borrowing(Dot dot, byte[] array, int offset, int length) {
+    return new SingleElement(dot, array, offset, length, 1, null);
+  }
+
+  boolean isBorrowed() {
+    return valueOffset != 0;
+  }
+
+  /** The same element with an array of its own. */
+  SingleElement owned() {
+    return isBorrowed() ? of(dot(0), value(0)) : this;
   }
 
   /** The first so many siblings of two arrays, which are ordered with the latest one first. */
@@ -94,7 +126,23 @@ public final class SingleElement implements Elements {
 
   /** The bytes of the i-th sibling; must not be changed. */
   public byte[] value(int i) {
-    return sibling(i).value;
+    byte[] array = sibling(i).value;
+    return isBorrowed() ? Arrays.copyOfRange(array, valueOffset, valueOffset + valueLength) : array;
+  }
+
+  /** An array with the latest value, which is never copied for this; must not be changed. */
+  public byte[] array() {
+    return value;
+  }
+
+  /** Where the latest value begins in the {@link #array}. */
+  public int offset() {
+    return valueOffset;
+  }
+
+  /** How many bytes the latest value has. */
+  public int length() {
+    return valueLength;
   }
 
   private SingleElement sibling(int i) {

@@ -81,7 +81,11 @@ final class StoredElement {
    * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
   static SingleElement decode(byte[] bytes) {
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    return decode(ByteBuffer.wrap(bytes));
+  }
+
+  /** The same for the rest of a buffer. */
+  static SingleElement decode(ByteBuffer from) {
     try {
       int siblings = Varint.readCount(from, MIN_SIBLING_BYTES);
       SingleElement element =

@@ -52,9 +52,9 @@ public sealed class Frame permits PartedFrame {
     return bytes.position() - HEADER_BYTES;
   }
 
-  /** Copies the contents to a place in an array. */
-  public void copyContents(byte[] into, int at) {
-    System.arraycopy(bytes.array(), HEADER_BYTES, into, at, contentBytes());
+  /** Appends the contents to a buffer. */
+  public void copyContents(ByteBuffer into) {
+    into.put(bytes.array(), HEADER_BYTES, contentBytes());
   }
 
   /** The array behind {@link #room}. */

@@ -1,6 +1,5 @@
 package dev.rondo.storage.memory;
 
-import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -31,7 +30,7 @@ final class Cells {
 
   private static final int MAX_PAGES = 1 << (ADDRESS_BITS - OFFSET_BITS);
   private static final int MIN_CELL_BYTES = 32;
-  private static final int MAX_CELL_BYTES = 16 << 10;
+  static final int MAX_CELL_BYTES = 16 << 10;
   private static final int ALIGNMENT = 8;
 
   /** Of the processor's cache. */
@@ -89,10 +88,9 @@ final class Cells {
   // Changed under this object's lock. The owner's latch publishes a page to other threads.
   private volatile @Nullable CellPage[] pages = new CellPage[16];
 
-  /** The array of each page, or its soft reference: a look-up mostly waits for memory. */
-  private volatile @Nullable Object[] arrays = new Object[16];
+  private final PageArrays arrays;
 
-  /** The length of each page's cells, for the same reason. */
+  /** The length of each page's cells, apart from the pages: a look-up mostly waits for memory. */
   private volatile int[] capacities = new int[16];
 
   private final BitSet numbers = new BitSet();
@@ -110,6 +108,7 @@ final class Cells {
   Cells(Budget budget, boolean isLent) {
     this.budget = budget;
     this.isLent = isLent;
+    this.arrays = new PageArrays(isLent);
     int pageBytes = budget.pageBytes();
     int steps = Math.max(MIN_STEPS, pageBytes / PAGE_BYTES_PER_STEP);
     List<Size> all = new ArrayList<>();
@@ -222,7 +221,7 @@ final class Cells {
 
   /** The array with a cell; null if the collector has taken it. */
   byte @Nullable [] array(long address) {
-    byte[] bytes = arrayOf((int) (address >>> OFFSET_BITS));
+    byte[] bytes = arrays.get((int) (address >>> OFFSET_BITS));
     if (bytes == null) {
       hasLostPages = true;
     }
@@ -231,27 +230,32 @@ final class Cells {
 
   /** As {@link #array}, without the latch: the address may be stale. */
   byte @Nullable [] guessArray(long address) {
-    int number = (int) (address >>> OFFSET_BITS);
-    return number < arrays.length ? arrayOf(number) : null;
+    return arrays.get((int) (address >>> OFFSET_BITS));
   }
 
-  /** Reads the beginning of a cell, from which the processor goes on by itself. */
-  int touch(long address) {
-    byte[] bytes = guessArray(address);
-    int at = offset(address);
-    return bytes == null || at + 2 * LINE_BYTES > bytes.length
-        ? 0
-        : bytes[at] + bytes[at + LINE_BYTES] + bytes[at + 2 * LINE_BYTES - ALIGNMENT];
+  /**
+   * Reads the beginnings of some cells, from which the processor goes on by itself. The loops are
+   * short, so that it waits for many addresses at once.
+   */
+  int touch(long[] addresses) {
+    byte[][] found = new byte[addresses.length][];
+    for (int i = 0; i < found.length; i++) {
+      found[i] = guessArray(addresses[i]);
+    }
+    int sum = 0;
+    for (int i = 0; i < found.length; i++) {
+      byte[] bytes = found[i];
+      int at = offset(addresses[i]);
+      if (bytes != null && at + 2 * LINE_BYTES <= bytes.length) {
+        sum += bytes[at] + bytes[at + LINE_BYTES] + bytes[at + 2 * LINE_BYTES - ALIGNMENT];
+      }
+    }
+    return sum;
   }
 
   /** The length of a cell. */
   int capacity(long address) {
     return capacities[(int) (address >>> OFFSET_BITS)];
-  }
-
-  private byte @Nullable [] arrayOf(int number) {
-    Object held = arrays[number];
-    return (byte[]) (isLent && held != null ? ((SoftReference<?>) held).get() : held);
   }
 
   private synchronized CellPage newPage(int size, int cellBytes, byte[] bytes) {
@@ -262,21 +266,20 @@ final class Cells {
     CellPage page = new CellPage(number, size, cellBytes, bytes.length);
     if (number == pages.length) {
       pages = Arrays.copyOf(pages, 2 * number);
-      arrays = Arrays.copyOf(arrays, 2 * number);
       capacities = Arrays.copyOf(capacities, 2 * number);
     }
     pages[number] = page;
     capacities[number] = cellBytes;
-    arrays[number] = isLent ? new SoftReference<>(bytes) : bytes;
+    arrays.set(number, bytes);
     numbers.set(number);
     count(page.weightBytes());
     return page;
   }
 
   private synchronized void release(CellPage page) {
-    byte[] bytes = arrayOf(page.number);
+    byte[] bytes = arrays.get(page.number);
     pages[page.number] = null;
-    arrays[page.number] = null;
+    arrays.set(page.number, null);
     numbers.clear(page.number);
     count(-page.weightBytes());
     if (bytes != null && page.size >= 0) {
@@ -370,7 +373,9 @@ final class Cells {
       return List.of();
     }
     hasLostPages = false;
-    return Stream.of(pages).filter(page -> page != null && arrayOf(page.number) == null).toList();
+    return Stream.of(pages)
+        .filter(page -> page != null && arrays.get(page.number) == null)
+        .toList();
   }
 
   private void beginDraining(CellPage page) {

@@ -40,6 +40,10 @@ final class Contents {
   private static final long OBJECT = 3L << KIND_SHIFT;
   private static final long ADDRESS_MASK = (1L << Cells.ADDRESS_BITS) - 1;
 
+  /** The last cell that a thread has borrowed; it stays in the processor's cache. */
+  private static final ThreadLocal<ByteBuffer> BORROWED =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocate(Cells.MAX_CELL_BYTES));
+
   /** Contents as objects. */
   private static final class Held {
     final int owner;
@@ -215,9 +219,9 @@ final class Contents {
     return bytes == null ? null : ByteBuffer.wrap(bytes, Cells.offset(address), length(handle));
   }
 
-  /** See {@link Cells#touch}; the handle may be any number. */
-  int touch(long handle) {
-    return isCached(handle) ? cached.touch(handle & ADDRESS_MASK) : 0;
+  /** The address of a handle's cell, or {@link Cells#NONE}; the handle may be any number. */
+  static long addressOf(long handle) {
+    return isCached(handle) ? handle & ADDRESS_MASK : Cells.NONE;
   }
 
   Elements elements(long object) {
@@ -228,13 +232,22 @@ final class Contents {
    * A row with these contents, if they are in memory; the result shares nothing with a cell.
    *
    * @param needsElements whether a cell is worth decoding
+   * @param borrows whether long values stay in this thread's copy of the cell
    */
-  StoredRow load(long handle, StoredRow head, boolean needsElements) {
+  StoredRow load(long handle, StoredRow head, boolean needsElements, boolean borrows) {
     if (isObject(handle)) {
       return head.with(elements(handle));
     }
-    ByteBuffer body = needsElements && handle != NONE ? bytes(handle) : null;
-    return body == null ? head : BodyCodec.decode(head, body);
+    long address = handle & ADDRESS_MASK;
+    byte[] page = needsElements && handle != NONE ? cached.array(address) : null;
+    if (page == null) {
+      return head;
+    }
+    if (!borrows) {
+      return BodyCodec.decode(head, ByteBuffer.wrap(page, Cells.offset(address), length(handle)));
+    }
+    ByteBuffer copy = BORROWED.get().clear().put(page, Cells.offset(address), length(handle));
+    return BodyCodec.decode(head, copy.flip(), true);
   }
 
   /** The memory of some contents, in bytes. */

@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
@@ -80,17 +81,45 @@ final class Head {
     return MethodHandles.byteArrayViewVarHandle(array, ByteOrder.nativeOrder());
   }
 
-  /** The value of a row, and where it is written to. */
-  record Value(StoredRow row, int kind, int length) {
-    static Value of(StoredRow row, boolean isWhole) {
-      if (row.isAbsent()) {
-        return new Value(row, REMOVED, 0);
-      }
-      int length = isWhole ? EntryCodec.sizeOfStored(row) : EntryCodec.sizeOfHead(row);
+  /**
+   * The value of a row: a part of an array.
+   *
+   * @param indexMillis the row's time in the expiry index
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Value(int kind, byte[] bytes, int from, int length, long indexMillis) {
+    /** Stands for a time in the expiry index that was not decoded; no row has it. */
+    private static final long NOT_DECODED = -1;
+
+    Value {
       if (length > Character.MAX_VALUE) {
         throw new IllegalArgumentException("a version of " + length + " bytes");
       }
-      return new Value(row, isWhole ? WHOLE : 0, length);
+    }
+
+    static Value of(StoredRow row, boolean isWhole) {
+      if (row.isAbsent()) {
+        return of(row, REMOVED, new byte[0]);
+      }
+      return isWhole
+          ? of(row, WHOLE, EntryCodec.encodeStored(row))
+          : of(row, 0, EntryCodec.encodeHead(row));
+    }
+
+    /** The value after a change that {@linkplain RowChange#hasValue has one}. */
+    static Value of(RowChange change) {
+      return of(change.after(), change.after().body() == null ? WHOLE : 0, change.value());
+    }
+
+    /** The rest of a buffer with an encoded short row or head. */
+    static Value of(ByteBuffer row) {
+      int kind = EntryCodec.isHead(row) ? 0 : WHOLE;
+      int from = row.arrayOffset() + row.position();
+      return new Value(kind, row.array(), from, row.remaining(), NOT_DECODED);
+    }
+
+    private static Value of(StoredRow row, int kind, byte[] bytes) {
+      return new Value(kind, bytes, 0, bytes.length, row.indexedExpiryMillis());
     }
 
     /** The length of a head with this value. */
@@ -99,7 +128,7 @@ final class Head {
     }
 
     private boolean differsInIndex(ReplacedRow replaced) {
-      return replaced.indexMillis() != row.indexedExpiryMillis();
+      return replaced.indexMillis() != indexMillis;
     }
   }
 
@@ -130,11 +159,7 @@ final class Head {
     CHAR.set(bytes, at + VALUE_LENGTH, (char) value.length());
     INT.set(bytes, at + GENERATION, generation);
     contents(contents);
-    if (value.kind() == WHOLE) {
-      EntryCodec.encodeStored(value.row(), value());
-    } else if (value.kind() != REMOVED) {
-      EntryCodec.encodeHead(value.row(), value());
-    }
+    System.arraycopy(value.bytes(), value.from(), bytes, at + KEY + keyLength(), value.length());
     if (differs) {
       LONG.set(bytes, valueEnd(), replaced.indexMillis());
     }
@@ -283,7 +308,12 @@ final class Head {
         is(INDEX_DIFFERS) ? (long) LONG.get(bytes, valueEnd()) : ownIndexMillis);
   }
 
-  /** Whether writing this row has to change the expiry index. */
+  /** The same, if this row's time is not at hand. */
+  ReplacedRow replaced() {
+    return replaced(is(INDEX_DIFFERS) ? StoredRow.NOT_INDEXED : row().indexedExpiryMillis());
+  }
+
+  /** Whether writing this row may have to change the expiry index. */
   boolean changesIndex() {
     return is(INDEX_DIFFERS);
   }

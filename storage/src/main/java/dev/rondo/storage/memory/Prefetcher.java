@@ -31,11 +31,12 @@ final class Prefetcher {
     for (int i = 0; i < names.length; i++) {
       cells[i] = rows.indexOf(names[i]).guessAddress(names[i]);
     }
-    for (long head : cells) {
-      sum += rows.heads.touch(head);
-    }
-    for (int i = 0; withBodies && i < cells.length; i++) {
-      sum += rows.contents.touch(Head.guessContents(rows.heads, cells[i]));
+    sum += rows.heads.touch(cells);
+    if (withBodies) {
+      for (int i = 0; i < cells.length; i++) {
+        cells[i] = Contents.addressOf(Head.guessContents(rows.heads, cells[i]));
+      }
+      sum += rows.contents.cached.touch(cells);
     }
     if (sum == Integer.MIN_VALUE) {
       checksum = sum;

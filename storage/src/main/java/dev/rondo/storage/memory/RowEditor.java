@@ -30,7 +30,8 @@ final class RowEditor {
     int name = rows.nameOf(key);
     RowIndex index = rows.indexOf(name);
     boolean keepsBody = change.keepsBody();
-    Head.Value value = valueOf(change.after(), generation.number);
+    StoredRow after = withBodyId(change.after(), generation.number);
+    Head.Value value = change.hasValue() ? Head.Value.of(change) : valueOf(after);
     boolean isFirst;
     int slot;
     synchronized (index) {
@@ -53,14 +54,9 @@ final class RowEditor {
       }
 
       Head head = cellFor(rows, index, place, name, key, value.headBytes(key, replaced), old);
-      write(
-          head,
-          value,
-          replaced,
-          generation.number,
-          contentsOf(rows, contents, value, keepsBody, name),
-          0);
-      if (old == null || change.kind() != RowChange.Kind.LOCAL) {
+      contents = contentsOf(rows, contents, value, after, keepsBody, name);
+      head.write(value, replaced, generation.number, contents, flagsOf(after, generation.number));
+      if (old == null || change.changesEntry()) {
         head.lastUse(nowSecond);
       }
       slot = head.slot();
@@ -75,23 +71,44 @@ final class RowEditor {
     noteTrees(change, generation, isFirst);
   }
 
+  /** See {@link RowMemory#restore}. No generation has ended, so every head may change in place. */
+  static void restore(Key key, int name, Head.Value value, Generation generation, int nowSecond) {
+    RowTable rows = generation.rows;
+    RowIndex index = rows.indexOf(name);
+    synchronized (index) {
+      int place = rows.find(index, name, key);
+      Head old = place == RowIndex.NOWHERE ? null : rows.head(index, place);
+      ReplacedRow replaced = old == null ? ReplacedRow.UNKNOWN : old.replaced();
+      long weightBefore = old == null ? 0 : weigh(rows, old);
+      rows.contents.free(old == null ? Contents.NONE : old.contents());
+      Head head = cellFor(rows, index, place, name, key, value.headBytes(key, replaced), old);
+      int flags = value.kind() == Head.WHOLE ? Head.NEW_CONTENTS : 0;
+      head.write(value, replaced, generation.number, Contents.NONE, flags);
+      head.lastUse(nowSecond);
+      generation.addWeight(weigh(rows, head) - weightBefore);
+      if (old == null) {
+        generation.names.add(ScanPage.cursorAt(head.slot(), key.hash()), name);
+      }
+    }
+  }
+
   private static boolean hasStoredBody(StoredRow row) {
     Body body = row.body();
     return body != null && body.id() != Body.NO_ID;
   }
 
   /** Gives a new body its id. */
-  private Head.Value valueOf(StoredRow row, int generation) {
+  private StoredRow withBodyId(StoredRow row, int generation) {
     Body body = row.body();
-    if (body == null) {
-      return Head.Value.of(row, !(row.entry().elements() instanceof TreeElements));
-    }
+    return body == null || body.id() != Body.NO_ID
+        ? row
+        : new StoredRow(
+            row.entry(), row.indexedExpiryMillis(), body.withId(written.bodyId(generation)));
+  }
+
+  private static Head.Value valueOf(StoredRow row) {
     return Head.Value.of(
-        body.id() != Body.NO_ID
-            ? row
-            : new StoredRow(
-                row.entry(), row.indexedExpiryMillis(), body.withId(written.bodyId(generation))),
-        false);
+        row, row.body() == null && !(row.entry().elements() instanceof TreeElements));
   }
 
   /** Leaves a head to the table's writer, and returns the contents that the row goes on with. */
@@ -126,21 +143,20 @@ final class RowEditor {
   }
 
   private static long contentsOf(
-      RowTable rows, long before, Head.Value value, boolean keepsBody, int name) {
+      RowTable rows, long before, Head.Value value, StoredRow row, boolean keepsBody, int name) {
     if (value.kind() == Head.WHOLE || value.kind() == Head.REMOVED) {
       rows.contents.free(before);
       return Contents.NONE;
     }
     return keepsBody
-        ? rows.contents.update(before, value.row(), name)
-        : rows.contents.replace(before, value.row(), name);
+        ? rows.contents.update(before, row, name)
+        : rows.contents.replace(before, row, name);
   }
 
-  private void write(
-      Head head, Head.Value value, ReplacedRow replaced, int generation, long contents, int flags) {
-    Body body = value.row().body();
+  private int flagsOf(StoredRow row, int generation) {
+    Body body = row.body();
     boolean isNew = body == null || (!body.isLogged() && body.id() == written.bodyId(generation));
-    head.write(value, replaced, generation, contents, flags | (isNew ? Head.NEW_CONTENTS : 0));
+    return isNew ? Head.NEW_CONTENTS : 0;
   }
 
   /** The memory of a changed row that cannot be evicted. */
@@ -195,18 +211,19 @@ final class RowEditor {
             index.isComplete &= change.before().isAbsent();
             return false;
           }
-          restore(change, rows, index, place, name, head);
+          undo(change, rows, index, place, name, head);
           return true;
         });
   }
 
   /** The row stays a changed one, because the table may not have its earlier state. */
-  private void restore(
+  private void undo(
       RowChange change, RowTable rows, RowIndex index, int place, int name, Head head) {
     StoredRow before = change.before();
     int generation = head.generation();
     int superseded = head.is(Head.SUPERSEDED) ? Head.SUPERSEDED : 0;
-    Head.Value value = valueOf(before, generation);
+    StoredRow row = withBodyId(before, generation);
+    Head.Value value = valueOf(row);
     // a later head has described the lost state as the table's row
     ReplacedRow replaced =
         generation == change.generation()
@@ -214,15 +231,15 @@ final class RowEditor {
             : ReplacedRow.UNKNOWN;
     long contents =
         hasStoredBody(before) && !(change.keepsBody() && before.entry().isLoaded())
-            ? restoreBody(change, rows, head.contents(), name)
-            : contentsOf(rows, head.contents(), value, hasStoredBody(before), name);
+            ? undoBody(change, rows, head.contents(), name)
+            : contentsOf(rows, head.contents(), value, row, hasStoredBody(before), name);
     int bytes = value.headBytes(change.key(), replaced);
     Head cell = cellFor(rows, index, place, name, change.key(), bytes, head);
-    write(cell, value, replaced, generation, contents, superseded);
+    cell.write(value, replaced, generation, contents, superseded | flagsOf(row, generation));
   }
 
   /** The contents of a row that was not loaded are on the disk; those in memory may be newer. */
-  private static long restoreBody(RowChange change, RowTable rows, long present, int name) {
+  private static long undoBody(RowChange change, RowTable rows, long present, int name) {
     rows.contents.free(present);
 
     Entry entry = change.before().entry();

@@ -16,6 +16,7 @@ import dev.rondo.storage.tree.PageSource;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -107,12 +108,21 @@ public final class RowMemory {
    *     are missing if only the table has them
    */
   public @Nullable StoredRow get(Key physical, boolean needsElements) {
-    return current.rows.get(physical, needsElements, needsElements ? second : 0);
+    return get(physical, needsElements, false);
+  }
+
+  /**
+   * As the other method.
+   *
+   * @param borrows whether the entry may be {@linkplain Entry#isBorrowed borrowed}
+   */
+  public @Nullable StoredRow get(Key physical, boolean needsElements, boolean borrows) {
+    return current.rows.get(physical, needsElements, borrows, needsElements ? second : 0);
   }
 
   /** As {@link #get} with the contents, but the key does not count as used. */
   public @Nullable StoredRow peek(Key physical) {
-    return current.rows.get(physical, true, 0);
+    return current.rows.get(physical, true, false, 0);
   }
 
   /** See {@link dev.rondo.storage.store.Store#prefetch}. */
@@ -239,6 +249,23 @@ public final class RowMemory {
     Generation generation = current;
     editor.apply(change, generation, knowsTable, second);
     generation.evictor.makeRoom(FEW_STEPS);
+  }
+
+  /**
+   * Copies rows from the log into their cells without decoding them; only while the store opens.
+   * The sweeper finds them when the table has them.
+   *
+   * @param values for each key, a short row or a head whose body is in the body log
+   */
+  public void restore(List<Key> physical, List<ByteBuffer> values) {
+    Generation generation = current;
+    int[] names = new int[physical.size()];
+    Arrays.setAll(names, i -> generation.rows.nameOf(physical.get(i)));
+    generation.rows.prefetcher.prefetch(names, false);
+    for (int i = 0; i < names.length; i++) {
+      RowEditor.restore(
+          physical.get(i), names[i], Head.Value.of(values.get(i)), generation, second);
+    }
   }
 
   /** Undoes a change that the log does not have; with everything locked, the last change first. */

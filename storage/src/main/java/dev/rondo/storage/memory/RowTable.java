@@ -102,9 +102,10 @@ final class RowTable {
    * A copy of a row; null if the table on the disk has to be asked.
    *
    * @param needsElements whether the contents are wanted; they are missing if they are not here
+   * @param borrows see {@link Contents#load}
    * @param useSecond when the contents count as used, in seconds since 1970; 0 if they do not
    */
-  @Nullable StoredRow get(Key key, boolean needsElements, int useSecond) {
+  @Nullable StoredRow get(Key key, boolean needsElements, boolean borrows, int useSecond) {
     int name = nameOf(key);
     RowIndex index = indexOf(name);
     synchronized (index) {
@@ -117,7 +118,7 @@ final class RowTable {
       if (useSecond != 0) {
         head.lastUse(useSecond);
       }
-      return contents.load(head.contents(), head.row(), needsElements);
+      return contents.load(head.contents(), head.row(), needsElements, borrows);
     }
   }
 

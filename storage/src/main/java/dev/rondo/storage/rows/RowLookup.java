@@ -57,10 +57,12 @@ public final class RowLookup {
   /**
    * The row if it is in memory; {@link StoredRow#ABSENT} if it does not exist; null if the disk
    * must be read, or the row is unreadable.
+   *
+   * @param borrows see {@link RowMemory#get(Key, boolean, boolean)}
    */
-  @Nullable StoredRow inMemory(Key physical, boolean needsElements) {
+  @Nullable StoredRow inMemory(Key physical, boolean needsElements, boolean borrows) {
     long version = version(physical);
-    StoredRow known = memory.get(physical, needsElements);
+    StoredRow known = memory.get(physical, needsElements, borrows);
     if (known != null && known.serves(needsElements)) {
       hits.increment();
       return known;

@@ -75,7 +75,13 @@ public final class RowOperations {
     return locks.isHeldExclusively();
   }
 
-  public @Nullable Result<@Nullable Entry> readInMemory(Key key, boolean needsElements) {
+  /**
+   * Reads an entry.
+   *
+   * @param borrows whether the entry may be {@linkplain Entry#isBorrowed borrowed}
+   */
+  public @Nullable Result<@Nullable Entry> readInMemory(
+      Key key, boolean needsElements, boolean borrows) {
     int stripe = StripedLocks.stripeOf(key);
     if (StripedLocks.isChanging(locks.version(stripe))) {
       return readLocked(key, stripe, needsElements);
@@ -83,7 +89,7 @@ public final class RowOperations {
     while (true) {
       DatabaseMap map = databases.current();
       Key physical = key.inDatabase(map.physical(key.database()));
-      StoredRow row = lookup.inMemory(physical, needsElements);
+      StoredRow row = lookup.inMemory(physical, needsElements, borrows);
       // ids of emptied databases are used again: with an old map the result may be another row
       if (map == databases.current()) {
         return inMemory(row);
@@ -100,7 +106,7 @@ public final class RowOperations {
   private @Nullable Result<@Nullable Entry> readLocked(Key key, int stripe, boolean needsElements) {
     locks.lock(stripe);
     try {
-      return inMemory(lookup.inMemory(databases.physical(key), needsElements));
+      return inMemory(lookup.inMemory(databases.physical(key), needsElements, false));
     } finally {
       locks.unlock(stripe);
     }
@@ -295,7 +301,7 @@ public final class RowOperations {
     }
     return diskUnderLock
         ? lookup.load(physical, needsElements).row()
-        : lookup.inMemory(physical, needsElements);
+        : lookup.inMemory(physical, needsElements, false);
   }
 
   public <T extends @Nullable Object> @Nullable Result<T> transactInMemory(

@@ -30,7 +30,7 @@ final class RocksOptions implements AutoCloseable {
   private static final int MAX_OPEN_FILES = 512;
   private static final int BLOOM_BITS = 10;
   private static final int LEVEL_0_FILES = 16;
-  private static final int LEVEL_0_FILES_OF_HEADS = 6;
+  private static final int LEVEL_0_FILES_OF_HEADS = 12;
 
   /**
    * The most that the first level of bodies holds. A file of level 0 has only some hundred

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * to find the sparse files of the body log, moves their live bodies to its end, and deletes them.
  * An estimate decides only when a round begins, so a crash leaves nothing to correct.
  *
- * <p>A move changes only a head, and the commit log does not get it. So a file is deleted only when
- * the table has the new heads. Thread-safe; not for event loops.
+ * <p>A move changes only a head. A file is deleted when the table has the new heads, because the
+ * commit log may have older ones until then. Thread-safe; not for event loops.
  */
 public final class BodyCollector {
 

@@ -19,6 +19,7 @@ import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.RowLookup;
 import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.table.DraftMarks;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
@@ -46,6 +47,9 @@ import org.slf4j.LoggerFactory;
  * base version. Otherwise the row already includes it, or a later record replaces the row. So
  * replay is idempotent.
  *
+ * <p>Most records have a short row or a head, which is copied to the memory as it is. That is what
+ * allows long generations, in which many touches of a session become one write to the table.
+ *
  * <p>A delta needs the head of its row, and a body only if it replaces that. Looking up one head
  * after another would take most of a start, so such changes wait until there are many. The row that
  * a whole entry or a removal replaces is not read at all: the table's writer looks it up later.
@@ -72,6 +76,10 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   private long waitingBytes;
 
+  // The rows of the latest records. Copying several at once waits less for memory.
+  private final List<Key> keys = new ArrayList<>();
+  private final List<ByteBuffer> values = new ArrayList<>();
+
   /** Rows whose base version for a delta is missing, until a later record replaces them. */
   private final Map<Key, EntryDelta> incomplete = new HashMap<>();
 
@@ -85,14 +93,10 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
    * A change of a row.
    *
    * @param entry what the row becomes; null when it is removed, or there is a delta
-   * @param body that of the entry, if it is in the body log
    * @param after the contents after the delta, if the log describes them
    */
   private record Change(
-      @Nullable Entry entry,
-      @Nullable Body body,
-      @Nullable EntryDelta delta,
-      @Nullable UnloadedElements after) {}
+      @Nullable Entry entry, @Nullable EntryDelta delta, @Nullable UnloadedElements after) {}
 
   /**
    * Prepares a replay.
@@ -136,7 +140,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
           boolean hasAll = true;
 
           @Override
-          public void head(Key key, Entry entry, Body body) {
+          public void newBody(Key key, Body body) {
             hasAll &= bodies.confirm(key, body);
           }
         };
@@ -156,30 +160,45 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   @Override
   public void put(Key key, Entry entry) {
-    add(key, new Change(entry, null, null, null));
+    add(key, new Change(entry, null, null));
   }
 
   @Override
-  public void head(Key key, Entry entry, Body body) {
-    add(key, new Change(entry, body, null, null));
+  public void row(Key key, ByteBuffer value) {
+    waiting.remove(key);
+    incomplete.remove(key);
+    keys.add(key);
+    values.add(value);
+    if (keys.size() == Store.PREFETCHED_KEYS) {
+      restoreRows();
+    }
+  }
+
+  /** Must precede whatever uses the memory. */
+  private void restoreRows() {
+    memory.restore(keys, values);
+    records += keys.size();
+    keys.clear();
+    values.clear();
   }
 
   @Override
   public void remove(Key key) {
-    add(key, new Change(null, null, null, null));
+    add(key, new Change(null, null, null));
   }
 
   @Override
   public void change(Key key, EntryDelta delta) {
-    add(key, new Change(null, null, delta, null));
+    add(key, new Change(null, delta, null));
   }
 
   @Override
   public void patch(Key key, EntryDelta delta, UnloadedElements after) {
-    add(key, new Change(null, null, delta, after));
+    add(key, new Change(null, delta, after));
   }
 
   private void add(Key key, Change change) {
+    restoreRows();
     StoredRow before = memory.get(key, false);
     if (before == null && (change.delta() != null || waiting.containsKey(key))) {
       waiting.computeIfAbsent(key, first -> new ArrayList<>(1)).add(change);
@@ -189,6 +208,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   }
 
   private void applyWaiting() {
+    restoreRows();
     Map<Key, StoredRow> inTable = tableRows.rows(waiting.keySet());
     waiting.forEach(
         (key, changes) -> {
@@ -212,13 +232,8 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
       return;
     }
     Entry entry = change.entry();
-    Body body = change.body();
     memory.show(
-        entry == null
-            ? RowChange.purge(key, before)
-            : body == null
-                ? RowChange.put(key, before, entry, pages)
-                : RowChange.head(key, before, entry, body),
+        entry == null ? RowChange.purge(key, before) : RowChange.put(key, before, entry, pages),
         known != null);
     records++;
     incomplete.remove(key);
@@ -292,6 +307,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   @Override
   public void removeEverything() {
+    restoreRows();
     waiting.clear();
     memory.removeEverything().release();
     incomplete.clear();

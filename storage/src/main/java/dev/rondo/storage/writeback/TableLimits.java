@@ -15,6 +15,8 @@ public record TableLimits(long maxBytes) {
   /** Applying a record takes about as long as reading so many bytes of the log. */
   private static final long RECORD_COST = 256;
 
+  private static final int COPIED_BYTES_PER_COST = 2;
+
   /** Bodies are only checked, and only those that were not forced. */
   private static final int BODY_BYTES_PER_COST = 8;
 
@@ -25,9 +27,18 @@ public record TableLimits(long maxBytes) {
     return new TableLimits(Math.max(MIN_BYTES, keptBytes / 3));
   }
 
-  /** The work of reading a part of the log after a crash, in bytes. */
-  public static long replayCost(long logBytes, long bodyBytes, int records) {
-    return logBytes + bodyBytes / BODY_BYTES_PER_COST + RECORD_COST * records;
+  /**
+   * The work of reading a part of the log after a crash, in bytes.
+   *
+   * @param decodedBytes of the records that are decoded and applied, and of the frames around them
+   * @param copiedBytes of the records that are only copied to their rows
+   */
+  public static long replayCost(
+      long decodedBytes, int decodedRecords, long copiedBytes, long bodyBytes) {
+    return decodedBytes
+        + RECORD_COST * decodedRecords
+        + copiedBytes / COPIED_BYTES_PER_COST
+        + bodyBytes / BODY_BYTES_PER_COST;
   }
 
   /**

@@ -3,6 +3,8 @@ package dev.rondo.storage.writeback;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.Backpressure;
+import dev.rondo.storage.commit.OpenBatch;
+import dev.rondo.storage.commit.Records;
 import dev.rondo.storage.log.Log;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.threads.StoreThreads;
@@ -80,13 +82,17 @@ public final class TableWriter implements AutoCloseable {
   }
 
   /** The log has more records; cheap, called after each commit by one thread at a time. */
-  public void logged(int records) {
+  public void logged(OpenBatch.Taken batch) {
     long logEnd = log.end();
     long bodiesEnd = bodies.end();
-    memory
-        .current()
-        .addReplayCost(
-            TableLimits.replayCost(logEnd - countedLogEnd, bodiesEnd - countedBodiesEnd, records));
+    Records records = batch.records();
+    long cost =
+        TableLimits.replayCost(
+            logEnd - countedLogEnd - records.valueBytes(),
+            batch.operations().size() - records.values(),
+            records.valueBytes(),
+            bodiesEnd - countedBodiesEnd);
+    memory.current().addReplayCost(cost);
     countedBodiesEnd = bodiesEnd;
     countedLogEnd = logEnd;
     if (!isScheduled.get() && limits.isDue(memory.current())) {

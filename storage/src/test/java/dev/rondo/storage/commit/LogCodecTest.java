@@ -26,6 +26,7 @@ import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -69,8 +70,15 @@ class LogCodecTest {
           }
 
           @Override
-          public void head(Key key, Entry entry, Body body) {
-            read.add("head " + key + " " + body.id() + " " + body.recordBytes());
+          public void row(Key key, ByteBuffer value) {
+            StoredRow row = EntryCodec.decodeVersion(value);
+            String place = row.isIndexed() ? " at " + row.indexedExpiryMillis() : "";
+            read.add("row " + key + " " + row.entry().clock() + place);
+          }
+
+          @Override
+          public void newBody(Key key, Body body) {
+            read.add("body " + key + " " + body.id() + " " + body.recordBytes());
           }
 
           @Override
@@ -159,7 +167,9 @@ class LogCodecTest {
 
   @Test
   void headNamesItsPlaceInTheBodyLog() {
-    assertThat(written(RowChange.head(KEY, StoredRow.ABSENT, FIRST, Body.logged(300, 38))))
+    RowChange change = RowChange.put(KEY, StoredRow.ABSENT, FIRST, () -> 1);
+    change.logged(Body.logged(300, 38));
+    assertThat(written(change))
         .isEqualTo(
             "0e03016b"
                 + "0000001a"
@@ -170,7 +180,59 @@ class LogCodecTest {
                 + "59" // size
                 + "01000000000000000101"
                 + "0000000000000005"
-                + " [head 3/k 300 38]");
+                + " [body 3/k 300 38, row 3/k D([1,1])]");
+  }
+
+  @Test
+  void movedBodyIsCheckedLikeANewOne() {
+    StoredRow before = new StoredRow(FIRST, StoredRow.NOT_INDEXED, Body.logged(1, 38));
+    assertThat(written(RowChange.moveBody(KEY, before, 300)))
+        .startsWith("0e")
+        .endsWith(" [body 3/k 300 38, row 3/k D([1,1])]");
+  }
+
+  @Test
+  void touchIsTheWholeHeadWithItsPlaceInTheExpiryIndex() {
+    StoredRow before = new StoredRow(string(1, 900, 5), 900, Body.logged(300, 38));
+    assertThat(written(RowChange.put(KEY, before, string(2, 1000, 7), () -> 1)))
+        .isEqualTo(
+            "0f03016b"
+                + "00000032"
+                + "07012a" // row version 7 of a string, with three times
+                + "ac02260059"
+                + "01000000000000000102"
+                + "0000000000000005"
+                + "00000000000003e8" // expiry
+                + "0000000000000007" // when that was set
+                + "0000000000000384" // in the index
+                + " [row 3/k D([1,2]) at 900]");
+  }
+
+  @Test
+  void headOfFormat6GetsItsPlaceInTheExpiryIndex() {
+    String head =
+        "070106" + "ac02260059" + "01000000000000000101" + "0000000000000005" + "00000000000003e8";
+    assertThat(read(HexFormat.of().parseHex("0e03016b" + "00000022" + head)))
+        .containsExactly("body 3/k 300 38", "row 3/k D([1,1]) at 1000");
+  }
+
+  @Test
+  void longEntryIsDecoded() {
+    SingleElement value =
+        SingleElement.of(new Dot(1, 1, 5), "v".repeat(300).getBytes(StandardCharsets.UTF_8));
+    assertThat(written(RowChange.put(KEY, StoredRow.ABSENT, FIRST.with(value), () -> 1)))
+        .isEqualTo(
+            "01"
+                + "03016b"
+                + "0000014c"
+                + "030100008403"
+                + "01000000000000000101"
+                + "0000000000000005"
+                + "010001000100ac02"
+                + "76".repeat(300)
+                + " [put 3/k "
+                + "v".repeat(300)
+                + " D([1,1])]");
   }
 
   @Test
@@ -196,11 +258,11 @@ class LogCodecTest {
   }
 
   @Test
-  void aWholeEntry() {
+  void shortRow() {
     RowChange change = RowChange.put(KEY, StoredRow.ABSENT, FIRST, () -> 1);
     assertThat(written(change))
         .isEqualTo(
-            "01"
+            "0f"
                 + "03"
                 + "016b"
                 + "0000001f"
@@ -217,12 +279,13 @@ class LogCodecTest {
                 + "01"
                 + "00"
                 + "0176"
-                + " [put 3/k v D([1,1])]");
+                + " [row 3/k D([1,1])]");
   }
 
   @Test
-  void aChangedExpiry() {
-    RowChange change = RowChange.put(KEY, StoredRow.of(FIRST), string(2, 1000, 7), () -> 1);
+  void touchOfABodyInTheTable() {
+    StoredRow before = new StoredRow(FIRST, StoredRow.NOT_INDEXED, new Body(1, false, new byte[0]));
+    RowChange change = RowChange.put(KEY, before, string(2, 1000, 7), () -> 1);
     assertThat(written(change))
         .isEqualTo(
             "02"
@@ -309,6 +372,8 @@ class LogCodecTest {
 
   @Test
   void refusesMalformedRecords() {
+    assertThatThrownBy(() -> read(new byte[] {15, 0, 0, 0, 0, 0, 0}))
+        .isInstanceOf(StoreException.class);
     assertThatThrownBy(() -> read(new byte[] {77})).isInstanceOf(StoreException.class);
     assertThatThrownBy(() -> read(new byte[] {1, 0, 1})).isInstanceOf(StoreException.class);
     assertThatThrownBy(() -> read(new byte[] {2, 0, 0, 127, 0, 0, 0}))

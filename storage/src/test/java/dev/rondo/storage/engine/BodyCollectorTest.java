@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.commit.ControlledSink;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.rows.BodyMover;
+import dev.rondo.storage.rows.RowPublisher;
 import dev.rondo.storage.table.Family;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -189,6 +193,35 @@ class BodyCollectorTest {
     try (TestStore reopened = TestStore.open(CrashedFiles.copy(store, data, copy))) {
       assertWhole(reopened, 0);
       reopened.store.parts().collector.collectAll();
+      assertWhole(reopened, 0);
+    }
+  }
+
+  @Test
+  void machineThatLosesAMovedBodyKeepsTheOldOne() throws IOException {
+    List<Path> old;
+    try (Stream<Path> files = Files.list(data.resolve("bodies"))) {
+      old = files.map(Path::getFileName).toList();
+    }
+    StoreParts parts = store.store.parts();
+    Body body = Objects.requireNonNull(parts.lookup.find(key("k0"), false).row().body());
+    var unused = parts.bodies.segments(); // the next body begins a file
+    RowPublisher publisher =
+        new RowPublisher(
+            parts.locks, parts.open, parts.bodies, parts.memory, parts.databases, parts.unreadable);
+    new BodyMover(parts.bodies, parts.memory, parts.lookup, publisher, parts.databases)
+        .moves(body.id(), body.recordBytes(), 0);
+    store.commit();
+    store.mutate(key("k0"), store.touching(LATER)); // its record names the new place
+    store.commit();
+
+    Path crashed = CrashedFiles.copy(store, data, copy);
+    try (Stream<Path> files = Files.list(crashed.resolve("bodies"))) {
+      List<Path> lost = files.filter(file -> !old.contains(file.getFileName())).toList();
+      assertThat(lost).hasSize(1);
+      Files.delete(lost.get(0));
+    }
+    try (TestStore reopened = TestStore.open(crashed)) {
       assertWhole(reopened, 0);
     }
   }

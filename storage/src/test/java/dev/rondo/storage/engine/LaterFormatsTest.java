@@ -18,9 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Directories of on-disk formats 4 (commit 4be53934) and 5 (commit b394c238): a checkpoint, and the
- * same node after more changes and {@code kill -9}. Sessions have no heads in format 4, and their
- * bodies in the table in format 5.
+ * Directories of on-disk formats 4 (commit 4be53934), 5 (commit b394c238) and 6 (commit d3c526c4):
+ * a checkpoint, and the same node after more changes and {@code kill -9}. Sessions have no heads in
+ * format 4, their bodies in the table in format 5, and deltas in the log in format 6.
  */
 class LaterFormatsTest {
   private static final long FAR_AWAY_MILLIS = 4_102_444_800_000L;
@@ -67,7 +67,7 @@ class LaterFormatsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"format4/node", "format5/node"})
+  @CsvSource({"format4/node", "format5/node", "format6/node"})
   void killedNodeOpensWithTheChangesInItsLog(String name) throws IOException {
     Path data = unpack(name);
     try (TestStore store = TestStore.open(data)) {
@@ -103,7 +103,9 @@ class LaterFormatsTest {
     "format4/node, 2",
     "format4/checkpoint, 1",
     "format5/node, 2",
-    "format5/checkpoint, 1"
+    "format5/checkpoint, 1",
+    "format6/node, 2",
+    "format6/checkpoint, 1"
   })
   void isReadWithoutBeingChanged(String name, String seen) throws IOException {
     Path data = unpack(name);

@@ -157,7 +157,7 @@ class LogAndTableTest {
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
     await().until(() -> parts.memory.ended() != null && !parts.locks.isHeldExclusively());
-    parts.memory.current().addReplayCost(TableLimits.replayCost(0, 0, 2_000_000));
+    parts.memory.current().addReplayCost(TableLimits.replayCost(0, 2_000_000, 0, 0));
     CompletableFuture<Void> set = CompletableFuture.runAsync(() -> store.set("k", "later"));
     await().until(() -> parts.backpressure.parkedEver() > 0);
     gate.countDown();

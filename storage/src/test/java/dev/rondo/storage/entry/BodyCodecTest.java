@@ -57,10 +57,7 @@ class BodyCodecTest {
   }
 
   private static byte[] head(StoredRow row) {
-    ByteBuffer into = ByteBuffer.allocate(EntryCodec.sizeOfHead(row));
-    EntryCodec.encodeHead(row, into);
-    assertThat(into.hasRemaining()).isFalse();
-    return into.array();
+    return EntryCodec.encodeHead(row);
   }
 
   @Test

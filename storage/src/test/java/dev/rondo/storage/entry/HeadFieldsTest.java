@@ -45,10 +45,7 @@ class HeadFieldsTest {
   }
 
   private static byte[] head(Entry entry, Body body) {
-    StoredRow row = new StoredRow(entry, 900, body);
-    ByteBuffer into = ByteBuffer.allocate(EntryCodec.sizeOfHead(row));
-    EntryCodec.encodeHead(row, into);
-    return into.array();
+    return EntryCodec.encodeHead(new StoredRow(entry, 900, body));
   }
 
   private Entry version() {

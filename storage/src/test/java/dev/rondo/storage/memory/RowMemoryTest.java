@@ -127,11 +127,11 @@ class RowMemoryTest {
   void sessionTakesLittleMoreThanItsValue() {
     RowMemory large = new RowMemory(new RowMemory.Limits(512 * MB, 1024 * MB), clock, 1, 42, true);
 
-    keys("session:000000", 20_000)
-        .forEach(
-            key ->
-                large.show(
-                    RowChange.head(key, StoredRow.ABSENT, string(2000), Body.logged(1, 2050))));
+    for (Key key : keys("session:000000", 20_000).toList()) {
+      RowChange change = RowChange.put(key, StoredRow.ABSENT, string(2000), () -> 1);
+      change.logged(Body.logged(1, 2050));
+      large.show(change);
+    }
 
     assertThat(large.heapBytes() / 20_000).isBetween(2100L, 2250L);
   }

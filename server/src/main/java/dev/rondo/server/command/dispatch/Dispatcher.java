@@ -225,7 +225,7 @@ public final class Dispatcher {
     if (!command.isKnown() || !table.offers(spec)) {
       return refuse(session, null, UnknownCommand.reply(table, arguments), target);
     }
-    session.activity().touched(clock.millis(), spec.name());
+    session.activity().started(spec.name());
     String refusal = refusal(session, command);
     if (refusal != null) {
       return refuse(session, spec, refusal, target);

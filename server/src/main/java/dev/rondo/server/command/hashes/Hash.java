@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.LiveFields;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +67,9 @@ final class Hash {
   /** Writes the i-th field's value. */
   void writeValue(int i, ReplyWriter out) {
     MapElements all = present();
-    writeStored(all.value(place(all, i)), out);
+    SingleElement field = all.element(place(all, i));
+    int header = HashFields.offset(field);
+    out.bulk(field.array(), field.offset() + header, field.length() - header);
   }
 
   /** Writes the value of a field, or nil if it is missing. */

@@ -13,6 +13,11 @@ public interface ReplyTarget {
     return false;
   }
 
+  /** Whether a reply that this thread delivers is written before {@link #deliver} returns. */
+  default boolean writesAtOnce() {
+    return false;
+  }
+
   /** The same target if it takes a reply in parts; otherwise null. */
   default @Nullable StreamTarget stream() {
     return null;

@@ -10,6 +10,7 @@ import dev.rondo.server.command.replies.LongReply;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StringParts;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,10 @@ final class GetCommand {
   }
 
   private static void writeValue(@Nullable Entry entry, ReplyWriter out) {
-    Strings.writeBulk(Strings.valueOrNull(entry), out);
+    if (entry != null && entry.elements() instanceof SingleElement string) {
+      out.bulk(string.array(), string.offset(), string.length());
+    } else {
+      Strings.writeBulk(Strings.valueOrNull(entry), out);
+    }
   }
 }

@@ -1,8 +1,7 @@
 package dev.rondo.server.command.table;
 
 import dev.rondo.storage.key.Key;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +22,11 @@ public final class Command {
             throw new IllegalStateException("an unknown command was run");
           });
 
-  private record Keys(int database, List<Integer> positions, List<Key> named) {}
-
   private final CommandSpec spec;
   private final byte[][] arguments;
 
   /** Threads that race compute the same immutable value. */
-  private @Nullable Keys keys;
+  private @Nullable List<Key> keys;
 
   /**
    * @param spec null if there is no such command
@@ -83,24 +80,21 @@ public final class Command {
 
   /** The keys that the arguments name; must not be changed. */
   public List<Key> keys(int database) {
-    Keys known = keys;
-    if (known == null || known.database() != database) {
-      List<Integer> positions = spec.keyPositions(arguments);
-      known = new Keys(database, positions, keysAt(database, positions));
+    List<Key> known = keys;
+    if (known == null || (!known.isEmpty() && known.get(0).database() != database)) {
+      known = keysAt(database, spec.keyPositions(arguments));
       keys = known;
     }
-    return known.named();
+    return known;
   }
 
   private List<Key> keysAt(int database, List<Integer> positions) {
     if (positions.size() == 1) {
       return List.of(new Key(database, arguments[positions.get(0)]));
     }
-    List<Key> named = new ArrayList<>(positions.size());
-    for (int position : positions) {
-      named.add(new Key(database, arguments[position]));
-    }
-    return named;
+    Key[] named = new Key[positions.size()];
+    Arrays.setAll(named, i -> new Key(database, arguments[positions.get(i)]));
+    return List.of(named);
   }
 
   /** As {@link #keys}, each also in the second database of a COPY or MOVE. */
@@ -113,10 +107,9 @@ public final class Command {
 
   /** An argument as a key. */
   public Key key(int database, int position) {
-    Keys known = keys;
-    int at = known == null ? -1 : Collections.binarySearch(known.positions(), position);
-    return known == null || at < 0
-        ? new Key(database, arguments[position])
-        : known.named().get(at).inDatabase(database);
+    List<Key> known = keys;
+    return known != null && !known.isEmpty() && known.get(0).bytes() == arguments[position]
+        ? known.get(0).inDatabase(database)
+        : new Key(database, arguments[position]);
   }
 }
