@@ -16,7 +16,7 @@ final class JvmOptions {
   private static final int MIN_REGIONS = 128;
 
   /** Marking must begin so early that it ends before a bulk load has filled the heap. */
-  private static final long RESERVE_BYTES = 48 * MB;
+  private static final long RESERVE_BYTES = 40 * MB;
 
   private static final long MAX_RESERVE_PERCENT = 10;
   private static final long MAX_REGION_MEGABYTES = 16;
@@ -87,6 +87,10 @@ final class JvmOptions {
         "-XX:G1ReservePercent="
             + Math.min(MAX_RESERVE_PERCENT, 1 + 100 * RESERVE_BYTES / plan.heapBytes()));
     options.add("-XX:G1HeapWastePercent=1");
+    // the margin for a varying load would keep G1 marking for minutes after a bulk load
+    options.add("-XX:G1ConfidencePercent=1");
+    // a node unloads no classes, and looking for them is most of the pause that ends marking
+    options.add("-XX:-ClassUnloadingWithConcurrentMark");
     // garbage between pages of rows would otherwise stay until a full collection
     options.add("-XX:+UnlockExperimentalVMOptions");
     options.add("-XX:G1MixedGCLiveThresholdPercent=95");

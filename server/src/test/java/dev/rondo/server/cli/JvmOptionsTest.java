@@ -42,6 +42,8 @@ class JvmOptionsTest {
             "-XX:MaxTenuringThreshold=2",
             "-XX:G1ReservePercent=2",
             "-XX:G1HeapWastePercent=1",
+            "-XX:G1ConfidencePercent=1",
+            "-XX:-ClassUnloadingWithConcurrentMark",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:G1MixedGCLiveThresholdPercent=95",
             "-XX:G1HeapRegionSize=16m",
