@@ -8,14 +8,36 @@ summary() { # what it is
     END { printf "%-64s %9.1f  (%.1f - %.1f)\n", what, v[int((NR + 1) / 2)], v[1], v[NR] }'
 }
 
+log_bytes() { du -sb "$work/rondo/log" 2>/dev/null | cut -f1; }
+
+# Waits until Rondo deletes files of its log, two minutes at most. Prints how long the log was.
+await_shorter_log() {
+  local longest=0 now tries
+  for ((tries = 0; tries < 1200; tries++)); do
+    now=$(log_bytes) || true
+    ((now >= longest)) || break
+    longest=$now
+    sleep 0.1
+  done
+  echo "$longest"
+}
+
+# Waits until the log is nearly as long as it gets under the load, two minutes at most.
+await_long_log() { # bytes
+  local tries
+  for ((tries = 0; tries < 1200 && $(log_bytes) < $1 * 95 / 100; tries++)); do sleep 0.1; done
+}
+
 scenario_restart() {
-  local test round client begun
+  local test round client begun longest
   for test in $tests; do
     fill "$rondo_port" "$test"
     for ((round = 1; round <= rounds; round++)); do
       load "$rondo_port" "$test" 16 1000000000 >/dev/null 2>&1 &
       client=$!
-      sleep $((6 + round)) # another length of the log each time
+      await_shorter_log >/dev/null # what was written before this load
+      ((round > 1)) || longest=$(await_shorter_log)
+      await_long_log "$longest"
       kill -9 "${rondo_pids[0]}"
       wait "${rondo_pids[0]}" "$client" 2>/dev/null || true
       unset 'pids[-1]'

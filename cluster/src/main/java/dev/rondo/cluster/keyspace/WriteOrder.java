@@ -12,7 +12,12 @@ public final class WriteOrder {
   private final Runnable whenIdle;
 
   // Guarded by this.
+  /** Whether a turn is open that was due from the beginning. Most are, and need no queue. */
+  private boolean hasLeader;
+
+  /** The open turns that follow others. */
   private final Queue<Turn> open = new ArrayDeque<>(1);
+
   private boolean isAdvancing;
 
   /**
@@ -36,12 +41,6 @@ public final class WriteOrder {
 
     private Turn(boolean follows) {
       this.follows = follows;
-    }
-
-    private void becomeDue() {
-      if (follows) {
-        hasBecomeDue = true;
-      }
     }
 
     /** Whether all earlier writes have taken effect or failed. */
@@ -70,14 +69,18 @@ public final class WriteOrder {
 
   /** The turn of the client's next write. */
   public synchronized Turn next() {
-    Turn turn = new Turn(!open.isEmpty());
-    open.add(turn);
+    Turn turn = new Turn(!isIdle());
+    if (turn.follows) {
+      open.add(turn);
+    } else {
+      hasLeader = true;
+    }
     return turn;
   }
 
   /** Whether no turn is open. */
   public synchronized boolean isIdle() {
-    return open.isEmpty();
+    return !hasLeader && open.isEmpty();
   }
 
   /** A loop on one thread, because each of a thousand writes may end at once. */
@@ -93,20 +96,25 @@ public final class WriteOrder {
   private @Nullable Runnable nextTask(@Nullable Turn ended) {
     synchronized (this) {
       if (ended != null) {
+        hasLeader &= ended.follows || ended.isEnded;
         ended.isEnded = true;
         if (isAdvancing) {
           return null;
         }
       }
+      if (hasLeader) {
+        isAdvancing = false;
+        return null;
+      }
       Turn first = open.peek();
       while (first != null && first.isEnded) {
-        open.remove().becomeDue();
+        open.remove().hasBecomeDue = true;
         first = open.peek();
       }
       Runnable task = first == null ? null : first.waiting;
       isAdvancing = task != null;
       if (first != null) {
-        first.becomeDue();
+        first.hasBecomeDue = true;
         first.waiting = null;
         return task;
       }

@@ -95,7 +95,19 @@ final class LocalKeyspace implements Keyspace {
                   replica.events().isListening(),
                   Authority.WITHOUT_LEASE);
       Completion<T> last =
-          claims.repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then));
+          new Completion<>() {
+            @Override
+            public void success(T result) {
+              done.success(result);
+            }
+
+            @Override
+            public void failure(Throwable cause) {
+              claims
+                  .repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then))
+                  .failure(cause);
+            }
+          };
       new SingleWrite<>(replica, SingleWrite.Kind.LOCAL, key, write, update.origin(), last).start();
     }
   }

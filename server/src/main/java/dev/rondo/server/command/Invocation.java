@@ -281,13 +281,13 @@ public final class Invocation {
 
     @Override
     public boolean borrows() {
-      return target.writesAtOnce();
+      return turn == null && target.writesAtOnce(); // the end of a turn runs other commands
     }
 
     @Override
     public void success(@Nullable Entry entry) {
       if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) {
-        replyLong(entry, inParts);
+        replyLong(entry.owned(), inParts); // a sparse string is small, and its reply is long
       } else if (entry != null && entry.isTemporary()) {
         replyEncodedNow(out -> accept(entry, out));
       } else {

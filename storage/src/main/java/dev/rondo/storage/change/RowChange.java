@@ -270,7 +270,7 @@ public final class RowChange implements BatchOperation {
   /** The new row as the table gets it, if this {@link #hasValue}; must not be changed. */
   public byte[] value() {
     if (value == null) {
-      value = after.body() == null ? EntryCodec.encodeStored(after) : EntryCodec.encodeHead(after);
+      value = after.body() == null ? EntryCodec.encodeShort(after) : EntryCodec.encodeHead(after);
     }
     return value;
   }

@@ -22,6 +22,11 @@ final class StripeLock extends AbstractQueuedSynchronizer {
     acquire(1);
   }
 
+  /** Whether some thread holds it; may be stale at once. */
+  boolean isLocked() {
+    return getState() != 0;
+  }
+
   boolean tryLock() {
     return tryAcquire(1);
   }

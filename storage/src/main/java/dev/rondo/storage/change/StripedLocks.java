@@ -3,6 +3,7 @@ package dev.rondo.storage.change;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -52,6 +53,13 @@ public final class StripedLocks {
     int[] all = new int[STRIPES];
     Arrays.setAll(all, i -> i);
     return all;
+  }
+
+  /** Brings the locks of some keys into the processor's cache, by volatile reads that overlap. */
+  public void prefetch(List<Key> keys) {
+    for (int i = 0; i < keys.size(); i++) {
+      var unused = locks[stripeOf(keys.get(i))].isLocked();
+    }
   }
 
   public void lock(int stripe) {

@@ -29,7 +29,10 @@ public final class MerkleLeaves {
   private static final long[] NO_SUMS = new long[SlotLeaves.COUNT];
 
   private final long[][] sums = new long[Slots.COUNT][];
+
+  /** Whether a slot has sums; this fits the processor's cache, and that array does not. */
   private final BitSet isKnown = new BitSet(Slots.COUNT);
+
   private final int[] tombstones = new int[Slots.COUNT];
   private final @Nullable Counting[] counting = new Counting[Slots.COUNT];
 

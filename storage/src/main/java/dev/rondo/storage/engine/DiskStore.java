@@ -115,6 +115,7 @@ public final class DiskStore implements Store {
 
   @Override
   public void prefetch(List<Key> keys, boolean withContents) {
+    parts.locks.prefetch(keys);
     parts.memory.prefetch(keys, parts.databases.current(), withContents);
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +44,15 @@ public final class EntryCodec {
   private static final int CONFLICTING = 1 << 6;
   private static final int FIELDS_END = 1 << 7;
 
+  /**
+   * The most that a head or a short row takes. Only a clock of thousands of nodes would not fit.
+   */
+  public static final int MAX_HEAD_BYTES = Character.MAX_VALUE;
+
+  /** Measuring a head would take half as long as encoding it. */
+  private static final ThreadLocal<ByteBuffer> SCRATCH =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocate(MAX_HEAD_BYTES));
+
   private EntryCodec() {}
 
   /** The number of bytes that {@link #encode} writes for a row whose contents are not in a tree. */
@@ -73,14 +83,11 @@ public final class EntryCodec {
     }
   }
 
-  private static int sizeOfHead(StoredRow row) {
-    int size = sizeOfVersion(row) + sizeOfStoredFields(row.entry());
-    Body body = row.body();
-    if (body != null) {
-      size += body.isLogged() ? Varint.sizeOf(body.recordBytes()) : 0;
-      return size + Varint.sizeOf(body.id()) + body.patch().length;
-    }
-    return size + (row.entry().elements().collection() == 0 ? 0 : Long.BYTES);
+  /** As {@link #encodeStored}, for a row that {@linkplain Body#isShort is short}. */
+  public static byte[] encodeShort(StoredRow row) {
+    ByteBuffer into = SCRATCH.get().clear();
+    encodeStored(row, into);
+    return Arrays.copyOf(into.array(), into.position());
   }
 
   /**
@@ -88,7 +95,7 @@ public final class EntryCodec {
    * what the table has.
    */
   public static byte[] encodeHead(StoredRow row) {
-    ByteBuffer into = ByteBuffer.allocate(sizeOfHead(row));
+    ByteBuffer into = SCRATCH.get().clear();
     Body body = row.body();
     if (body == null) {
       encodeVersion(row, row.entry().elements().collection() == 0 ? STORED : STORED_TREE, into);
@@ -97,7 +104,7 @@ public final class EntryCodec {
       encodeVersion(row, version, into);
       into.put(body.patch());
     }
-    return into.array();
+    return Arrays.copyOf(into.array(), into.position());
   }
 
   /** Whether the encoded row at a buffer's position is a head. */

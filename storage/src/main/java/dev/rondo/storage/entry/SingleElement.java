@@ -166,8 +166,8 @@ public final class SingleElement implements Elements {
   @Override
   public long weightBytes() {
     long bytes = BYTES;
-    for (int i = 0; i < siblings; i++) {
-      bytes += SIBLING_BYTES + sibling(i).valueLength;
+    for (SingleElement each = isEmpty() ? null : this; each != null; each = each.earlier) {
+      bytes += SIBLING_BYTES + each.valueLength;
     }
     return bytes;
   }

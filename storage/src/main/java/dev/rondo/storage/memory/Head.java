@@ -92,7 +92,7 @@ final class Head {
     private static final long NOT_DECODED = -1;
 
     Value {
-      if (length > Character.MAX_VALUE) {
+      if (length > EntryCodec.MAX_HEAD_BYTES) {
         throw new IllegalArgumentException("a version of " + length + " bytes");
       }
     }
@@ -102,7 +102,7 @@ final class Head {
         return of(row, REMOVED, new byte[0]);
       }
       return isWhole
-          ? of(row, WHOLE, EntryCodec.encodeStored(row))
+          ? of(row, WHOLE, EntryCodec.encodeShort(row))
           : of(row, 0, EntryCodec.encodeHead(row));
     }
 

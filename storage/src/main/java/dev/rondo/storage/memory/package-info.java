@@ -5,7 +5,8 @@
  * <p><b>A row</b> has a {@code Head}: a cell with its key, its version, and the contents if they
  * are short. Longer {@code Contents} are a second cell, or objects. {@code Cells} are parts of
  * large arrays, and the {@code RowIndex} is arrays of numbers. So the collector has little to
- * visit, however many sessions there are. Readers get copies.
+ * visit, however many sessions there are. Readers get copies; one that has finished at once may
+ * borrow long values instead.
  *
  * <p><b>A change</b> rewrites the head in place ({@code RowEditor}), and gives it the number of the
  * current {@code Generation}. A generation ends when it is large enough, and the table's writer
