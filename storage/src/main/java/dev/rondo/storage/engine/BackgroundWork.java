@@ -21,6 +21,8 @@ final class BackgroundWork {
   private static final long PURGE_MILLIS = 1000;
   private static final long RECHECK_MILLIS = 60_000;
 
+  private static final long MIN_FREED_LOG_BYTES = 8 << 20;
+
   private final StoreParts parts;
   private long tableErrors;
 
@@ -32,7 +34,7 @@ final class BackgroundWork {
     StoreThreads threads = parts.threads;
     threads.every(TICK_MILLIS, "sweeping and counting rows", this::tick);
     threads.every(SYNC_MILLIS, "forcing the log to disk", this::syncLog);
-    threads.every(DISK_CHECK_MILLIS, "checking the free disk space", parts.guard::check);
+    threads.every(DISK_CHECK_MILLIS, "checking the free disk space", this::checkDisk);
     threads.every(DISK_CHECK_MILLIS, "checking the table", this::checkTable);
     threads.every(SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", parts.reclaimer::tick);
     threads.every(COLLECT_MILLIS, "collecting the garbage of bodies", parts.collector::tick);
@@ -48,6 +50,15 @@ final class BackgroundWork {
       parts.sweeper.tick();
     } finally {
       parts.slotCounter.tick();
+    }
+  }
+
+  /** The log must not take the last room of the disk: writing the table frees it. */
+  private void checkDisk() {
+    parts.guard.check();
+    long logBytes = parts.memory.current().replayCost(); // at least half of them
+    if (logBytes > MIN_FREED_LOG_BYTES && logBytes > parts.guard.roomBytes() / 2) {
+      parts.writer.writeSoon();
     }
   }
 

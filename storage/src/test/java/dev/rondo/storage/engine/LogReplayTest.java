@@ -2,11 +2,17 @@ package dev.rondo.storage.engine;
 
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.rondo.storage.expiry.ExpiryRules;
+import dev.rondo.storage.memory.RowMemory;
+import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.table.Family;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +53,22 @@ class LogReplayTest {
     }
     store.commit();
     assertThat(store.store.parts().memory.current().replayCost()).isBetween(20_000L, 50_000L);
+  }
+
+  @Test
+  void longLogIsFreedWhenTheDiskIsFull() {
+    store.set("k", DATA);
+    store.close();
+    StoreSettings full = new StoreSettings(data, 16, Fsync.NO, 16 << 20, 32 << 20, 1L << 60, 3);
+    store = TestStore.open(full, ExpiryRules.NONE);
+    store.mutate(key("k"), TestStore.purging());
+    store.commit();
+    RowMemory memory = store.store.parts().memory;
+    assertThat(memory.isChanged(key("k"))).isTrue();
+
+    memory.current().addReplayCost(16 << 20);
+
+    await().atMost(Duration.ofSeconds(60)).until(() -> !memory.isChanged(key("k")));
   }
 
   @Test
