@@ -6,7 +6,6 @@ import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -87,7 +86,7 @@ public final class EntryCodec {
   public static byte[] encodeShort(StoredRow row) {
     ByteBuffer into = SCRATCH.get().clear();
     encodeStored(row, into);
-    return Arrays.copyOf(into.array(), into.position());
+    return written(into);
   }
 
   /**
@@ -104,7 +103,13 @@ public final class EntryCodec {
       encodeVersion(row, version, into);
       into.put(body.patch());
     }
-    return Arrays.copyOf(into.array(), into.position());
+    return written(into);
+  }
+
+  private static byte[] written(ByteBuffer scratch) {
+    byte[] bytes = new byte[scratch.position()];
+    scratch.get(0, bytes);
+    return bytes;
   }
 
   /** Whether the encoded row at a buffer's position is a head. */
