@@ -125,6 +125,7 @@ public final class Clients {
      *     back, "held back" when CLIENT PAUSE does
      */
     public String send(String line) {
+      session.activity().active(clock.millis()); // as a connection does
       session.nextReply();
       StringBuilder answer = new StringBuilder();
       Dispatcher.Verdict verdict =
