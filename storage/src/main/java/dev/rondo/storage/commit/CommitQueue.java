@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,9 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Group commit. A call of {@link #commit} writes the open batch to the log on the caller's thread
- * when that is quick: it goes to the operating system's memory. Otherwise, and always when the log
- * has to be forced to disk, the one commit thread writes it, and whatever piles up meanwhile
- * becomes its next batch. There is never more than one batch being written.
+ * when that is quick: it goes to the operating system's memory. Otherwise the one commit thread
+ * writes it: when the log has to be forced to disk, or another thread is writing. Whatever piles up
+ * meanwhile becomes its next batch. There is never more than one batch being written, and no lock
+ * is held for that.
  *
  * <p>When a write fails, the unwritten changes are lost, every thread's next commit throws once,
  * and no changes are accepted until {@link #tryAgain} finds that the log can be written. After the
@@ -38,6 +40,7 @@ public final class CommitQueue implements AutoCloseable {
   private final Outcomes outcomes;
   private final ReentrantLock lock = new ReentrantLock();
 
+  private final Condition inlineEnded = lock.newCondition();
   private final StoreThreads.Serial thread;
 
   /** How many failures each thread has received. */
@@ -48,6 +51,9 @@ public final class CommitQueue implements AutoCloseable {
 
   /** Whether the commit thread has work; then all other commits wait for it. */
   private boolean background;
+
+  /** Whether a caller of {@link #commit} is writing; then the commit thread does not start. */
+  private boolean inline;
 
   /** Whether the commit thread was woken since it last checked for work. */
   private boolean asked;
@@ -68,8 +74,8 @@ public final class CommitQueue implements AutoCloseable {
   private final LongAdder committedRows = new LongAdder();
 
   /**
-   * Receives the results of batches; the first two methods are called under the queue's lock or on
-   * the commit thread.
+   * Receives the results of batches; the first method is called by one thread at a time, the second
+   * under the queue's lock.
    */
   public interface Outcomes {
     /**
@@ -114,19 +120,33 @@ public final class CommitQueue implements AutoCloseable {
       throwOnceAfterFailure();
       return Commit.DONE;
     }
-    lock.lock();
     try {
-      throwOnceAfterFailure();
-      if (!background && (open.isEmpty() || writeHere())) {
-        return Commit.DONE;
+      OpenBatch.Taken batch;
+      lock.lock();
+      try {
+        throwOnceAfterFailure();
+        if (!writing && open.isEmpty()) {
+          return Commit.DONE;
+        } else if (writing || takesLong()) {
+          listeners.add(whenCommitted);
+          wakeCommitThread();
+          return Commit.PENDING;
+        }
+        inline = true;
+        writing = true;
+        batch = open.take();
+      } finally {
+        lock.unlock();
       }
-      listeners.add(whenCommitted);
-      wakeCommitThread();
-      return Commit.PENDING;
+      writeHere(batch);
+      return Commit.DONE;
     } finally {
-      lock.unlock();
       outcomes.madeRoom();
     }
+  }
+
+  private boolean takesLong() {
+    return fsync == Fsync.ALWAYS || open.weightBytes() >= BatchOperation.MAX_INLINE_BYTES;
   }
 
   /** Commits and waits for the end; not for event loops. */
@@ -164,34 +184,38 @@ public final class CommitQueue implements AutoCloseable {
   private void wakeCommitThread() {
     asked = true;
     writing = true;
-    if (!background) {
+    if (!background && !inline) {
       background = true;
       thread.executeAfter(0, this::writeInBackground);
     }
   }
 
-  /**
-   * Writes the open batch on this thread, with the lock held, if that takes no waiting.
-   *
-   * @return false when the commit thread has to do it
-   */
-  private boolean writeHere() {
-    if (fsync == Fsync.ALWAYS || open.weightBytes() >= BatchOperation.MAX_INLINE_BYTES) {
-      return false;
-    }
-    writing = true;
-    OpenBatch.Taken batch = open.take();
+  private void writeHere(OpenBatch.Taken batch) {
     try {
       sink.write(batch);
       written(batch, false);
-      writing = false;
-      return true;
     } catch (RuntimeException | Error e) {
       StoreException cause = asFailure(e);
-      fail(cause, batch);
-      writing = false;
+      failed(cause, batch);
       reportedFailures.set(failures);
       throw cause;
+    } finally {
+      endWritingHere();
+    }
+  }
+
+  private void endWritingHere() {
+    lock.lock();
+    try {
+      inline = false;
+      inlineEnded.signalAll();
+      if (asked) {
+        wakeCommitThread();
+      } else {
+        writing = false;
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -326,6 +350,9 @@ public final class CommitQueue implements AutoCloseable {
     }
     lock.lock();
     try {
+      if (writing) {
+        return; // those who wait for that commit must still learn of the failure
+      }
       sink.probe();
       failure = null;
       open.accept();
@@ -360,6 +387,9 @@ public final class CommitQueue implements AutoCloseable {
   public void close() {
     lock.lock();
     try {
+      while (inline) {
+        inlineEnded.awaitUninterruptibly();
+      }
       if (!open.isEmpty() && failure == null) {
         wakeCommitThread();
       }

@@ -116,6 +116,38 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   }
 
   @Test
+  void aCommitDoesNotBlockWhileAnotherThreadWrites() {
+    CountDownLatch gate = sink.hold();
+    append(10);
+    CompletableFuture<Void> writer = CompletableFuture.runAsync(this::done);
+    await().until(() -> sink.held);
+
+    append(10);
+    Told later = pending();
+    assertThat(later).isNotDone();
+    gate.countDown();
+
+    writer.join();
+    assertThat(later.join()).isEqualTo("done");
+    assertThat(writtenRows).hasValue(2);
+  }
+
+  @Test
+  void aFailureOfAnotherThreadsWriteReachesThoseWhoWait() {
+    CountDownLatch gate = sink.hold();
+    append(10);
+    CompletableFuture<Void> writer = CompletableFuture.runAsync(this::done);
+    await().until(() -> sink.held);
+    Told reader = pending();
+
+    sink.failing = true;
+    gate.countDown();
+
+    assertThatThrownBy(writer::join).hasCauseInstanceOf(StoreException.class);
+    assertThat(reader.join()).isEqualTo("failed");
+  }
+
+  @Test
   void commitsAreInlineAgainAfterALargeBatch() {
     append(2 << 20);
     pending().join();
