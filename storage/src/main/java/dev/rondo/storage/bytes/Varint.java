@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 public final class Varint {
   private static final int MAX_BYTES = 10;
 
-  // Times and positions are long numbers, so four bytes are handled at once.
+  // Times and positions are long numbers, so four bytes are written and eight read at once.
   private static final int WORD_BITS = 7 * Integer.BYTES;
-  private static final int ALL_CONTINUE = 0x80808080;
+  private static final long CONTINUE_BITS = 0x8080808080808080L;
 
   private Varint() {}
 
@@ -31,7 +31,7 @@ public final class Varint {
               | (low << 9 & 0x7F0000)
               | (low >> 6 & 0x7F00)
               | (low >> 21 & 0x7F)
-              | ALL_CONTINUE);
+              | (int) CONTINUE_BITS);
     }
     while ((rest & ~0x7FL) != 0) {
       into.put((byte) (rest | 0x80));
@@ -47,24 +47,31 @@ public final class Varint {
    * @throws java.nio.BufferUnderflowException when the bytes end within it
    */
   public static long read(ByteBuffer from) {
+    int at = from.position();
     byte first = from.get();
-    return first >= 0 ? first : readRest(first & 0x7F, from);
+    if (first >= 0) {
+      return first;
+    }
+    long word = from.limit() - at < Long.BYTES ? -1 : Long.reverseBytes(from.getLong(at));
+    long ends = ~word & CONTINUE_BITS;
+    if (ends == 0) {
+      return readRest(first & 0x7F, from);
+    }
+    // no branch depends on the length, which the processor cannot predict
+    int lastByte = Long.numberOfTrailingZeros(ends) / Byte.SIZE;
+    long bits = word & (ends ^ (ends - 1));
+    if (bits >>> (lastByte * Byte.SIZE) == 0) {
+      throw malformed();
+    }
+    from.position(at + lastByte + 1);
+    bits = (bits & 0x007F007F007F007FL) | (bits & 0x7F007F007F007F00L) >>> 1;
+    bits = (bits & 0x00003FFF00003FFFL) | (bits & 0x3FFF00003FFF0000L) >>> 2;
+    return (bits & 0x000000000FFFFFFFL) | (bits & 0x0FFFFFFF00000000L) >>> 4;
   }
 
   private static long readRest(long lowestBits, ByteBuffer from) {
     long value = lowestBits;
-    int i = 1;
-    for (; i + Integer.BYTES < MAX_BYTES && from.remaining() >= Integer.BYTES; i += Integer.BYTES) {
-      int word = from.getInt(from.position());
-      if ((word & ALL_CONTINUE) != ALL_CONTINUE) {
-        break;
-      }
-      long bits =
-          (word >> 24 & 0x7F) | (word >> 9 & 0x3F80) | (word << 6 & 0x1FC000) | (word & 0x7F) << 21;
-      value |= bits << (7 * i);
-      from.position(from.position() + Integer.BYTES);
-    }
-    for (; i < MAX_BYTES; i++) {
+    for (int i = 1; i < MAX_BYTES; i++) {
       byte next = from.get();
       value |= (next & 0x7FL) << (7 * i);
       if (next >= 0) {
@@ -74,7 +81,11 @@ public final class Varint {
         return value;
       }
     }
-    throw StoreException.corrupt("malformed number");
+    throw malformed();
+  }
+
+  private static StoreException malformed() {
+    return StoreException.corrupt("malformed number");
   }
 
   /** The position after a number that is known to be well formed. */
