@@ -54,15 +54,19 @@ public final class CommitGate implements Runnable {
   private final Committer committer;
   private final Executor loop;
   private final Executor endOfIteration;
+  private final long earlyBytes;
   private final Deque<Group> waiting = new ArrayDeque<>();
   private List<Sender> entered = new ArrayList<>();
   private long failures;
+  private long handledBytes;
 
   /**
    * @param loop runs tasks on the gate's event loop, from any thread
    * @param endOfIteration runs tasks there at the end of the current iteration
+   * @param earlyBytes see {@link #handled}
    */
-  public CommitGate(Committer committer, Executor loop, Executor endOfIteration) {
+  public CommitGate(Committer committer, Executor loop, Executor endOfIteration, long earlyBytes) {
+    this.earlyBytes = earlyBytes;
     this.committer = committer;
     this.loop = loop;
     this.endOfIteration = endOfIteration;
@@ -84,9 +88,24 @@ public final class CommitGate implements Runnable {
     return failures;
   }
 
+  /**
+   * Counts the bytes of requests that were read, and of their replies. After so many, it commits
+   * before the end of the iteration. So it must not be called while a request runs.
+   */
+  public void handled(long bytes) {
+    handledBytes += bytes;
+    if (handledBytes >= earlyBytes) {
+      run();
+    }
+  }
+
   /** The end of an iteration: commits, and sends or holds all replies. */
   @Override
   public void run() {
+    handledBytes = 0;
+    if (entered.isEmpty()) {
+      return;
+    }
     List<Sender> leaving = entered;
     entered = new ArrayList<>(leaving.size());
     leaving.forEach(Sender::seal);

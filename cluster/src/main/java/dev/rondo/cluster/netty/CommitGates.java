@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * a second gate would send replies for lost changes. Thread-safe.
  */
 public final class CommitGates implements Iterations {
+  /** So many bytes of requests and replies are still in the processor's cache when they leave. */
+  private static final long EARLY_BYTES = 128 << 10;
+
   private static final Logger LOG = LoggerFactory.getLogger(CommitGates.class);
 
   private final EventLoop[] loops;
@@ -37,7 +40,7 @@ public final class CommitGates implements Iterations {
     all.add(gossipLoop);
     for (EventLoop loop : all) {
       Executor atEnd = ((SingleThreadEventLoop) loop)::executeAfterEventLoopIteration;
-      byLoop.put(loop, new CommitGate(committer, loop, atEnd));
+      byLoop.put(loop, new CommitGate(committer, loop, atEnd, EARLY_BYTES));
     }
     this.gates = Stream.of(loops).map(this::of).toArray(CommitGate[]::new);
   }

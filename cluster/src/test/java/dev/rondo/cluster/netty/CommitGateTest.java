@@ -24,7 +24,7 @@ final class CommitGateTest {
   private final Deque<CommitListener> pending = new ArrayDeque<>();
   private final List<String> events = new ArrayList<>();
   private Committer committer = listener -> Commit.DONE;
-  private final CommitGate gate = new CommitGate(this::commit, loop::add, endOfIteration::add);
+  private final CommitGate gate = new CommitGate(this::commit, loop::add, endOfIteration::add, 100);
 
   private Commit commit(CommitListener listener) {
     events.add("commit");
@@ -84,6 +84,22 @@ final class CommitGateTest {
     gate.enter(new Answer("b4"));
     endIteration();
     assertThat(events).endsWith("a3", "commit", "b4");
+  }
+
+  @Test
+  void manyBytesLeaveBeforeTheEndOfTheIteration() {
+    gate.enter(new Answer("a1"));
+    gate.handled(99);
+    assertThat(events).isEmpty();
+
+    gate.handled(1);
+    assertThat(events).containsExactly("commit", "a1");
+
+    gate.enter(new Answer("b2"));
+    gate.handled(1);
+    assertThat(events).endsWith("a1");
+    endIteration();
+    assertThat(events).containsExactly("commit", "a1", "commit", "b2");
   }
 
   @Test

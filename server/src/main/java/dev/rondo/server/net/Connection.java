@@ -68,10 +68,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
-    session.activity().countInput(bytes.readableBytes());
-    context.traffic().received(eventLoop, bytes.readableBytes());
+    int length = bytes.readableBytes();
+    session.activity().countInput(length);
+    context.traffic().received(eventLoop, length);
     output.writePushes(); // the client may have learned of their cause before it sent these bytes
     input.receive(bytes);
+    output.handled(length);
   }
 
   @Override

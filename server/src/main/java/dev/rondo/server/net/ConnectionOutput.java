@@ -80,6 +80,11 @@ final class ConnectionOutput {
     }
   }
 
+  /** So many bytes were read from the socket, and their requests were started. */
+  void handled(long requestBytes) {
+    gate.handled(requestBytes + replies.readableBytes());
+  }
+
   /** See {@link CommitGate#failures}. */
   long failedCommits() {
     return gate.failures();

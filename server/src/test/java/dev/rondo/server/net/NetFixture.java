@@ -76,7 +76,8 @@ final class NetFixture implements AutoCloseable {
   /** Never runs anything but the gate's decisions: the test is the end of its iterations. */
   private final DefaultEventLoop loop = new DefaultEventLoop();
 
-  final CommitGate gate = new CommitGate(store::commit, loop, loop::executeAfterEventLoopIteration);
+  final CommitGate gate =
+      new CommitGate(store::commit, loop, loop::executeAfterEventLoopIteration, Long.MAX_VALUE);
   private final NetworkContext context;
 
   NetFixture() {
