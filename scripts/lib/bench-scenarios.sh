@@ -36,7 +36,8 @@ scenario_restart() {
       load "$rondo_port" "$test" 16 1000000000 >/dev/null 2>&1 &
       client=$!
       await_shorter_log >/dev/null # what was written before this load
-      ((round > 1)) || longest=$(await_shorter_log)
+      # the first generation may have begun with the filling, and so be short
+      ((round > 1)) || longest=$(await_shorter_log >/dev/null && await_shorter_log)
       await_long_log "$longest"
       kill -9 "${rondo_pids[0]}"
       wait "${rondo_pids[0]}" "$client" 2>/dev/null || true
