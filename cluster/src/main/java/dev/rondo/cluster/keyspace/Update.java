@@ -25,6 +25,11 @@ public interface Update<T extends @Nullable Object> {
     return true;
   }
 
+  /** Whether only the result uses the contents: the key keeps them, or is deleted. */
+  default boolean keepsContents() {
+    return false;
+  }
+
   /** Whether more is used than the entry's existence. */
   default boolean needsVersion() {
     return true;
@@ -85,6 +90,11 @@ public interface Update<T extends @Nullable Object> {
       }
 
       @Override
+      public boolean keepsContents() {
+        return update.keepsContents();
+      }
+
+      @Override
       public List<byte[]> fields() {
         return update.fields();
       }
@@ -114,6 +124,11 @@ public interface Update<T extends @Nullable Object> {
     return new Shallow<>(update, false);
   }
 
+  /** An update that {@link #keepsContents}. Its result may refer to a borrowed entry. */
+  static <T extends @Nullable Object> Update<T> keepingContents(Update<T> update) {
+    return new Keeping<>(update);
+  }
+
   /** An update that uses only some {@link #fields} of a hash. */
   static <T extends @Nullable Object> Update<T> ofFields(List<byte[]> fields, Update<T> update) {
     return new OfFields<>(fields, update);
@@ -125,6 +140,19 @@ public interface Update<T extends @Nullable Object> {
     @Override
     public Change<T> apply(@Nullable Entry current, long nowMillis) {
       return update.apply(current, nowMillis);
+    }
+  }
+
+  /** See {@link #keepingContents}. */
+  record Keeping<T extends @Nullable Object>(Update<T> update) implements Update<T> {
+    @Override
+    public Change<T> apply(@Nullable Entry current, long nowMillis) {
+      return update.apply(current, nowMillis);
+    }
+
+    @Override
+    public boolean keepsContents() {
+      return true;
     }
   }
 

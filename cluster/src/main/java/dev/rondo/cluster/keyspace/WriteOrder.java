@@ -20,6 +20,9 @@ public final class WriteOrder {
 
   private boolean isAdvancing;
 
+  /** How many turns were given; may overflow. */
+  private int given;
+
   /**
    * @param whenIdle runs when the last open turn has ended
    */
@@ -31,6 +34,8 @@ public final class WriteOrder {
   public final class Turn {
     /** Whether it was not due from the beginning; only then {@link #hasBecomeDue} is used. */
     private final boolean follows;
+
+    private final int number = ++given;
 
     private volatile boolean hasBecomeDue;
 
@@ -46,6 +51,11 @@ public final class WriteOrder {
     /** Whether all earlier writes have taken effect or failed. */
     public boolean isDue() {
       return !follows || hasBecomeDue;
+    }
+
+    /** Whether no other write follows; only for the thread that takes the turns. */
+    public boolean isLast() {
+      return number == given;
     }
 
     /** Runs a task as soon as it {@link #isDue}, instead of one that was given before. */

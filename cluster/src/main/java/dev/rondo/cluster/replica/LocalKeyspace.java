@@ -102,6 +102,11 @@ final class LocalKeyspace implements Keyspace {
             }
 
             @Override
+            public boolean borrows() {
+              return done.borrows();
+            }
+
+            @Override
             public void failure(Throwable cause) {
               claims
                   .repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then))

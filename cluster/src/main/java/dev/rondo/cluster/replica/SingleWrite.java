@@ -71,6 +71,17 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
   }
 
   @Override
+  public boolean keepsContents() {
+    return write.keepsContents();
+  }
+
+  /** Listeners and other replicas would use the entry later, or read before the caller does. */
+  @Override
+  public boolean borrows() {
+    return kind == Kind.LOCAL && !write.observed && done.borrows();
+  }
+
+  @Override
   public boolean mayPause() {
     return kind != Kind.MERGED;
   }
@@ -95,7 +106,7 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
       write.computeDelta();
     }
     notifies = write.changes() && replica.listener().wants(write.written());
-    return outcome;
+    return notifies && stored != null && stored.isBorrowed() ? apply(stored.owned()) : outcome;
   }
 
   private void requireUnclaimed(boolean changes) {

@@ -72,6 +72,11 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @Override
+  public boolean keepsContents() {
+    return update.keepsContents();
+  }
+
+  @Override
   public boolean needsVersion() {
     return update.needsVersion() || !isOnlyCopy || otherAttempt != null;
   }

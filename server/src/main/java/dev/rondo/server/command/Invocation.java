@@ -280,11 +280,6 @@ public final class Invocation {
     }
 
     @Override
-    public boolean borrows() {
-      return turn == null && target.writesAtOnce(); // the end of a turn runs other commands
-    }
-
-    @Override
     public void success(@Nullable Entry entry) {
       if (entry != null && inParts != null && ReplyStream.isLong(entry, Integer.MAX_VALUE)) {
         replyLong(entry.owned(), inParts); // a sparse string is small, and its reply is long
@@ -502,6 +497,12 @@ public final class Invocation {
 
     Answer(BiConsumer<T, ReplyWriter> reply) {
       this.reply = reply;
+    }
+
+    @Override
+    public boolean borrows() {
+      // the end of a turn runs the writes that follow
+      return target.writesAtOnce() && (turn == null || turn.isLast());
     }
 
     @Override

@@ -126,7 +126,9 @@ public final class DiskStore implements Store {
     if (pauseMillis > 0) {
       threads.executeAfter(
           pauseMillis, changeOnThread(done, () -> rows.mutateAnywhere(key, mutation)));
-    } else if (!changesHere(done, () -> rows.mutateInMemory(key, mutation))) {
+    } else if (!changesHere(
+        done,
+        () -> rows.mutateInMemory(key, mutation, mutation.keepsContents() && done.borrows()))) {
       changeElsewhere(done, () -> rows.mutateAnywhere(key, mutation));
     }
   }

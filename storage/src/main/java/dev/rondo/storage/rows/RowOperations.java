@@ -151,10 +151,15 @@ public final class RowOperations {
     return loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(loaded.key()));
   }
 
+  /**
+   * Changes a row.
+   *
+   * @param borrows whether the result may be {@linkplain Entry#isBorrowed borrowed}
+   */
   public <T extends @Nullable Object> @Nullable Result<T> mutateInMemory(
-      Key key, Mutation<T> mutation) {
+      Key key, Mutation<T> mutation, boolean borrows) {
     try {
-      return mutate(key, mutation, null, Disk.HARDLY);
+      return mutate(key, mutation, null, Disk.HARDLY, borrows);
     } catch (ContentsNeeded again) {
       return null;
     }
@@ -196,13 +201,14 @@ public final class RowOperations {
       Loaded loaded = lookup.load(databases.physical(key), mutation.needsElements());
       Result<T> result = null;
       if (usesPages(loaded.row(), mutation.needsElements())) {
-        result = mutate(key, mutation, loaded, Disk.HARDLY);
+        result = mutate(key, mutation, loaded, Disk.HARDLY, false);
         if (result == null) {
           readPages(loaded, mutation);
         }
       }
       if (result == null) {
-        result = mutate(key, mutation, loaded, races < MAX_RACES ? Disk.FOR_PAGES : Disk.FOR_ALL);
+        result =
+            mutate(key, mutation, loaded, races < MAX_RACES ? Disk.FOR_PAGES : Disk.FOR_ALL, false);
       }
       if (result != null) {
         return result.value();
@@ -235,7 +241,7 @@ public final class RowOperations {
   }
 
   private <T extends @Nullable Object> @Nullable Result<T> mutate(
-      Key key, Mutation<T> mutation, @Nullable Loaded loaded, Disk disk) {
+      Key key, Mutation<T> mutation, @Nullable Loaded loaded, Disk disk, boolean borrows) {
     int stripe = StripedLocks.stripeOf(key);
     if (loaded != null) {
       locks.lock(stripe);
@@ -245,7 +251,9 @@ public final class RowOperations {
     try {
       Key physical = databases.physical(key);
       StoredRow before =
-          rowUnderLock(physical, mutation.needsElements(), loaded, disk == Disk.FOR_ALL);
+          borrows
+              ? lookup.inMemory(physical, true, true)
+              : rowUnderLock(physical, mutation.needsElements(), loaded, disk == Disk.FOR_ALL);
       boolean usesPages = before != null && usesPages(before, mutation.needsElements());
       if (before == null) {
         return null;
@@ -272,7 +280,10 @@ public final class RowOperations {
           && !mutation.needsElements()) {
         throw new ContentsNeeded();
       }
-      RowChange change = pages.change(physical, lookup.remains(physical, before), outcome);
+      RowChange change =
+          borrows && before.entry().isBorrowed()
+              ? changeOfHead(physical, before.unloaded(), outcome)
+              : pages.change(physical, lookup.remains(physical, before), outcome);
       if (change != null) {
         guard.admit(change);
         pages.publishing(change);
@@ -282,6 +293,15 @@ public final class RowOperations {
     } finally {
       locks.unlock(stripe);
     }
+  }
+
+  /** A change outlives borrowed contents, because it may be undone. So it does without them. */
+  private @Nullable RowChange changeOfHead(
+      Key physical, StoredRow head, Mutation.Outcome<?> outcome) {
+    Entry after = outcome.entry();
+    return after == null || after.isTombstone()
+        ? pages.change(physical, head, outcome)
+        : RowChange.put(physical, head, after.with(head.entry().elements()), pages);
   }
 
   private static boolean usesPages(StoredRow row, boolean needsElements) {

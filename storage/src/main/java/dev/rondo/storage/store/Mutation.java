@@ -51,6 +51,15 @@ public interface Mutation<T extends @Nullable Object> {
   }
 
   /**
+   * Whether only the result uses the contents: the new entry keeps them, as a touch does, or has
+   * none. If the completion {@linkplain dev.rondo.storage.Completion#borrows borrows}, the stored
+   * entry may be {@linkplain Entry#isBorrowed borrowed} then.
+   */
+  default boolean keepsContents() {
+    return false;
+  }
+
+  /**
    * Whether {@link #apply} uses the stored version. If not, it may receive an entry that
    * {@linkplain Entry#isUnreadable stands for an unreadable row}. Otherwise the change of such a
    * row fails with {@link dev.rondo.storage.StoreException.Kind#UNREADABLE}.

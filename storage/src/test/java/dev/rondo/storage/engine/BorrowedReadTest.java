@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A reader that has finished with an entry at once gets no copy of its long values. */
 class BorrowedReadTest {
   private static final String DATA = "d".repeat(2000);
+  private static final long LATER_MILLIS = 9_999_999_999_000L;
 
   @TempDir Path data;
   private TestStore store;
@@ -39,26 +42,27 @@ class BorrowedReadTest {
 
   private <T> T borrow(String name, Function<Entry, T> use) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    store.store.read(
-        key(name),
-        true,
-        new Completion<>() {
-          @Override
-          public void success(@Nullable Entry entry) {
-            result.complete(use.apply(Objects.requireNonNull(entry)));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            result.completeExceptionally(cause);
-          }
-
-          @Override
-          public boolean borrows() {
-            return true;
-          }
-        });
+    store.store.read(key(name), true, borrowing(result, use));
     return TestStore.await(result);
+  }
+
+  private static <R, T> Completion<R> borrowing(CompletableFuture<T> result, Function<R, T> use) {
+    return new Completion<>() {
+      @Override
+      public void success(R value) {
+        result.complete(use.apply(Objects.requireNonNull(value)));
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        result.completeExceptionally(cause);
+      }
+
+      @Override
+      public boolean borrows() {
+        return true;
+      }
+    };
   }
 
   @Test
@@ -81,6 +85,36 @@ class BorrowedReadTest {
     assertThat(range).asString().isEqualTo("23dd");
     assertThat(TestStore.text(string)).isEqualTo("0123" + DATA);
     assertThat(TestStore.fieldsOf(hash)).isEqualTo(Map.of("data", DATA, "seen", "2"));
+  }
+
+  @Test
+  void touchThatBorrowsLeavesTheBodyAlone() {
+    long bodiesEnd = store.store.parts().bodies.end();
+    CompletableFuture<Boolean> wasBorrowed = new CompletableFuture<>();
+    Mutation<Boolean> touch =
+        new Mutation<>() {
+          @Override
+          public Outcome<Boolean> apply(@Nullable Entry stored) {
+            Entry old = Objects.requireNonNull(stored);
+            VectorClock next = old.clock().increment(store.store.actor());
+            long time = old.latestHybridTime() + 1;
+            return Outcome.put(
+                old.isBorrowed(), new Entry(old.type(), next, LATER_MILLIS, time, old.elements()));
+          }
+
+          @Override
+          public boolean keepsContents() {
+            return true;
+          }
+        };
+
+    store.store.mutate(key("string"), touch, borrowing(wasBorrowed, Function.identity()));
+    assertThat(borrow("other", Entry::stringLength)).isEqualTo(3000);
+
+    assertThat(TestStore.await(wasBorrowed)).isTrue();
+    assertThat(borrow("string", Entry::expireAtMillis)).isEqualTo(LATER_MILLIS);
+    assertThat(borrow("string", TestStore::text)).isEqualTo("0123" + DATA);
+    assertThat(store.store.parts().bodies.end()).isEqualTo(bodiesEnd);
   }
 
   @Test

@@ -2,17 +2,18 @@ package dev.rondo.server.command.strings;
 
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.LongReply;
+import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.text.Arguments;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StringParts;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** GET, and the commands that read a whole value and do something to its key: GETDEL, GETEX. */
@@ -26,10 +27,8 @@ final class GetCommand {
 
   /** GETDEL key. */
   static void getdel(Invocation call) {
-    call.update(
-        call.key(1),
-        (current, nowMillis) -> current == null ? missed() : Change.delete(Strings.value(current)),
-        Strings::writeBulk);
+    getAnd(
+        call, (current, nowMillis) -> current == null ? missed() : Change.delete(valueOf(current)));
   }
 
   /** GETEX key [EX s | PX ms | EXAT s | PXAT ms | PERSIST]. */
@@ -47,7 +46,7 @@ final class GetCommand {
     if (expiry != null) {
       getAndExpire(call, expiry);
     } else if (persist) {
-      call.update(call.key(1), (current, nowMillis) -> persist(current), Strings::writeBulk);
+      getAnd(call, (current, nowMillis) -> persist(current));
     } else {
       get(call);
     }
@@ -55,36 +54,46 @@ final class GetCommand {
 
   private static void getAndExpire(Invocation call, Expiry expiry) {
     String command = call.spec().name();
-    call.update(
-        call.key(1),
-        (current, nowMillis) -> expire(current, expiry, nowMillis, command),
-        Strings::writeBulk);
+    getAnd(call, (current, nowMillis) -> expire(current, expiry, nowMillis, command));
   }
 
-  private static Change<Optional<byte[]>> expire(
+  private static void getAnd(Invocation call, Update<Reply> update) {
+    call.update(call.key(1), Update.keepingContents(update), Reply::writeTo);
+  }
+
+  /** A string in parts can be read only during the update. */
+  private static Reply valueOf(Entry current) {
+    if (current.elements() instanceof SingleElement string) {
+      return out -> out.bulk(string.array(), string.offset(), string.length());
+    }
+    byte[] value = Strings.valueOrEmpty(current);
+    return out -> out.bulk(value);
+  }
+
+  private static Change<Reply> expire(
       @Nullable Entry current, Expiry expiry, long nowMillis, String command) {
-    Optional<byte[]> value = Strings.value(current);
-    if (value.isEmpty()) {
+    if (current == null) {
       return missed();
     }
+    Reply value = valueOf(current);
     long atMillis = expiry.atMillis(nowMillis, command);
     return expiry.isOver(atMillis, nowMillis)
         ? Change.delete(value)
         : Change.expire(value, atMillis).as(Events.EXPIRE);
   }
 
-  private static Change<Optional<byte[]>> persist(@Nullable Entry current) {
+  private static Change<Reply> persist(@Nullable Entry current) {
     if (current == null) {
       return missed();
     }
-    Optional<byte[]> value = Strings.value(current);
+    Reply value = valueOf(current);
     return current.hasExpiry()
         ? Change.expire(value, Entry.NO_EXPIRY).as(Events.PERSIST)
         : Change.keep(value);
   }
 
-  private static Change<Optional<byte[]>> missed() {
-    return Change.keep(Optional.empty(), KeyEvent.MISSED);
+  private static Change<Reply> missed() {
+    return Change.keep(ReplyWriter::nil, KeyEvent.MISSED);
   }
 
   private static LongReply inParts(Entry entry) {
