@@ -11,7 +11,8 @@ public final class Slots {
   /** How many slots the ring has. */
   public static final int COUNT = 16_384;
 
-  private static final int[] CRC16 = crc16Table();
+  /** For each byte its remainder, then those with one to three zero bytes behind it. */
+  private static final char[] CRC16 = crc16Table();
 
   private Slots() {}
 
@@ -38,21 +39,29 @@ public final class Slots {
 
   private static int crc16(byte[] bytes, int from, int to) {
     int crc = 0;
-    for (int i = from; i < to; i++) {
+    int i = from;
+    for (; i + 4 <= to; i += 4) { // four look-ups that do not wait for each other
+      crc =
+          CRC16[3 * 256 + (((crc >>> 8) ^ bytes[i]) & 0xFF)]
+              ^ CRC16[2 * 256 + ((crc ^ bytes[i + 1]) & 0xFF)]
+              ^ CRC16[256 + (bytes[i + 2] & 0xFF)]
+              ^ CRC16[bytes[i + 3] & 0xFF];
+    }
+    for (; i < to; i++) {
       crc = ((crc << 8) & 0xFFFF) ^ CRC16[((crc >>> 8) ^ bytes[i]) & 0xFF];
     }
     return crc;
   }
 
   /** CRC-16/XMODEM: polynomial 0x1021, initial value 0, nothing reflected. */
-  private static int[] crc16Table() {
-    int[] table = new int[256];
+  private static char[] crc16Table() {
+    char[] table = new char[4 * 256];
     for (int i = 0; i < table.length; i++) {
-      int crc = i << 8;
+      int crc = i < 256 ? i << 8 : table[i - 256];
       for (int bit = 0; bit < 8; bit++) {
         crc = (crc & 0x8000) != 0 ? (crc << 1) ^ 0x1021 : crc << 1;
       }
-      table[i] = crc & 0xFFFF;
+      table[i] = (char) crc;
     }
     return table;
   }

@@ -3,6 +3,7 @@ package dev.rondo.storage.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,23 @@ class SlotsTest {
   })
   void isTheSlotRedisGives(String key, int slot) {
     assertThat(Slots.of(key.getBytes(StandardCharsets.UTF_8))).isEqualTo(slot);
+  }
+
+  @Test
+  void equalsTheChecksumComputedBitByBit() {
+    Random random = new Random(1);
+    for (int length = 0; length < 200; length++) {
+      byte[] key = new byte[length];
+      int crc = 0;
+      for (int i = 0; i < length; i++) {
+        key[i] = (byte) ('{' + 1 + random.nextInt(255));
+        crc ^= (key[i] & 0xFF) << 8;
+        for (int bit = 0; bit < 8; bit++) {
+          crc = (crc & 0x8000) != 0 ? (crc << 1) ^ 0x1021 : crc << 1;
+        }
+      }
+      assertThat(Slots.of(key)).isEqualTo(crc & (Slots.COUNT - 1));
+    }
   }
 
   @Test
