@@ -6,6 +6,7 @@ import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.threads.StoreThreads;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,14 +34,14 @@ public final class CommitQueue implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);
 
   private static final OpenBatch.Taken NOTHING =
-      new OpenBatch.Taken(List.of(), new Records(0), 0, List.of());
+      new OpenBatch.Taken(List.of(), new Records(ByteBuffer.allocate(0)), 0, List.of());
 
   private final OpenBatch open;
   private final BatchSink sink;
   private final Outcomes outcomes;
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final Condition inlineEnded = lock.newCondition();
+  private final Condition batchEnded = lock.newCondition();
   private final StoreThreads.Serial thread;
 
   /** How many failures each thread has received. */
@@ -52,8 +53,8 @@ public final class CommitQueue implements AutoCloseable {
   /** Whether the commit thread has work; then all other commits wait for it. */
   private boolean background;
 
-  /** Whether a caller of {@link #commit} is writing; then the commit thread does not start. */
-  private boolean inline;
+  /** Whether a thread has taken a batch and is writing it; then no other one starts. */
+  private boolean hasBatch;
 
   /** Whether the commit thread was woken since it last checked for work. */
   private boolean asked;
@@ -132,7 +133,7 @@ public final class CommitQueue implements AutoCloseable {
           wakeCommitThread();
           return Commit.PENDING;
         }
-        inline = true;
+        hasBatch = true;
         writing = true;
         batch = open.take();
       } finally {
@@ -184,7 +185,7 @@ public final class CommitQueue implements AutoCloseable {
   private void wakeCommitThread() {
     asked = true;
     writing = true;
-    if (!background && !inline) {
+    if (!background && !hasBatch) {
       background = true;
       thread.executeAfter(0, this::writeInBackground);
     }
@@ -200,19 +201,19 @@ public final class CommitQueue implements AutoCloseable {
       reportedFailures.set(failures);
       throw cause;
     } finally {
-      endWritingHere();
+      endBatch();
     }
   }
 
-  private void endWritingHere() {
+  private void endBatch() {
     lock.lock();
     try {
-      inline = false;
-      inlineEnded.signalAll();
+      hasBatch = false;
+      batchEnded.signalAll();
       if (asked) {
         wakeCommitThread();
       } else {
-        writing = false;
+        writing = background;
       }
     } finally {
       lock.unlock();
@@ -223,6 +224,7 @@ public final class CommitQueue implements AutoCloseable {
     commits.increment();
     committedRows.add(batch.operations().size());
     outcomes.written(batch, forced);
+    open.reuse(batch);
   }
 
   private void writeInBackground() {
@@ -234,11 +236,17 @@ public final class CommitQueue implements AutoCloseable {
         asked = false;
         notified = listeners;
         listeners = new ArrayList<>();
+        hasBatch = true;
         batch = open.take();
       } finally {
         lock.unlock();
       }
-      StoreException failed = write(batch);
+      StoreException failed;
+      try {
+        failed = write(batch);
+      } finally {
+        endBatch();
+      }
       outcomes.madeRoom();
       notified.forEach(listener -> notifyListener(listener, failed));
     }
@@ -247,6 +255,7 @@ public final class CommitQueue implements AutoCloseable {
   private @Nullable StoreException write(OpenBatch.Taken batch) {
     StoreException known = failure;
     if (known != null || batch.operations().isEmpty()) {
+      open.reuse(batch);
       return known;
     }
     boolean forced = fsync == Fsync.ALWAYS;
@@ -265,7 +274,8 @@ public final class CommitQueue implements AutoCloseable {
       return null;
     } catch (RuntimeException | Error e) {
       StoreException cause = asFailure(e);
-      failed(cause);
+      isLost = true;
+      failed(cause, NOTHING);
       return cause;
     }
   }
@@ -326,7 +336,20 @@ public final class CommitQueue implements AutoCloseable {
   /** The log cannot be forced to disk: stops the queue permanently. */
   public void failed(StoreException cause) {
     isLost = true;
-    failed(cause, NOTHING);
+    lock.lock();
+    try {
+      awaitBatch(); // undoing the rest would take away its bodies
+      fail(cause, NOTHING);
+    } finally {
+      lock.unlock();
+    }
+    outcomes.madeRoom();
+  }
+
+  private void awaitBatch() {
+    while (hasBatch) {
+      batchEnded.awaitUninterruptibly();
+    }
   }
 
   /** Forces what is written to disk; a failure stops the queue permanently. */
@@ -387,9 +410,7 @@ public final class CommitQueue implements AutoCloseable {
   public void close() {
     lock.lock();
     try {
-      while (inline) {
-        inlineEnded.awaitUninterruptibly();
-      }
+      awaitBatch();
       if (!open.isEmpty() && failure == null) {
         wakeCommitThread();
       }

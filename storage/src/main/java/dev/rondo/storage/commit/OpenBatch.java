@@ -10,6 +10,7 @@ import dev.rondo.storage.counts.SlotCounts;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.Frame;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +57,11 @@ public final class OpenBatch {
   private final MerkleLeaves leaves;
   private final Object lock = new Object();
   private List<BatchOperation> operations = new ArrayList<>();
-  private Records records = new Records(0);
+  private Records records = new Records(Records.newBuffer());
+
+  /** The buffer of a batch that was written; it is still in the processor's cache. */
+  private final AtomicReference<@Nullable ByteBuffer> spare = new AtomicReference<>();
+
   private final BitSet counted = new BitSet(DatabaseMap.IDS);
   private Map<Key, RowChange> large = new HashMap<>();
   // Written under the lock, whose end publishes them; read without it.
@@ -198,7 +204,8 @@ public final class OpenBatch {
     synchronized (lock) {
       Taken taken = new Taken(operations, records, weightBytes(), changedCounts());
       operations = new ArrayList<>(size());
-      records = new Records(records.encodedBytes());
+      ByteBuffer buffer = spare.getAndSet(null);
+      records = new Records(buffer == null ? Records.newBuffer() : buffer);
       counted.clear();
       if (!large.isEmpty()) {
         large = new HashMap<>();
@@ -207,6 +214,11 @@ public final class OpenBatch {
       size.set(0);
       return taken;
     }
+  }
+
+  /** Takes back the memory of a batch, which must not be used any more. */
+  void reuse(Taken batch) {
+    spare.set(batch.records().firstBuffer());
   }
 
   private List<RowCounts.Of> changedCounts() {

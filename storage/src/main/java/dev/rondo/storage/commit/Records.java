@@ -23,26 +23,31 @@ public final class Records {
     final ByteBuffer bytes;
     @Nullable BatchOperation then;
 
-    Run(int capacity) {
-      this.bytes = ByteBuffer.allocate(capacity);
+    Run(ByteBuffer bytes) {
+      this.bytes = bytes;
     }
   }
 
   private final List<Run> runs = new ArrayList<>();
-  private final int expectedBytes;
-  private int encodedBytes;
+
   private int values;
   private int valueBytes;
 
   /**
-   * @param expectedBytes about how many will be encoded
+   * @param first takes the first records, from its beginning
    */
-  Records(int expectedBytes) {
-    this.expectedBytes = expectedBytes;
+  Records(ByteBuffer first) {
+    runs.add(new Run(first.clear()));
   }
 
-  int encodedBytes() {
-    return encodedBytes;
+  /** A buffer for the first records of a batch. */
+  static ByteBuffer newBuffer() {
+    return ByteBuffer.allocate(MAX_RUN_BYTES);
+  }
+
+  /** The buffer that this was made with. */
+  ByteBuffer firstBuffer() {
+    return runs.get(0).bytes;
   }
 
   /** How many records have a {@linkplain RowChange#value value}, which replay only copies. */
@@ -58,14 +63,13 @@ public final class Records {
   /** Adds the record in a frame. */
   void add(Frame encoded) {
     encoded.copyContents(runWithRoom(encoded.contentBytes()).bytes);
-    encodedBytes += encoded.contentBytes();
   }
 
   /** Adds the record of a change that {@linkplain RowChange#hasValue has a value}. */
   void addValue(RowChange change) {
     int length = LogCodec.sizeOfValue(change);
     LogCodec.encodeValue(change, runWithRoom(length).bytes);
-    encodedBytes += length;
+
     valueBytes += length;
     values++;
   }
@@ -75,11 +79,11 @@ public final class Records {
   }
 
   private Run runWithRoom(int length) {
-    Run last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-    if (last == null || last.then != null || length > last.bytes.remaining()) {
+    Run last = runs.get(runs.size() - 1);
+    if (last.then != null || length > last.bytes.remaining()) {
       // runs between other operations are short, unless they prove otherwise
-      int wanted = last == null ? expectedBytes : 2 * last.bytes.position();
-      last = new Run(Math.max(length, Math.min(MAX_RUN_BYTES, wanted)));
+      int wanted = Math.min(MAX_RUN_BYTES, 2 * last.bytes.position());
+      last = new Run(ByteBuffer.allocate(Math.max(length, wanted)));
       runs.add(last);
     }
     return last;

@@ -397,7 +397,7 @@ public final class DiskStore implements Store {
               parts.commits.commit(
                   failure -> {
                     if (failure == null) {
-                      done.success(result);
+                      threads.execute(completing(done, result));
                     } else {
                       done.failure(failure);
                     }
@@ -414,6 +414,22 @@ public final class DiskStore implements Store {
       @Override
       public void fail(StoreException reason) {
         done.failure(reason);
+      }
+    };
+  }
+
+  /** A completion may read pages from the disk, for which the commit thread must not wait. */
+  private static <T extends @Nullable Object> StoreThreads.Task completing(
+      Completion<T> done, T result) {
+    return new StoreThreads.Task() {
+      @Override
+      public void run() {
+        done.success(result);
+      }
+
+      @Override
+      public void fail(StoreException noThread) {
+        done.success(result); // the work is committed
       }
     };
   }

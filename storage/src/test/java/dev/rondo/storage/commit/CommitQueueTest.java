@@ -148,6 +148,25 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   }
 
   @Test
+  void aFailureToForceUndoesNothingWhileABatchIsWritten() throws InterruptedException {
+    CountDownLatch gate = sink.hold();
+    append(10);
+    CompletableFuture<Void> writer = CompletableFuture.runAsync(this::done);
+    await().until(() -> sink.held);
+
+    Thread syncer = new Thread(() -> queue.failed(StoreException.io("no", new IOException())));
+    syncer.start();
+    await().until(() -> syncer.getState() == Thread.State.WAITING || !syncer.isAlive());
+    List<List<OpenBatch.Taken>> lostMeanwhile = List.copyOf(lost);
+    gate.countDown();
+    writer.join();
+    syncer.join();
+
+    assertThat(lostMeanwhile).isEmpty();
+    assertThat(lost).hasSize(1);
+  }
+
+  @Test
   void commitsAreInlineAgainAfterALargeBatch() {
     append(2 << 20);
     pending().join();
