@@ -2,6 +2,7 @@ package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.Varint;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
@@ -14,13 +15,13 @@ public final class BodyCodec {
 
   /** How many bytes {@link #encode} writes. */
   public static int sizeOf(long id, Entry entry) {
-    return Math.addExact(Varint.sizeOf(id), EntryCodec.sizeOf(withoutExpiry(entry)));
+    return Math.addExact(Varint.sizeOf(id), EntryCodec.sizeOfBody(entry));
   }
 
   /** Encodes the contents of a loaded entry that is no tree. */
   public static void encode(long id, Entry entry, ByteBuffer into) {
     Varint.write(id, into);
-    EntryCodec.encode(withoutExpiry(entry), into);
+    EntryCodec.encodeBody(entry, into);
   }
 
   /** As the other method, in an array of its own. */
@@ -28,11 +29,6 @@ public final class BodyCodec {
     ByteBuffer into = ByteBuffer.allocate(sizeOf(id, entry));
     encode(id, entry, into);
     return into.array();
-  }
-
-  private static StoredRow withoutExpiry(Entry entry) {
-    return StoredRow.of(
-        new Entry(entry.type(), entry.clock(), Entry.NO_EXPIRY, 0, 0, entry.elements()));
   }
 
   /** Reads the id at the beginning of a body. */
@@ -46,28 +42,32 @@ public final class BodyCodec {
 
   /** The row of a head, with the contents of its body and its patch. */
   public static StoredRow decode(StoredRow head, ByteBuffer from) {
-    return decode(head, from, false);
+    Body body = head.body();
+    Entry version = head.entry();
+    byte[] patch = body == null ? Patch.NONE : body.patch();
+    return head.with(
+        contents(from, version.clock(), version.elements().latestHybridTime(), patch, false));
   }
 
   /**
-   * As the other method.
+   * The contents of a body with a patch.
    *
-   * @param borrows whether long values stay in the buffer's array instead of being copied; see
-   *     {@link Entry#isBorrowed}
+   * @param clock that of the head
+   * @param latest the latest hybrid time of the contents, by the head
+   * @param borrows see {@link EntryCodec#decodeWithBody}
    */
-  public static StoredRow decode(StoredRow head, ByteBuffer from, boolean borrows) {
+  static Elements contents(
+      ByteBuffer from, VectorClock clock, long latest, byte[] patch, boolean borrows) {
     var unused = decodeId(from);
-    Body body = head.body();
     Elements elements;
     try {
-      elements = EntryCodec.decodeBody(from, borrows);
-      elements = body == null ? elements : body.patched(elements);
+      elements = Patch.apply(patch, EntryCodec.decodeBody(from, clock, borrows));
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("body or patch ends early");
     }
-    if (elements.latestHybridTime() != head.entry().elements().latestHybridTime()) {
+    if (elements.latestHybridTime() != latest) {
       throw StoreException.corrupt("a body does not fit its head");
     }
-    return head.with(elements);
+    return elements;
   }
 }

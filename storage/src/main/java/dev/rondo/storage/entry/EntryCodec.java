@@ -120,11 +120,7 @@ public final class EntryCodec {
   private static int sizeOfVersion(StoredRow row) {
     Entry entry = row.entry();
     int flags = flagsOf(row);
-    VectorClock clock = entry.clock();
-    int size = 3 + Varint.sizeOf(clock.size());
-    for (int i = 0; i < clock.size(); i++) {
-      size += 8 + Varint.sizeOf(clock.counter(i));
-    }
+    int size = 3 + sizeOfClock(entry.clock());
     size += has(flags, EMPTY) ? 0 : 8;
     size += has(flags, EXPIRES) ? 8 : 0;
     size += has(flags, EXPIRY_SET_EARLIER) ? 8 : 0;
@@ -207,12 +203,7 @@ public final class EntryCodec {
       Varint.write(entry.createdMillis(), into);
       Varint.write(entry.elements().weightBytes(), into);
     }
-    VectorClock clock = entry.clock();
-    Varint.write(clock.size(), into);
-    for (int i = 0; i < clock.size(); i++) {
-      into.putLong(clock.actor(i));
-      Varint.write(clock.counter(i), into);
-    }
+    encodeClock(entry.clock(), into);
     long latest = entry.elements().latestHybridTime();
     if (!has(flags, EMPTY)) {
       into.putLong(latest);
@@ -229,6 +220,44 @@ public final class EntryCodec {
     if (has(flags, FIELDS_END)) {
       into.putLong(entry.fieldsEndMillis());
     }
+  }
+
+  private static int sizeOfClock(VectorClock clock) {
+    int size = Varint.sizeOf(clock.size());
+    for (int i = 0; i < clock.size(); i++) {
+      size += 8 + Varint.sizeOf(clock.counter(i));
+    }
+    return size;
+  }
+
+  private static void encodeClock(VectorClock clock, ByteBuffer into) {
+    Varint.write(clock.size(), into);
+    for (int i = 0; i < clock.size(); i++) {
+      into.putLong(clock.actor(i));
+      Varint.write(clock.counter(i), into);
+    }
+  }
+
+  /** How many bytes {@link #encodeBody} writes. */
+  static int sizeOfBody(Entry entry) {
+    int times = has(flagsOfContents(entry), FIELDS_END) ? 16 : 8;
+    return Math.toIntExact(3 + sizeOfClock(entry.clock()) + times + sizeOfContents(entry));
+  }
+
+  /** Encodes the row in a body: that of an entry with contents, without its expiry. */
+  static void encodeBody(Entry entry, ByteBuffer into) {
+    if (entry.isTombstone()) {
+      throw new IllegalArgumentException("a tombstone has no body");
+    }
+    int flags = flagsOfContents(entry);
+    long latest = entry.elements().latestHybridTime();
+    into.put((byte) SENT).put((byte) entry.type().code()).put((byte) flags);
+    encodeClock(entry.clock(), into);
+    into.putLong(latest);
+    if (has(flags, FIELDS_END)) {
+      into.putLong(entry.fieldsEndMillis());
+    }
+    encodeContents(entry, latest, into);
   }
 
   private static void encodeContents(Entry entry, long latest, ByteBuffer into) {
@@ -281,26 +310,45 @@ public final class EntryCodec {
    * @param pages reads the pages of a collection's tree
    */
   public static StoredRow decodeStored(ByteBuffer from, LongFunction<PageSource> pages) {
-    return decode(from, pages);
+    return decode(from, pages, null, false);
   }
 
   /** Decodes only the version at the beginning of a row; the contents stay unloaded. */
   public static StoredRow decodeVersion(ByteBuffer from) {
-    return decode(from, null);
+    return decode(from, null, null, false);
+  }
+
+  /**
+   * Decodes a version with the contents of its body.
+   *
+   * @param borrows whether long values stay in the body's array instead of being copied; see {@link
+   *     Entry#isBorrowed}
+   */
+  public static StoredRow decodeWithBody(ByteBuffer version, ByteBuffer body, boolean borrows) {
+    return decode(version, null, body, borrows);
   }
 
   /**
    * @param pages null for the version alone
+   * @param bodyBytes null unless the version's contents are to be taken from there
    */
-  private static StoredRow decode(ByteBuffer from, @Nullable LongFunction<PageSource> pages) {
+  private static StoredRow decode(
+      ByteBuffer from,
+      @Nullable LongFunction<PageSource> pages,
+      @Nullable ByteBuffer bodyBytes,
+      boolean borrows) {
     try {
-      return decodeRow(from, pages);
+      return decodeRow(from, pages, bodyBytes, borrows);
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("row ends early");
     }
   }
 
-  private static StoredRow decodeRow(ByteBuffer from, @Nullable LongFunction<PageSource> pages) {
+  private static StoredRow decodeRow(
+      ByteBuffer from,
+      @Nullable LongFunction<PageSource> pages,
+      @Nullable ByteBuffer bodyBytes,
+      boolean borrows) {
     int version = from.get();
     if (version < SENT || version > HEAD_OF_LOGGED) {
       throw StoreException.corrupt("row of unknown version " + version);
@@ -324,19 +372,19 @@ public final class EntryCodec {
     long indexedEarlier = has(flags, INDEXED_EARLIER) ? from.getLong() : StoredRow.NOT_INDEXED;
     long fieldsEnd = has(flags, FIELDS_END) ? from.getLong() : Entry.NO_EXPIRY;
     byte[] patch = isHead ? rest(from) : Patch.NONE;
-    Elements elements =
-        has(flags, EMPTY)
-            ? Elements.NONE
-            : pages == null || isHead
-                ? new UnloadedElements(
-                    latest,
-                    fieldsEnd,
-                    collection,
-                    weight == UNKNOWN ? from.remaining() : weight,
-                    patch)
-                : collection != 0
-                    ? TreeElements.decodeRoots(type, collection, from, pages.apply(collection))
-                    : decodeContents(type, flags, clock, latest, from, false);
+    Elements elements;
+    if (has(flags, EMPTY)) {
+      elements = Elements.NONE;
+    } else if (bodyBytes != null) {
+      elements = BodyCodec.contents(bodyBytes, clock, latest, patch, borrows);
+    } else if (pages == null || isHead) {
+      long weightBytes = weight == UNKNOWN ? from.remaining() : weight;
+      elements = new UnloadedElements(latest, fieldsEnd, collection, weightBytes, patch);
+    } else if (collection != 0) {
+      elements = TreeElements.decodeRoots(type, collection, from, pages.apply(collection));
+    } else {
+      elements = decodeContents(type, flags, clock, latest, from, false);
+    }
     Entry entry =
         created == UNKNOWN
             ? new Entry(type, clock, expireAt, expirySet, elements)
@@ -355,16 +403,19 @@ public final class EntryCodec {
   /**
    * Decodes only the contents of the row in a body, which has no expiry.
    *
-   * @param borrows see {@link BodyCodec#decode}
+   * @param ofHead the clock of its head
+   * @param borrows see {@link #decodeWithBody}
    */
-  static Elements decodeBody(ByteBuffer from, boolean borrows) {
+  static Elements decodeBody(ByteBuffer from, VectorClock ofHead, boolean borrows) {
     int version = from.get();
     DataType type = DataType.ofCode(from.get());
     int flags = from.get() & 0xFF;
     if (version != SENT || has(flags, ~(CONFLICTING | FIELDS_END))) {
       throw StoreException.corrupt("not the row of a body");
     }
-    VectorClock clock = decodeClock(from);
+    // the contents use only the actors of the clock, which seldom change
+    int start = from.position();
+    VectorClock clock = skipActorsOf(ofHead, from) ? ofHead : decodeClock(from.position(start));
     long latest = from.getLong();
     if (has(flags, FIELDS_END)) {
       var unused = from.getLong(); // the head has it
@@ -374,6 +425,19 @@ public final class EntryCodec {
       throw StoreException.corrupt("body does not end where it should");
     }
     return elements;
+  }
+
+  /** Passes over a clock if it has the same actors as another; otherwise returns false. */
+  private static boolean skipActorsOf(VectorClock other, ByteBuffer from) {
+    if (Varint.read(from) != other.size()) {
+      return false;
+    }
+    for (int i = 0; i < other.size(); i++) {
+      if (from.getLong() != other.actor(i) || Varint.read(from) <= 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static int decodeRecordBytes(ByteBuffer from) {
@@ -421,10 +485,7 @@ public final class EntryCodec {
 
   private static int flagsOf(StoredRow row) {
     Entry entry = row.entry();
-    int flags = entry.isTombstone() ? EMPTY : 0;
-    flags |= entry.hasExpiry() ? EXPIRES : 0;
-    flags |= entry.elements() instanceof ConflictingElements ? CONFLICTING : 0;
-    flags |= entry.fieldsEndMillis() != Entry.NO_EXPIRY ? FIELDS_END : 0;
+    int flags = flagsOfContents(entry) | (entry.hasExpiry() ? EXPIRES : 0);
     if (entry.expiryHybridTime() != 0) {
       boolean atLatest = entry.expiryHybridTime() == entry.elements().latestHybridTime();
       flags |= atLatest ? EXPIRY_SET_AT_LATEST : EXPIRY_SET_EARLIER;
@@ -434,6 +495,12 @@ public final class EntryCodec {
       flags |= atEnd ? INDEXED_AT_END : INDEXED_EARLIER;
     }
     return flags;
+  }
+
+  private static int flagsOfContents(Entry entry) {
+    return (entry.isTombstone() ? EMPTY : 0)
+        | (entry.elements() instanceof ConflictingElements ? CONFLICTING : 0)
+        | (entry.fieldsEndMillis() != Entry.NO_EXPIRY ? FIELDS_END : 0);
   }
 
   private static boolean has(int flags, int flag) {

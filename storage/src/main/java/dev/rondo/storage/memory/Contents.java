@@ -4,6 +4,7 @@ import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -229,25 +230,29 @@ final class Contents {
   }
 
   /**
-   * A row with these contents, if they are in memory; the result shares nothing with a cell.
+   * A row with its contents, if they are in memory; the result shares nothing with a cell.
    *
    * @param needsElements whether a cell is worth decoding
    * @param borrows whether long values stay in this thread's copy of the cell
    */
-  StoredRow load(long handle, StoredRow head, boolean needsElements, boolean borrows) {
+  StoredRow load(Head head, boolean needsElements, boolean borrows) {
+    long handle = head.contents();
     if (isObject(handle)) {
-      return head.with(elements(handle));
+      return head.row().with(elements(handle));
     }
     long address = handle & ADDRESS_MASK;
     byte[] page = needsElements && handle != NONE ? cached.array(address) : null;
     if (page == null) {
-      return head;
+      return head.row();
     }
-    if (!borrows) {
-      return BodyCodec.decode(head, ByteBuffer.wrap(page, Cells.offset(address), length(handle)));
-    }
-    ByteBuffer copy = BORROWED.get().clear().put(page, Cells.offset(address), length(handle));
-    return BodyCodec.decode(head, copy.flip(), true);
+    ByteBuffer version = head.value();
+    // a touch of an older format's row writes its first body, and so needs the contents for longer
+    boolean lends = borrows && EntryCodec.isHead(version);
+    ByteBuffer body =
+        lends
+            ? BORROWED.get().clear().put(page, Cells.offset(address), length(handle)).flip()
+            : ByteBuffer.wrap(page, Cells.offset(address), length(handle));
+    return EntryCodec.decodeWithBody(version, body, lends);
   }
 
   /** The memory of some contents, in bytes. */

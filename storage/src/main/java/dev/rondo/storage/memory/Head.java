@@ -280,7 +280,7 @@ final class Head {
     return at + KEY + keyLength() + (char) CHAR.get(bytes, at + VALUE_LENGTH);
   }
 
-  private ByteBuffer value() {
+  ByteBuffer value() {
     int start = at + KEY + keyLength();
     return ByteBuffer.wrap(bytes, start, valueEnd() - start);
   }

@@ -118,7 +118,7 @@ final class RowTable {
       if (useSecond != 0) {
         head.lastUse(useSecond);
       }
-      return contents.load(head.contents(), head.row(), needsElements, borrows);
+      return contents.load(head, needsElements, borrows);
     }
   }
 

@@ -3,16 +3,12 @@ package dev.rondo.storage.engine;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,27 +38,8 @@ class BorrowedReadTest {
 
   private <T> T borrow(String name, Function<Entry, T> use) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    store.store.read(key(name), true, borrowing(result, use));
+    store.store.read(key(name), true, TestStore.borrowing(result, use));
     return TestStore.await(result);
-  }
-
-  private static <R, T> Completion<R> borrowing(CompletableFuture<T> result, Function<R, T> use) {
-    return new Completion<>() {
-      @Override
-      public void success(R value) {
-        result.complete(use.apply(Objects.requireNonNull(value)));
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        result.completeExceptionally(cause);
-      }
-
-      @Override
-      public boolean borrows() {
-        return true;
-      }
-    };
   }
 
   @Test
@@ -90,28 +67,9 @@ class BorrowedReadTest {
   @Test
   void touchThatBorrowsLeavesTheBodyAlone() {
     long bodiesEnd = store.store.parts().bodies.end();
-    CompletableFuture<Boolean> wasBorrowed = new CompletableFuture<>();
-    Mutation<Boolean> touch =
-        new Mutation<>() {
-          @Override
-          public Outcome<Boolean> apply(@Nullable Entry stored) {
-            Entry old = Objects.requireNonNull(stored);
-            VectorClock next = old.clock().increment(store.store.actor());
-            long time = old.latestHybridTime() + 1;
-            return Outcome.put(
-                old.isBorrowed(), new Entry(old.type(), next, LATER_MILLIS, time, old.elements()));
-          }
+    assertThat(store.touchBorrowing(key("string"), LATER_MILLIS)).isTrue();
 
-          @Override
-          public boolean keepsContents() {
-            return true;
-          }
-        };
-
-    store.store.mutate(key("string"), touch, borrowing(wasBorrowed, Function.identity()));
     assertThat(borrow("other", Entry::stringLength)).isEqualTo(3000);
-
-    assertThat(TestStore.await(wasBorrowed)).isTrue();
     assertThat(borrow("string", Entry::expireAtMillis)).isEqualTo(LATER_MILLIS);
     assertThat(borrow("string", TestStore::text)).isEqualTo("0123" + DATA);
     assertThat(store.store.parts().bodies.end()).isEqualTo(bodiesEnd);

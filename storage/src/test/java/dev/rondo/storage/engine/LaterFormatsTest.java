@@ -79,6 +79,23 @@ class LaterFormatsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"format4/node", "format5/node", "format6/node"})
+  void touchThatBorrowsKeepsTheContents(String name) throws IOException {
+    try (TestStore store = TestStore.open(unpack(name))) {
+      store.writeTable();
+      store.evict();
+      assertThat(store.get("untouched")).isEqualTo(DATA);
+
+      var unused = store.touchBorrowing(key("untouched"), FAR_AWAY_MILLIS + 5);
+      store.writeTable();
+      store.evict();
+
+      assertThat(expiry(store, "untouched")).isEqualTo(FAR_AWAY_MILLIS + 5);
+      assertWhole(store);
+    }
+  }
+
   @Test
   void firstTouchGivesARowItsHead() throws IOException {
     Path data = unpack("format4/node");

@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -465,6 +466,47 @@ public final class TestStore implements AutoCloseable {
 
   static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Touches a key as GETEX does; returns whether its contents were borrowed. */
+  boolean touchBorrowing(Key key, long expireAtMillis) {
+    Mutation<Boolean> touch =
+        new Mutation<>() {
+          @Override
+          public Outcome<Boolean> apply(@Nullable Entry stored) {
+            Entry touched = touching(expireAtMillis).apply(stored).entry();
+            return Outcome.put(
+                Objects.requireNonNull(stored).isBorrowed(), Objects.requireNonNull(touched));
+          }
+
+          @Override
+          public boolean keepsContents() {
+            return true;
+          }
+        };
+    CompletableFuture<Boolean> wasBorrowed = new CompletableFuture<>();
+    store.mutate(key, touch, borrowing(wasBorrowed, Function.identity()));
+    return await(wasBorrowed);
+  }
+
+  /** A completion that borrows, and passes on what a function makes of its result. */
+  static <R, T> Completion<R> borrowing(CompletableFuture<T> result, Function<R, T> use) {
+    return new Completion<>() {
+      @Override
+      public void success(R value) {
+        result.complete(use.apply(Objects.requireNonNull(value)));
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        result.completeExceptionally(cause);
+      }
+
+      @Override
+      public boolean borrows() {
+        return true;
+      }
+    };
   }
 
   @Override
