@@ -116,6 +116,9 @@ public final class ReplyWriter {
 
   /** A bulk string of {@code length} bytes of {@code payload}, starting at {@code offset}. */
   public void bulk(byte[] payload, int offset, int length) {
+    if (length < ReplyBuffer.LARGE_BYTES) {
+      out.room(MAX_HEADER_BYTES + length); // a new segment need not grow between the two parts
+    }
     number('$', length);
     payload(payload, offset, length);
   }

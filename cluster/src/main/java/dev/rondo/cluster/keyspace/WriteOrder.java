@@ -53,7 +53,7 @@ public final class WriteOrder {
       return !follows || hasBecomeDue;
     }
 
-    /** Whether no other write follows; only for the thread that takes the turns. */
+    /** Whether no other write follows. Only the thread that takes the turns can rely on that. */
     public boolean isLast() {
       return number == given;
     }

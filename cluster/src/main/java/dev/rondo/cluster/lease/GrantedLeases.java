@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -298,7 +299,7 @@ final class GrantedLeases {
    * what this node's former run granted. A writer that held the lease all the time sends its write
    * again, with a later number.
    */
-  boolean isSuperseded(int slot, NodeId writer, long number, long nowNanos) {
+  boolean isSuperseded(int slot, NodeId writer, long number, LongSupplier nanoClock) {
     Grant grant = bySlot.get(slot);
     if (grant != null
         && (grant.node.equals(writer)
@@ -307,6 +308,8 @@ final class GrantedLeases {
       return true;
     }
     Requester requester = requesters.get(writer);
-    return requester == null ? silentUntilNanos - nowNanos > 0 : requester.firstNumber > number;
+    return requester == null
+        ? silentUntilNanos - nanoClock.getAsLong() > 0
+        : requester.firstNumber > number;
   }
 }

@@ -245,7 +245,7 @@ public final class Leases implements SlotLeases {
 
   @Override
   public boolean isSuperseded(int slot, NodeId writer, long number) {
-    return granted.isSuperseded(slot, writer, number, nanoClock.getAsLong());
+    return granted.isSuperseded(slot, writer, number, nanoClock);
   }
 
   /** Requests and renews leases when it is time; called every few milliseconds. */

@@ -2,7 +2,8 @@ package dev.rondo.cluster.transport;
 
 /**
  * The iterations of a node's event loops. In each, a loop reads its sockets and runs what they have
- * brought. Then it commits all changes at once, and sends what depends on them. Thread-safe.
+ * brought. Then it commits all changes at once, and sends what depends on them. After many bytes it
+ * does that earlier, too. Thread-safe.
  */
 public interface Iterations {
   /** The number of no event loop. */

@@ -96,11 +96,11 @@ final class GrantedLeasesTest {
         new GrantedLeases.Request(2, number(START + 1), number(START), slots(1)),
         nanos(START + 1),
         null);
-    assertThat(leases.isSuperseded(1, A, number(START), nanos(START + 1))).isFalse();
+    assertThat(leases.isSuperseded(1, A, number(START), () -> nanos(START + 1))).isFalse();
 
     leases.request(
         A, new GrantedLeases.Request(3, number(START + 2), 0, slots(1)), nanos(START + 2), null);
-    assertThat(leases.isSuperseded(1, A, number(START + 1), nanos(START + 2))).isTrue();
+    assertThat(leases.isSuperseded(1, A, number(START + 1), () -> nanos(START + 2))).isTrue();
   }
 
   @Test
@@ -148,9 +148,9 @@ final class GrantedLeasesTest {
     long later = START + 5 * Terms.GRANTED_MILLIS;
     ask(A, 1, START, 1);
     ask(B, 1, later, 1);
-    assertThat(leases.isSuperseded(1, A, number(START), nanos(later))).isTrue();
-    assertThat(leases.isSuperseded(1, B, number(later), nanos(later))).isFalse();
-    assertThat(leases.isSuperseded(2, A, number(START), nanos(later))).isFalse();
+    assertThat(leases.isSuperseded(1, A, number(START), () -> nanos(later))).isTrue();
+    assertThat(leases.isSuperseded(1, B, number(later), () -> nanos(later))).isFalse();
+    assertThat(leases.isSuperseded(2, A, number(START), () -> nanos(later))).isFalse();
   }
 
   @Test
@@ -159,16 +159,16 @@ final class GrantedLeasesTest {
     ask(A, 1, START, 1);
     ask(B, 1, START + 5 * Terms.GRANTED_MILLIS, 1);
     ask(A, 1, last, 1);
-    assertThat(leases.isSuperseded(1, A, number(START), nanos(last))).isTrue();
-    assertThat(leases.isSuperseded(1, A, number(last), nanos(last))).isFalse();
+    assertThat(leases.isSuperseded(1, A, number(START), () -> nanos(last))).isTrue();
+    assertThat(leases.isSuperseded(1, A, number(last), () -> nanos(last))).isFalse();
   }
 
   @Test
   void leaseFromBeforeTheStartIsNotTrusted() {
-    assertThat(leases.isSuperseded(1, A, number(START), nanos(1))).isTrue();
+    assertThat(leases.isSuperseded(1, A, number(START), () -> nanos(1))).isTrue();
     ask(A, 1, START, 1);
-    assertThat(leases.isSuperseded(1, A, number(START - 1), nanos(START))).isTrue();
-    assertThat(leases.isSuperseded(1, A, number(START), nanos(START))).isFalse();
+    assertThat(leases.isSuperseded(1, A, number(START - 1), () -> nanos(START))).isTrue();
+    assertThat(leases.isSuperseded(1, A, number(START), () -> nanos(START))).isFalse();
   }
 
   /** A holder whose requests arrive, but which receives no answer, must not block the others. */

@@ -502,7 +502,7 @@ public final class Invocation {
     @Override
     public boolean borrows() {
       // the end of a turn runs the writes that follow
-      return target.writesAtOnce() && (turn == null || turn.isLast());
+      return target.writesAtOnce() && (turn == null || (!target.isRemote() && turn.isLast()));
     }
 
     @Override

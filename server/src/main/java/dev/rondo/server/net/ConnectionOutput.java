@@ -80,7 +80,7 @@ final class ConnectionOutput {
     }
   }
 
-  /** So many bytes were read from the socket, and their requests were started. */
+  /** So many bytes were read from the socket; they count with the replies that wait. */
   void handled(long requestBytes) {
     gate.handled(requestBytes + replies.readableBytes());
   }

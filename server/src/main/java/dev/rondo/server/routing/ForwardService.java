@@ -161,7 +161,7 @@ public final class ForwardService implements ForwardHandler {
   @Override
   public void run(byte[] command, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
     try {
-      Arrival arrival = new Arrival(clock.millis() + timeoutMillis, lateMillis, 0);
+      Arrival arrival = new Arrival(clock.millis(), timeoutMillis, lateMillis, 0);
       handlers.handle(arrival, ForwardCodec.decode(command, limits.get()), done);
     } catch (MalformedForwardException e) {
       LOG.warn("another node sent an invalid request: {}", e.getMessage());
@@ -182,11 +182,15 @@ public final class ForwardService implements ForwardHandler {
   }
 
   /**
-   * @param deadlineMillis after which the sender no longer waits
+   * @param timeoutMillis after which the sender no longer waits
    * @param lateMillis how much longer than usual the request took to arrive
    * @param origin names the changes of a client with NOLOOP; otherwise 0
    */
-  private record Arrival(long deadlineMillis, long lateMillis, long origin) {}
+  private record Arrival(long millis, int timeoutMillis, long lateMillis, long origin) {
+    long deadlineMillis() {
+      return millis + timeoutMillis;
+    }
+  }
 
   private Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers() {
     return new Handlers<ForwardRequest, Arrival, Completion<byte[]>>(ForwardRequest.class)
@@ -262,7 +266,9 @@ public final class ForwardService implements ForwardHandler {
             });
     try {
       handlers.handle(
-          new Arrival(at.deadlineMillis(), at.lateMillis(), origin), request, withChanges);
+          new Arrival(at.millis(), at.timeoutMillis(), at.lateMillis(), origin),
+          request,
+          withChanges);
     } catch (MalformedForwardException e) {
       remoteTracking.endOrigin(origin);
       throw e;
@@ -278,8 +284,7 @@ public final class ForwardService implements ForwardHandler {
       throw new MalformedForwardException("this command cannot be forwarded");
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
-    Session session = session(command.caller());
-    session.caching().origin(at.origin());
+    Session session = session(at, command.caller());
     noteOtherAttempt(
         session, command.caller(), spec.changesData() && own.isRepeatable(), at.lateMillis());
     dispatch(
@@ -298,7 +303,7 @@ public final class ForwardService implements ForwardHandler {
     if (!isHandedOn(own.spec()) || !own.is(CommandFlag.READONLY)) {
       throw new MalformedForwardException("this command is no read");
     }
-    Session session = session(command.caller());
+    Session session = session(at, command.caller());
     dispatch(
         coordinating,
         session,
@@ -426,8 +431,7 @@ public final class ForwardService implements ForwardHandler {
     }
     QueuedTransaction transaction =
         new QueuedTransaction(request.caller().database(), commands, request.watched());
-    Session session = session(request.caller());
-    session.caching().origin(at.origin());
+    Session session = session(at, request.caller());
     noteOtherAttempt(session, request.caller(), transaction.isRepeatable(), at.lateMillis());
     run(transaction, writes, session, request.caller(), at.deadlineMillis(), done);
   }
@@ -503,14 +507,15 @@ public final class ForwardService implements ForwardHandler {
 
   // Shared helpers.
 
-  private Session session(Caller caller) {
+  private Session session(Arrival at, Caller caller) {
     checkDatabase(caller.database());
     Session session =
         new Session(
             NO_CLIENT_ID,
             new ForwardedConnection(caller.clientAddress()),
-            clock.millis(),
+            at.millis(),
             unrestricted);
+    session.caching().origin(at.origin());
     session.access().checkedElsewhere();
     session.turns(() -> orders.next(caller.clientAddress()));
     if (!caller.user().isEmpty()) {

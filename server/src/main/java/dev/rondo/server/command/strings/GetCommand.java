@@ -61,7 +61,7 @@ final class GetCommand {
     call.update(call.key(1), Update.keepingContents(update), Reply::writeTo);
   }
 
-  /** A string in parts can be read only during the update. */
+  /** Only strings have a single element. One in parts can be read only during the update. */
   private static Reply valueOf(Entry current) {
     if (current.elements() instanceof SingleElement string) {
       return out -> out.bulk(string.array(), string.offset(), string.length());
