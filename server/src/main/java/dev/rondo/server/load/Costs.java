@@ -20,8 +20,8 @@ record Costs(
     int rowBytes,
     int cachedBytes,
     int messageBytes) {
-  private static final double FORWARD = 1.5;
-  private static final double SEND = 1.25;
+  private static final double FORWARD = 1.4;
+  private static final double SEND = 1.15;
   private static final int ROW_BYTES = 100;
   private static final int CACHED_BYTES = 200;
   private static final int MESSAGE_BYTES = 150;
