@@ -167,4 +167,17 @@ class ColdReadTest {
       }
     }
   }
+
+  /** A completion may wait for the disk, and every reply waits for the commit thread. */
+  @Test
+  void operationThatWaitedForACommitEndsOnAThreadOfTheStore() throws IOException {
+    try (TestStore store = cold()) {
+      store.store.setFsync(Fsync.ALWAYS);
+      CompletableFuture<String> thread = new CompletableFuture<>();
+
+      store.store.mutate(key("k1"), store.incrementing(), noting(thread));
+
+      assertThat(TestStore.await(thread)).startsWith("rondo-store");
+    }
+  }
 }
