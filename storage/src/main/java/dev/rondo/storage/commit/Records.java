@@ -103,7 +103,7 @@ public final class Records {
   void encode(int from, int to, Frame into) {
     for (Run run : runs.subList(from, to)) {
       int length = run.bytes.position();
-      into.room(length).put(run.bytes.array(), run.bytes.arrayOffset(), length);
+      into.room(length).put(run.bytes.slice(0, length));
       if (run.then != null) {
         LogCodec.encode(run.then, into);
       }
