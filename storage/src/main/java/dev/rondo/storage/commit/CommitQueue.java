@@ -231,33 +231,36 @@ public final class CommitQueue implements AutoCloseable {
     while (hasWork()) {
       OpenBatch.Taken batch;
       List<CommitListener> notified;
+      StoreException failed;
       lock.lock();
       try {
         asked = false;
         notified = listeners;
         listeners = new ArrayList<>();
+        failed = failure;
         hasBatch = true;
         batch = open.take();
       } finally {
         lock.unlock();
       }
-      StoreException failed;
       try {
-        failed = write(batch);
+        if (failed != null || batch.operations().isEmpty()) {
+          open.reuse(batch);
+        } else {
+          failed = write(batch);
+        }
       } finally {
         endBatch();
       }
       outcomes.madeRoom();
-      notified.forEach(listener -> notifyListener(listener, failed));
+      for (CommitListener listener : notified) {
+        notifyListener(listener, failed);
+      }
     }
   }
 
   private @Nullable StoreException write(OpenBatch.Taken batch) {
-    StoreException known = failure;
-    if (known != null || batch.operations().isEmpty()) {
-      open.reuse(batch);
-      return known;
-    }
+
     boolean forced = fsync == Fsync.ALWAYS;
     try {
       sink.write(batch);
@@ -373,8 +376,8 @@ public final class CommitQueue implements AutoCloseable {
     }
     lock.lock();
     try {
-      if (writing) {
-        return; // those who wait for that commit must still learn of the failure
+      if (!listeners.isEmpty()) {
+        return; // they must still be notified of the failure
       }
       sink.probe();
       failure = null;
