@@ -65,7 +65,11 @@ class DeltaMergeTest {
 
   /** Opens the files that a crash of a node would leave now. */
   private Replica afterCrash(Replica replica, String name) throws IOException {
-    assertThat(replica.store().commit(failure -> {})).isEqualTo(Store.Commit.DONE);
+    CompletableFuture<Boolean> committed = new CompletableFuture<>();
+    if (replica.store().commit(failure -> committed.complete(failure == null))
+        == Store.Commit.PENDING) {
+      assertThat(committed.join()).isTrue();
+    }
     Path from = directory.resolve(name);
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {

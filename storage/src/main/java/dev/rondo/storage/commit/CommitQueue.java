@@ -260,7 +260,6 @@ public final class CommitQueue implements AutoCloseable {
   }
 
   private @Nullable StoreException write(OpenBatch.Taken batch) {
-
     boolean forced = fsync == Fsync.ALWAYS;
     try {
       sink.write(batch);
