@@ -222,7 +222,7 @@ public final class EntryCodec {
     }
   }
 
-  private static int sizeOfClock(VectorClock clock) {
+  static int sizeOfClock(VectorClock clock) {
     int size = Varint.sizeOf(clock.size());
     for (int i = 0; i < clock.size(); i++) {
       size += 8 + Varint.sizeOf(clock.counter(i));
@@ -230,7 +230,7 @@ public final class EntryCodec {
     return size;
   }
 
-  private static void encodeClock(VectorClock clock, ByteBuffer into) {
+  static void encodeClock(VectorClock clock, ByteBuffer into) {
     Varint.write(clock.size(), into);
     for (int i = 0; i < clock.size(); i++) {
       into.putLong(clock.actor(i));

@@ -35,7 +35,11 @@ public final class EntryDeltaCodec {
 
   /** How many bytes {@link #encode} writes. */
   public static int sizeOf(EntryDelta delta) {
-    int size = 2 + sizeOf(delta.seen()) + sizeOf(delta.clock()) + 2 * Long.BYTES;
+    int size =
+        2
+            + EntryCodec.sizeOfClock(delta.seen())
+            + EntryCodec.sizeOfClock(delta.clock())
+            + 2 * Long.BYTES;
     return size + Varint.sizeOf(delta.changed().size()) + sizeOfElements(delta.changed());
   }
 
@@ -59,8 +63,8 @@ public final class EntryDeltaCodec {
   /** Writes a delta; the buffer must have {@link #sizeOf} bytes left. */
   public static void encode(EntryDelta delta, ByteBuffer into) {
     into.put(VERSION).put((byte) delta.type().code());
-    encode(delta.seen(), into);
-    encode(delta.clock(), into);
+    EntryCodec.encodeClock(delta.seen(), into);
+    EntryCodec.encodeClock(delta.clock(), into);
     into.putLong(delta.expireAtMillis()).putLong(delta.expiryHybridTime());
     Varint.write(delta.changed().size(), into);
     if (!delta.changed().isEmpty()) {
@@ -116,21 +120,5 @@ public final class EntryDeltaCodec {
     byte[] bytes = new byte[Varint.readCount(from, 1)];
     from.get(bytes);
     return bytes;
-  }
-
-  private static int sizeOf(VectorClock clock) {
-    int size = Varint.sizeOf(clock.size());
-    for (int i = 0; i < clock.size(); i++) {
-      size += Long.BYTES + Varint.sizeOf(clock.counter(i));
-    }
-    return size;
-  }
-
-  private static void encode(VectorClock clock, ByteBuffer into) {
-    Varint.write(clock.size(), into);
-    for (int i = 0; i < clock.size(); i++) {
-      into.putLong(clock.actor(i));
-      Varint.write(clock.counter(i), into);
-    }
   }
 }
