@@ -251,9 +251,7 @@ public final class RowOperations {
     try {
       Key physical = databases.physical(key);
       StoredRow before =
-          borrows
-              ? lookup.inMemory(physical, true, true)
-              : rowUnderLock(physical, mutation.needsElements(), loaded, disk == Disk.FOR_ALL);
+          rowUnderLock(physical, mutation.needsElements(), loaded, disk == Disk.FOR_ALL, borrows);
       boolean usesPages = before != null && usesPages(before, mutation.needsElements());
       if (before == null) {
         return null;
@@ -313,7 +311,11 @@ public final class RowOperations {
    * null.
    */
   private @Nullable StoredRow rowUnderLock(
-      Key physical, boolean needsElements, @Nullable Loaded loaded, boolean diskUnderLock) {
+      Key physical,
+      boolean needsElements,
+      @Nullable Loaded loaded,
+      boolean diskUnderLock,
+      boolean borrows) {
     if (loaded != null
         && loaded.key().equals(physical)
         && loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(physical))) {
@@ -321,7 +323,7 @@ public final class RowOperations {
     }
     return diskUnderLock
         ? lookup.load(physical, needsElements).row()
-        : lookup.inMemory(physical, needsElements, false);
+        : lookup.inMemory(physical, needsElements, borrows);
   }
 
   public <T extends @Nullable Object> @Nullable Result<T> transactInMemory(
@@ -355,7 +357,7 @@ public final class RowOperations {
       Map<Key, StoredRow> base = new HashMap<>();
       for (Key key : named) {
         Key physical = databases.physical(key);
-        StoredRow row = rowUnderLock(physical, true, loaded.get(key), diskUnderLock);
+        StoredRow row = rowUnderLock(physical, true, loaded.get(key), diskUnderLock, false);
         if (row == null || (loaded.isEmpty() && TreePages.needsPages(row))) {
           return null;
         }
