@@ -86,6 +86,14 @@ class CommitQueueTest implements CommitQueue.Outcomes {
     assertThat(queue.commit(failure -> {})).isEqualTo(Commit.DONE);
   }
 
+  /** Commits a change on another thread, and waits until the sink holds its write. */
+  private CompletableFuture<Void> heldWriter() {
+    append(10);
+    CompletableFuture<Void> writer = CompletableFuture.runAsync(this::done);
+    await().until(() -> sink.held);
+    return writer;
+  }
+
   @Test
   void writesNothingWhenNothingIsOpen() {
     done();
@@ -118,9 +126,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   @Test
   void aCommitDoesNotBlockWhileAnotherThreadWrites() {
     CountDownLatch gate = sink.hold();
-    append(10);
-    CompletableFuture<Void> writer = CompletableFuture.runAsync(this::done);
-    await().until(() -> sink.held);
+    CompletableFuture<Void> writer = heldWriter();
 
     append(10);
     Told later = pending();
@@ -135,9 +141,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   @Test
   void aFailureOfAnotherThreadsWriteReachesThoseWhoWait() {
     CountDownLatch gate = sink.hold();
-    append(10);
-    CompletableFuture<Void> writer = CompletableFuture.runAsync(this::done);
-    await().until(() -> sink.held);
+    CompletableFuture<Void> writer = heldWriter();
     Told reader = pending();
 
     sink.failing = true;
@@ -150,9 +154,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   @Test
   void aFailureToForceUndoesNothingWhileABatchIsWritten() throws InterruptedException {
     CountDownLatch gate = sink.hold();
-    append(10);
-    CompletableFuture<Void> writer = CompletableFuture.runAsync(this::done);
-    await().until(() -> sink.held);
+    CompletableFuture<Void> writer = heldWriter();
 
     Thread syncer = new Thread(() -> queue.failed(StoreException.io("no", new IOException())));
     syncer.start();
