@@ -68,52 +68,14 @@ public interface Update<T extends @Nullable Object> {
       @Nullable OtherAttempt otherAttempt,
       WriteOrder.@Nullable Turn turn,
       Update<T> update) {
-    return new Update<>() {
-      @Override
-      public WriteOrder.@Nullable Turn turn() {
-        return turn;
-      }
-
-      @Override
-      public Change<T> apply(@Nullable Entry current, long nowMillis) {
-        return update.apply(current, nowMillis);
-      }
-
-      @Override
-      public boolean needsElements() {
-        return update.needsElements();
-      }
-
-      @Override
-      public boolean needsVersion() {
-        return update.needsVersion();
-      }
-
-      @Override
-      public boolean keepsContents() {
-        return update.keepsContents();
-      }
-
-      @Override
-      public List<byte[]> fields() {
-        return update.fields();
-      }
-
-      @Override
-      public long origin() {
-        return client;
-      }
-
-      @Override
-      public @Nullable OtherAttempt otherAttempt() {
-        return otherAttempt;
-      }
-    };
+    return update instanceof Described<T> known
+        ? new Described<>(known.update, known.use, known.fields, client, otherAttempt, turn)
+        : new Described<>(update, Use.CONTENTS, List.of(), client, otherAttempt, turn);
   }
 
   /** An update that uses only existence, type, version and expiry of the entry. */
   static <T extends @Nullable Object> Update<T> ofVersion(Update<T> update) {
-    return new Shallow<>(update, true);
+    return new Described<>(update, Use.VERSION, List.of());
   }
 
   /**
@@ -121,52 +83,58 @@ public interface Update<T extends @Nullable Object> {
    * unreadable row if no other replica has the key.
    */
   static <T extends @Nullable Object> Update<T> ofExistence(Update<T> update) {
-    return new Shallow<>(update, false);
+    return new Described<>(update, Use.EXISTENCE, List.of());
   }
 
   /** An update that {@link #keepsContents}. Its result may refer to a borrowed entry. */
   static <T extends @Nullable Object> Update<T> keepingContents(Update<T> update) {
-    return new Keeping<>(update);
+    return new Described<>(update, Use.CONTENTS_FOR_RESULT, List.of());
   }
 
   /** An update that uses only some {@link #fields} of a hash. */
   static <T extends @Nullable Object> Update<T> ofFields(List<byte[]> fields, Update<T> update) {
-    return new OfFields<>(fields, update);
+    return new Described<>(update, Use.CONTENTS, fields);
   }
 
-  /** See {@link #ofFields}. */
-  record OfFields<T extends @Nullable Object>(List<byte[]> fields, Update<T> update)
+  /** How much of the entry an update uses; each includes the earlier ones. */
+  enum Use {
+    EXISTENCE,
+    VERSION,
+    CONTENTS_FOR_RESULT,
+    CONTENTS
+  }
+
+  /** An update with all that is known about it; the methods above make it. */
+  record Described<T extends @Nullable Object>(
+      Update<T> update,
+      Use use,
+      List<byte[]> fields,
+      long origin,
+      @Nullable OtherAttempt otherAttempt,
+      WriteOrder.@Nullable Turn turn)
       implements Update<T> {
-    @Override
-    public Change<T> apply(@Nullable Entry current, long nowMillis) {
-      return update.apply(current, nowMillis);
+    Described(Update<T> update, Use use, List<byte[]> fields) {
+      this(update, use, fields, 0, null, null);
     }
-  }
 
-  /** See {@link #keepingContents}. */
-  record Keeping<T extends @Nullable Object>(Update<T> update) implements Update<T> {
     @Override
     public Change<T> apply(@Nullable Entry current, long nowMillis) {
       return update.apply(current, nowMillis);
     }
 
     @Override
-    public boolean keepsContents() {
-      return true;
-    }
-  }
-
-  /** An update that does not use the contents. */
-  record Shallow<T extends @Nullable Object>(Update<T> update, boolean needsVersion)
-      implements Update<T> {
-    @Override
-    public Change<T> apply(@Nullable Entry current, long nowMillis) {
-      return update.apply(current, nowMillis);
+    public boolean needsVersion() {
+      return use != Use.EXISTENCE;
     }
 
     @Override
     public boolean needsElements() {
-      return false;
+      return use != Use.EXISTENCE && use != Use.VERSION;
+    }
+
+    @Override
+    public boolean keepsContents() {
+      return use == Use.CONTENTS_FOR_RESULT;
     }
   }
 }
