@@ -7,6 +7,7 @@ import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.commit.Backpressure;
 import dev.rondo.storage.commit.BatchSink;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.key.Key;
@@ -104,11 +105,21 @@ public final class DiskStore implements Store {
   }
 
   @Override
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   public void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     if (failsClosed(done)) {
       return;
     }
-    if (!completes(done, () -> rows.readInMemory(key, needsElements, done.borrows()))) {
+    StoredRow row;
+    try {
+      row = rows.readInMemory(key, needsElements, done.borrows());
+    } catch (RuntimeException | Error e) {
+      done.failure(e);
+      return;
+    }
+    if (row != null) {
+      done.success(row.entryOrNull());
+    } else {
       threads.execute(readOnThread(key, needsElements, done));
     }
   }
@@ -126,10 +137,20 @@ public final class DiskStore implements Store {
     if (pauseMillis > 0) {
       threads.executeAfter(
           pauseMillis, changeOnThread(done, () -> rows.mutateAnywhere(key, mutation)));
-    } else if (!changesHere(
-        done,
-        () -> rows.mutateInMemory(key, mutation, mutation.keepsContents() && done.borrows()))) {
-      changeElsewhere(done, () -> rows.mutateAnywhere(key, mutation));
+    } else if (!failsClosed(done)) {
+      Mutation.Outcome<T> outcome;
+      try {
+        boolean borrows = mutation.keepsContents() && done.borrows();
+        outcome = mayChangeHere() ? rows.mutateInMemory(key, mutation, borrows) : null;
+      } catch (RuntimeException | Error e) {
+        done.failure(e);
+        return;
+      }
+      if (outcome != null) {
+        done.success(outcome.result());
+      } else {
+        changeElsewhere(done, () -> rows.mutateAnywhere(key, mutation));
+      }
     }
   }
 
@@ -142,8 +163,20 @@ public final class DiskStore implements Store {
   @Override
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, StoreTransaction<T> work, Completion<T> done) {
+    if (failsClosed(done)) {
+      return;
+    }
     Set<Key> named = distinct(keys);
-    if (!changesHere(done, () -> rows.transactInMemory(named, work))) {
+    Result<T> result;
+    try {
+      result = mayChangeHere() ? rows.transactInMemory(named, work) : null;
+    } catch (RuntimeException | Error e) {
+      done.failure(e);
+      return;
+    }
+    if (result != null) {
+      done.success(result.value());
+    } else {
       changeElsewhere(done, () -> rows.transactAnywhere(named, work));
     }
   }
@@ -288,21 +321,14 @@ public final class DiskStore implements Store {
     return parts.unreadable.keys();
   }
 
-  /** An attempt that returns null if it would have to read the disk. */
-  private interface Attempt<T extends @Nullable Object> {
-    @Nullable Result<T> run();
-  }
-
   /** Work that may wait for the disk. */
   private interface Work<T extends @Nullable Object> {
     T run();
   }
 
-  /** Completes a change on this thread; false if it has to wait for the disk or for room. */
-  private <T extends @Nullable Object> boolean changesHere(
-      Completion<T> done, Attempt<T> inMemory) {
-    return failsClosed(done)
-        || (!rows.isHeldExclusively() && !backpressure.isFull() && completes(done, inMemory));
+  /** Whether a change need not wait for a lock of everything, or for room. */
+  private boolean mayChangeHere() {
+    return !rows.isHeldExclusively() && !backpressure.isFull();
   }
 
   private <T extends @Nullable Object> void changeElsewhere(Completion<T> done, Work<T> anywhere) {
@@ -312,22 +338,6 @@ public final class DiskStore implements Store {
     } else {
       threads.execute(task);
     }
-  }
-
-  /** Completes on this thread if the attempt has a result or fails; false if the disk is needed. */
-  private static <T extends @Nullable Object> boolean completes(
-      Completion<T> done, Attempt<T> inMemory) {
-    Result<T> result;
-    try {
-      result = inMemory.run();
-    } catch (RuntimeException | Error e) {
-      done.failure(e);
-      return true;
-    }
-    if (result != null) {
-      done.success(result.value());
-    }
-    return result != null;
   }
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments

@@ -14,6 +14,7 @@ import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.PageScanner.Range;
 import dev.rondo.storage.rows.RowLookup.Loaded;
 import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.Mutation.Outcome;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.HashMap;
@@ -76,12 +77,11 @@ public final class RowOperations {
   }
 
   /**
-   * Reads an entry.
+   * Reads a row.
    *
    * @param borrows whether the entry may be {@linkplain Entry#isBorrowed borrowed}
    */
-  public @Nullable Result<@Nullable Entry> readInMemory(
-      Key key, boolean needsElements, boolean borrows) {
+  public @Nullable StoredRow readInMemory(Key key, boolean needsElements, boolean borrows) {
     int stripe = StripedLocks.stripeOf(key);
     if (StripedLocks.isChanging(locks.version(stripe))) {
       return readLocked(key, stripe, needsElements);
@@ -98,12 +98,12 @@ public final class RowOperations {
   }
 
   /** The row, unless using it may need pages from the disk. */
-  private static @Nullable Result<@Nullable Entry> inMemory(@Nullable StoredRow row) {
-    return row == null || TreePages.needsPages(row) ? null : Result.entry(row);
+  private static @Nullable StoredRow inMemory(@Nullable StoredRow row) {
+    return row == null || TreePages.needsPages(row) ? null : row;
   }
 
   /** Waits until all changes under way are visible. */
-  private @Nullable Result<@Nullable Entry> readLocked(Key key, int stripe, boolean needsElements) {
+  private @Nullable StoredRow readLocked(Key key, int stripe, boolean needsElements) {
     locks.lock(stripe);
     try {
       return inMemory(lookup.inMemory(databases.physical(key), needsElements, false));
@@ -156,7 +156,7 @@ public final class RowOperations {
    *
    * @param borrows whether the result may be {@linkplain Entry#isBorrowed borrowed}
    */
-  public <T extends @Nullable Object> @Nullable Result<T> mutateInMemory(
+  public <T extends @Nullable Object> @Nullable Outcome<T> mutateInMemory(
       Key key, Mutation<T> mutation, boolean borrows) {
     try {
       return mutate(key, mutation, null, Disk.HARDLY, borrows);
@@ -199,19 +199,19 @@ public final class RowOperations {
   private <T extends @Nullable Object> T mutateLoaded(Key key, Mutation<T> mutation) {
     for (int races = 0; ; races++) {
       Loaded loaded = lookup.load(databases.physical(key), mutation.needsElements());
-      Result<T> result = null;
+      Outcome<T> outcome = null;
       if (usesPages(loaded.row(), mutation.needsElements())) {
-        result = mutate(key, mutation, loaded, Disk.HARDLY, false);
-        if (result == null) {
+        outcome = mutate(key, mutation, loaded, Disk.HARDLY, false);
+        if (outcome == null) {
           readPages(loaded, mutation);
         }
       }
-      if (result == null) {
-        result =
+      if (outcome == null) {
+        outcome =
             mutate(key, mutation, loaded, races < MAX_RACES ? Disk.FOR_PAGES : Disk.FOR_ALL, false);
       }
-      if (result != null) {
-        return result.value();
+      if (outcome != null) {
+        return outcome.result();
       }
     }
   }
@@ -240,7 +240,7 @@ public final class RowOperations {
     FOR_ALL
   }
 
-  private <T extends @Nullable Object> @Nullable Result<T> mutate(
+  private <T extends @Nullable Object> @Nullable Outcome<T> mutate(
       Key key, Mutation<T> mutation, @Nullable Loaded loaded, Disk disk, boolean borrows) {
     int stripe = StripedLocks.stripeOf(key);
     if (loaded != null) {
@@ -259,7 +259,7 @@ public final class RowOperations {
       if (before.isUnreadable() && mutation.needsVersion()) {
         throw StoreException.unreadable(key);
       }
-      Mutation.Outcome<T> outcome =
+      Outcome<T> outcome =
           usesPages && disk == Disk.HARDLY
               ? pages.applyWithin(
                   physical,
@@ -287,15 +287,14 @@ public final class RowOperations {
         pages.publishing(change);
         publisher.publish(change);
       }
-      return new Result<>(outcome.result());
+      return outcome;
     } finally {
       locks.unlock(stripe);
     }
   }
 
   /** A change outlives borrowed contents, because it may be undone. So it does without them. */
-  private @Nullable RowChange changeOfHead(
-      Key physical, StoredRow head, Mutation.Outcome<?> outcome) {
+  private @Nullable RowChange changeOfHead(Key physical, StoredRow head, Outcome<?> outcome) {
     Entry after = outcome.entry();
     return after == null || after.isTombstone()
         ? pages.change(physical, head, outcome)
