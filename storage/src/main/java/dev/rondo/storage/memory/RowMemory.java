@@ -131,7 +131,7 @@ public final class RowMemory {
     int[] names = new int[logical.size()];
     for (int i = 0; i < names.length; i++) {
       Key key = logical.get(i);
-      names[i] = rows.nameOf(key.inDatabase(map.physical(key.database())));
+      names[i] = rows.nameOf(map.physical(key.database()), key.bytes());
     }
     rows.prefetcher.prefetch(names, withContents);
   }

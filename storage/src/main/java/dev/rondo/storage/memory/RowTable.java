@@ -37,6 +37,7 @@ final class RowTable {
   final Prefetcher prefetcher = new Prefetcher(this);
 
   private final long seed;
+  private final long secret;
   private final RowIndex[] parts;
   private final int partShift;
 
@@ -50,7 +51,8 @@ final class RowTable {
    * @param isComplete whether the table on the disk has no rows
    */
   RowTable(Budget budget, long seed, boolean isComplete) {
-    this.seed = seed;
+    this.seed = SplitMix.mix(seed);
+    this.secret = SplitMix.mix(this.seed);
     this.heads = new Cells(budget, false);
     this.contents = new Contents(budget);
     int count = Integer.highestOneBit(2 * budget.pageBytes() / PAGE_BYTES_PER_PART);
@@ -60,20 +62,36 @@ final class RowTable {
   }
 
   int nameOf(Key key) {
-    byte[] bytes = key.bytes();
-    long hash = seed + ((long) bytes.length << Byte.SIZE | key.database());
+    return nameOf(key.database(), key.bytes());
+  }
+
+  /** One multiplication for 16 bytes, as in wyhash; a secret in each factor. */
+  int nameOf(int database, byte[] key) {
+    long hash = seed;
+    int length = key.length;
+    for (int at = 0; at < length - 2 * Long.BYTES; at += 2 * Long.BYTES) {
+      hash = fold(word(key, at) ^ secret, word(key, at + Long.BYTES) ^ hash);
+    }
+    long first = 0;
     long last = 0;
-    if (bytes.length >= Long.BYTES) {
-      for (int at = 0; at < bytes.length - Long.BYTES; at += Long.BYTES) {
-        hash = SplitMix.mix(hash) ^ (long) WORDS.get(bytes, at);
-      }
-      last = (long) WORDS.get(bytes, bytes.length - Long.BYTES);
+    if (length >= Long.BYTES) {
+      first = word(key, Math.max(0, length - 2 * Long.BYTES));
+      last = word(key, length - Long.BYTES);
     } else {
-      for (byte each : bytes) {
+      for (byte each : key) {
         last = last << Byte.SIZE | (each & 0xFF);
       }
     }
-    return (int) (SplitMix.mix(SplitMix.mix(hash) ^ last) >>> (Long.SIZE - NAME_BITS));
+    hash = fold(first ^ secret, last ^ hash) ^ ((long) length << Byte.SIZE | database);
+    return (int) (fold(hash, seed) >>> (Long.SIZE - NAME_BITS));
+  }
+
+  private static long word(byte[] bytes, int at) {
+    return (long) WORDS.get(bytes, at);
+  }
+
+  private static long fold(long one, long other) {
+    return Math.multiplyHigh(one, other) ^ (one * other);
   }
 
   /** The part of the index with a name; its monitor is the latch of these rows. */

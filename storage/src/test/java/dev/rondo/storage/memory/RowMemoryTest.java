@@ -249,6 +249,23 @@ class RowMemoryTest {
   }
 
   @Test
+  void nameDependsOnEachByteOnTheLengthAndOnTheDatabase() {
+    RowTable rows = new RowTable(new Budget(MB, MB), 1, true);
+    List<Integer> names = new ArrayList<>();
+    for (int length = 0; length <= 50; length++) {
+      names.add(rows.nameOf(0, new byte[length]));
+      names.add(rows.nameOf(1, new byte[length]));
+      for (int at = 0; at < length; at++) {
+        byte[] key = new byte[length];
+        key[at] = 1;
+        names.add(rows.nameOf(0, key));
+      }
+    }
+
+    assertThat(names).doesNotHaveDuplicates();
+  }
+
+  @Test
   void scansSeeChangedRowsInTheOrderOfTheTable() {
     List<Key> all = Stream.concat(keys("k", 3000), keys("{slot}", 3000)).toList();
     all.subList(0, 4000).forEach(key -> change(key, 10));
