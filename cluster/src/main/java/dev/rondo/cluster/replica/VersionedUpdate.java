@@ -107,14 +107,18 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       return null;
     }
     Change<T> change = update.apply(view, nowMillis);
-    Entry edited = change.effect() instanceof Change.Edit edit ? edited(view, view, edit) : null;
-    Entry written = edited == null ? null : HeadFields.afterWrite(version, view, edited);
-    if (written == null) {
+    if (!(change.effect() instanceof Change.Edit edit) || edit.type() != DataType.HASH) {
+      return null;
+    }
+    long time = timeAfter(version);
+    VectorClock next = versioning.advance(superseding(version), time, nowMillis);
+    Elements edited = HeadFields.edit(version, view, edit.edits(), dotOf(next, time));
+    if (edited == null) {
       return null;
     }
     effective = true;
     expiredFields = 0;
-    return Outcome.put(change.result(), written);
+    return Outcome.put(change.result(), withContents(version, next, edited));
   }
 
   private Outcome<T> outcome(@Nullable Entry stored, @Nullable Entry current, Change<T> change) {
@@ -291,15 +295,17 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (left instanceof MapElements larger && larger.weightBytes() > elements.weightBytes()) {
       requireFitsFrame(larger);
     }
-    return left.isEmpty()
-        ? null
-        : new Entry(
-            edit.type(),
-            next,
-            current.expireAtMillis(),
-            current.expiryHybridTime(),
-            current.createdMillis(),
-            left);
+    return left.isEmpty() ? null : withContents(current, next, left);
+  }
+
+  private static Entry withContents(Entry current, VectorClock next, Elements contents) {
+    return new Entry(
+        current.type(),
+        next,
+        current.expireAtMillis(),
+        current.expiryHybridTime(),
+        current.createdMillis(),
+        contents);
   }
 
   /** Only trees are sent in ranges. */

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ArrayElements extends MapElements {
   private static final Comparator<byte[]> BY_BYTES = Arrays::compareUnsigned;
-  private static final byte[][] NO_KEYS = {};
-  static final ArrayElements EMPTY = new ArrayElements(NO_KEYS, new SingleElement[0]);
+  static final byte[][] NO_KEYS = {};
+  static final SingleElement[] NO_VALUES = {};
+  static final ArrayElements EMPTY = new ArrayElements(NO_KEYS, NO_VALUES);
 
   /** The memory of an element besides its key and its values. */
   static final long ELEMENT_BYTES = 48;
@@ -35,7 +36,9 @@ public final class ArrayElements extends MapElements {
   private final int dottedValues;
   private volatile int @Nullable [] byValue;
   private volatile int @Nullable [] byHash;
-  private volatile HashFields.@Nullable Expiries fieldExpiries;
+
+  /** Threads that race compute the same immutable value. */
+  private HashFields.@Nullable Expiries fieldExpiries;
 
   /**
    * @param keys ascending, without duplicates; the caller must not use them any more

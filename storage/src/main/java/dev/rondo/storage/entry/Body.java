@@ -107,7 +107,7 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
     byte[] longer =
         hasShrunk(weightBefore, weightAfter)
             ? null
-            : Patch.with(patch, delta.changed(), maxPatchBytes(weightAfter));
+            : Patch.with(patch, delta.changed().entrySet(), maxPatchBytes(weightAfter));
     return longer == null ? null : new Body(id, recordBytes, isLarge, longer);
   }
 

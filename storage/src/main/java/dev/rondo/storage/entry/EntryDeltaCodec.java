@@ -6,6 +6,8 @@ import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,15 +42,17 @@ public final class EntryDeltaCodec {
             + EntryCodec.sizeOfClock(delta.seen())
             + EntryCodec.sizeOfClock(delta.clock())
             + 2 * Long.BYTES;
-    return size + Varint.sizeOf(delta.changed().size()) + sizeOfElements(delta.changed());
+    return size
+        + Varint.sizeOf(delta.changed().size())
+        + sizeOfElements(delta.changed().entrySet());
   }
 
-  static int sizeOfElements(SortedMap<byte[], SingleElement> changed) {
+  static int sizeOfElements(Collection<Map.Entry<byte[], SingleElement>> changed) {
     if (changed.isEmpty()) {
       return 0; // a touch needs no iterator
     }
     int size = 0;
-    for (var change : changed.entrySet()) {
+    for (var change : changed) {
       int element = sizeOf(change.getValue());
       size += Varint.sizeOf(change.getKey().length) + change.getKey().length;
       size += Varint.sizeOf(element) + element;

@@ -26,7 +26,9 @@ public final class HashFields {
    * @param firstMillis when the first of them does
    * @param lastMillis when the last one does, and nothing is left
    */
-  public record Expiries(long firstMillis, long lastMillis) {}
+  public record Expiries(long firstMillis, long lastMillis) {
+    private static final Expiries NEVER = new Expiries(Entry.NO_EXPIRY, Entry.NO_EXPIRY);
+  }
 
   private HashFields() {}
 
@@ -108,6 +110,6 @@ public final class HashFields {
       first = Math.min(first, expireAt);
       last = Math.max(last, expireAt);
     }
-    return new Expiries(first, last);
+    return first == last && last == Entry.NO_EXPIRY ? Expiries.NEVER : new Expiries(first, last);
   }
 }

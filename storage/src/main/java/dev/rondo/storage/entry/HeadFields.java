@@ -1,6 +1,9 @@
 package dev.rondo.storage.entry;
 
+import dev.rondo.storage.version.Dot;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class HeadFields {
   private HeadFields() {}
 
-  /** An unloaded hash as if it had only those fields; null if a wanted one is not among them. */
+  /** An unloaded hash as if it had only some fields; null if one of them is not in its head. */
   public static @Nullable Entry view(Entry version, List<byte[]> wanted) {
-    if (version.type() != DataType.HASH
-        || !(version.elements() instanceof UnloadedElements head)
-        || !(Patch.apply(head.patch(), ArrayElements.EMPTY) instanceof ArrayElements known)) {
+    if (version.type() != DataType.HASH || !(version.elements() instanceof UnloadedElements head)) {
       return null;
     }
+    ArrayElements known = Patch.select(head.patch(), wanted);
     for (byte[] field : wanted) {
       if (known.indexOf(field) < 0) {
         return null;
@@ -26,34 +28,36 @@ public final class HeadFields {
     return version.with(known);
   }
 
-  /** The version that a write has made of a {@link #view}; null if it needs the body. */
-  public static @Nullable Entry afterWrite(Entry version, Entry view, Entry written) {
-    SortedMap<byte[], SingleElement> changed =
-        written.elements() instanceof ArrayElements after
-            ? after.changesSince((ArrayElements) view.elements())
-            : null;
-    UnloadedElements head =
-        changed == null ? null : with((UnloadedElements) version.elements(), changed);
-    return head == null ? null : written.with(head);
+  /** An unloaded hash's contents after edits of its {@link #view}; null if that needs the body. */
+  public static @Nullable Elements edit(Entry version, Entry view, ElementEdits edits, Dot dot) {
+    return with(
+        (UnloadedElements) version.elements(),
+        (ArrayElements) view.elements(),
+        MapElements.edited(edits, dot));
   }
 
   /** As {@link EntryDelta#mergeInto}, for an unloaded hash; null if that needs the body. */
   public static @Nullable Entry afterMerge(Entry version, EntryDelta delta) {
     UnloadedElements after =
         version.elements() instanceof UnloadedElements head && version.clock().equals(delta.seen())
-            ? with(head, delta.changed())
+            ? with(
+                head,
+                Patch.select(head.patch(), delta.changed().keySet()),
+                delta.changed().entrySet())
             : null;
     return after == null ? null : delta.applyTo(version, after);
   }
 
   /** The patch is enough if it has the old values, and the new ones fit there and never expire. */
   private static @Nullable UnloadedElements with(
-      UnloadedElements head, SortedMap<byte[], SingleElement> changed) {
+      UnloadedElements head,
+      ArrayElements known,
+      Collection<Map.Entry<byte[], SingleElement>> changed) {
     long latest = head.latestHybridTime();
     long weight = head.weightBytes();
-    for (var change : changed.entrySet()) {
+    for (var change : changed) {
       SingleElement after = change.getValue();
-      SingleElement before = Patch.find(head.patch(), change.getKey());
+      SingleElement before = known.elementOf(change.getKey());
       if (before.isEmpty()
           || after.isEmpty()
           || after.latestHybridTime() < before.latestHybridTime()

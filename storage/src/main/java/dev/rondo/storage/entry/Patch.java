@@ -5,6 +5,7 @@ import dev.rondo.storage.bytes.Varint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -74,15 +75,38 @@ final class Patch {
     return element;
   }
 
-  /** An element of a patch; {@link SingleElement#NOTHING} if it is not there, or was removed. */
-  static SingleElement find(byte[] patch, byte[] key) {
-    Patch walk = new Patch(patch);
-    return walk.seek(key) ? walk.element() : SingleElement.NOTHING;
+  /** Those elements of a patch that have one of some keys, and were not removed. */
+  static ArrayElements select(byte[] patch, Collection<byte[]> wanted) {
+    byte[][] keys = ArrayElements.NO_KEYS;
+    SingleElement[] values = ArrayElements.NO_VALUES;
+    for (Patch walk = new Patch(patch); walk.hasElement(); walk.next()) {
+      byte[] key = walk.keyAmong(wanted);
+      if (key != null && walk.valueStart < walk.end) {
+        keys = Arrays.copyOf(keys, keys.length + 1); // a patch has few elements
+        values = Arrays.copyOf(values, keys.length);
+        keys[keys.length - 1] = key;
+        values[keys.length - 1] = walk.element();
+      }
+    }
+    return ArrayElements.decoded(keys, values);
   }
 
-  /** A patch with later changes; null if it would be longer than a limit. */
+  private byte @Nullable [] keyAmong(Collection<byte[]> keys) {
+    for (byte[] key : keys) {
+      if (Arrays.equals(from.array(), keyStart, keyEnd, key, 0, key.length)) {
+        return key;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * A patch with later changes; null if it would be longer than a limit.
+   *
+   * @param changes in ascending order
+   */
   static byte @Nullable [] with(
-      byte[] patch, SortedMap<byte[], SingleElement> changes, long maxBytes) {
+      byte[] patch, Collection<Map.Entry<byte[], SingleElement>> changes, long maxBytes) {
     int size = EntryDeltaCodec.sizeOfElements(changes);
     if (size > maxBytes) {
       return null;
@@ -90,7 +114,7 @@ final class Patch {
     ByteBuffer into = ByteBuffer.allocate(patch.length + size);
     Patch walk = new Patch(patch);
     int copied = 0;
-    for (var change : changes.entrySet()) {
+    for (var change : changes) {
       boolean isReplaced = walk.seek(change.getKey());
       into.put(patch, copied, walk.start - copied);
       copied = isReplaced ? walk.end : walk.start;

@@ -76,14 +76,8 @@ class HeadFieldsTest {
           .isEqualTo(EntryDeltaCodec.encode(delta));
     }
     Entry view = HeadFields.view(version, List.copyOf(delta.changed().keySet()));
-    Entry written =
-        view == null
-            ? null
-            : HeadFields.afterWrite(
-                version,
-                view,
-                entry(((MapElements) view.elements()).edit(edits, dot(writes)), writes));
-    assertThat(written).isEqualTo(merged);
+    Elements written = view == null ? null : HeadFields.edit(version, view, edits, dot(writes));
+    assertThat(written == null ? null : entry(written, writes)).isEqualTo(merged);
     whole = next;
     body = nextBody;
     return merged != null;

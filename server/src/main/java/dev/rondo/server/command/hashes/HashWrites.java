@@ -13,7 +13,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +36,19 @@ final class HashWrites {
     if (call.argumentCount() % 2 != 0) {
       throw CommandException.wrongArity(call.spec().name());
     }
-    List<byte[]> fields = new ArrayList<>(call.argumentCount() / 2 - 1);
-    for (int i = 2; i < call.argumentCount(); i += 2) {
-      fields.add(call.argument(i));
-    }
     call.update(
         call.key(1),
-        Update.ofFields(fields, (current, nowMillis) -> set(call, current, nowMillis)),
+        Update.ofFields(fieldsOf(call), (current, nowMillis) -> set(call, current, nowMillis)),
         reply);
+  }
+
+  private static List<byte[]> fieldsOf(Invocation call) {
+    if (call.argumentCount() == 4) {
+      return List.of(call.argument(2));
+    }
+    byte[][] fields = new byte[call.argumentCount() / 2 - 1][];
+    Arrays.setAll(fields, i -> call.argument(2 + 2 * i));
+    return Arrays.asList(fields);
   }
 
   private static Change<Integer> set(Invocation call, @Nullable Entry current, long nowMillis) {
