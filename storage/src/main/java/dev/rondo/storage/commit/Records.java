@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Records {
 
-  private static final int MAX_RUN_BYTES = 64 << 10;
+  private static final int MAX_RUN_BYTES = 128 << 10;
 
   /** Encoded records, and the operation that follows them, if any. */
   private static final class Run {

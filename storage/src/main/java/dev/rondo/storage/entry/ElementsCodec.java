@@ -113,7 +113,8 @@ final class ElementsCodec {
       throw StoreException.corrupt("element without a value");
     }
     if (siblings == 1) {
-      Dot dot = decodeDot(clock, latest, from);
+      // made here, so that the compiler does not allocate it
+      Dot dot = new Dot(decodeActor(clock, from), decodeCounter(from), latest - Varint.read(from));
       int length = Varint.readCount(from, 1);
       if (borrows && length >= MIN_BORROWED_BYTES) {
         int start = from.position();
@@ -125,23 +126,26 @@ final class ElementsCodec {
     List<Dot> dots = new ArrayList<>(siblings);
     List<byte[]> values = new ArrayList<>(siblings);
     for (int i = 0; i < siblings; i++) {
-      dots.add(decodeDot(clock, latest, from));
+      dots.add(new Dot(decodeActor(clock, from), decodeCounter(from), latest - Varint.read(from)));
       values.add(decodeBytes(from));
     }
     return SingleElement.ofSiblings(dots, values);
   }
 
-  private static Dot decodeDot(VectorClock clock, long latest, ByteBuffer from) {
+  private static long decodeActor(VectorClock clock, ByteBuffer from) {
     long index = Varint.read(from);
     if (index < 0 || index > clock.size()) {
       throw StoreException.corrupt("no actor " + Long.toUnsignedString(index) + " in the clock");
     }
-    long actor = index < clock.size() ? clock.actor((int) index) : from.getLong();
+    return index < clock.size() ? clock.actor((int) index) : from.getLong();
+  }
+
+  private static long decodeCounter(ByteBuffer from) {
     long counter = Varint.read(from);
     if (counter <= 0) {
       throw StoreException.corrupt("write without a number");
     }
-    return new Dot(actor, counter, latest - Varint.read(from));
+    return counter;
   }
 
   private static byte[] decodeBytes(ByteBuffer from) {

@@ -40,17 +40,18 @@ final class RowEditor {
       long contents = old == null ? Contents.NONE : old.contents();
       change.shown(generation.number, old == null || written.has(old.generation()));
 
-      ReplacedRow replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
       isFirst = old == null || old.generation() != generation.number;
+      ReplacedRow replaced;
       long weightBefore = 0;
-
       if (old != null && !isFirst) {
         replaced = old.replaced(change.before().indexedExpiryMillis());
         weightBefore = weigh(rows, old);
-
-      } else if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
-        contents = supersede(rows, old, keepsBody, name);
-        place = RowIndex.NOWHERE;
+      } else {
+        replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
+        if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
+          contents = supersede(rows, old, keepsBody, name);
+          place = RowIndex.NOWHERE;
+        }
       }
 
       Head head = cellFor(rows, index, place, name, key, value.headBytes(key, replaced), old);
