@@ -195,11 +195,14 @@ public final class RequestDecoder implements AutoCloseable {
   }
 
   private @Nullable State readCount(ByteBuf in) {
-    int length = lineLength(in, '\r', 1, "too big mbulk count string");
-    if (length < 0) {
-      return null;
+    long count = readShortHeader(in, '*');
+    if (count < 0) {
+      int length = lineLength(in, '\r', 1, "too big mbulk count string");
+      if (length < 0) {
+        return null;
+      }
+      count = readNumber(in, length, "invalid multibulk length");
     }
-    long count = readNumber(in, length, "invalid multibulk length");
     if (count > limits.get().maxArguments()) {
       throw ProtocolException.malformed("invalid multibulk length");
     }
@@ -215,15 +218,18 @@ public final class RequestDecoder implements AutoCloseable {
   }
 
   private @Nullable State readLength(ByteBuf in) {
-    int length = lineLength(in, '\r', 1, "too big bulk count string");
-    if (length < 0) {
-      return null;
+    long bytes = readShortHeader(in, '$');
+    if (bytes < 0) {
+      int length = lineLength(in, '\r', 1, "too big bulk count string");
+      if (length < 0) {
+        return null;
+      }
+      byte type = in.getByte(in.readerIndex());
+      if (type != '$') {
+        throw ProtocolException.malformed("expected '$', got '" + (char) (type & 0xFF) + "'");
+      }
+      bytes = readNumber(in, length, "invalid bulk length");
     }
-    byte type = in.getByte(in.readerIndex());
-    if (type != '$') {
-      throw ProtocolException.malformed("expected '$', got '" + (char) (type & 0xFF) + "'");
-    }
-    long bytes = readNumber(in, length, "invalid bulk length");
     RequestLimits current = limits.get();
     if (bytes < 0 || bytes > Math.min(current.maxBulkBytes(), MAX_ARRAY_BYTES)) {
       throw ProtocolException.malformed("invalid bulk length");
@@ -288,6 +294,29 @@ public final class RequestDecoder implements AutoCloseable {
   private static @Nullable State discard(ByteBuf in) {
     in.skipBytes(in.readableBytes());
     return null;
+  }
+
+  /**
+   * Consumes a header line that fits in eight bytes, as nearly all do, and returns its positive
+   * number. Otherwise it consumes nothing and returns -1.
+   */
+  private int readShortHeader(ByteBuf in, char type) {
+    long word = in.readableBytes() < Long.BYTES ? 0 : in.getLongLE(in.readerIndex());
+    if ((byte) word != type || searchedBytes > 0) {
+      return -1;
+    }
+    int number = 0;
+    for (int at = 1; at + LINE_END_BYTES <= Long.BYTES; at++) {
+      byte next = (byte) (word >>> (at * Byte.SIZE));
+      if (next == '\r' && number > 0) {
+        in.skipBytes(at + LINE_END_BYTES);
+        return number;
+      } else if (next < (number == 0 ? '1' : '0') || next > '9') {
+        break;
+      }
+      number = 10 * number + next - '0';
+    }
+    return -1;
   }
 
   /**

@@ -96,6 +96,7 @@ class RequestDecoderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 32 * 1024 - 1, 32 * 1024, 32 * 1024 + 1, 256 * 1024, 256 * 1024 + 1})
+  @ValueSource(ints = {9, 10, 99_999, 100_000}) // around the longest header of eight bytes
   void decodesBulkStringsOfAnyLength(int length) {
     try (TestConnection connection = new TestConnection()) {
       connection.receive(request("ECHO", "x".repeat(length)) + request("PING"));
