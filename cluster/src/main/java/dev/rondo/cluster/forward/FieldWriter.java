@@ -1,5 +1,6 @@
 package dev.rondo.cluster.forward;
 
+import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
@@ -78,12 +79,16 @@ public final class FieldWriter {
   }
 
   public FieldWriter commands(List<byte[][]> commands) {
-    ensure(commands.stream().mapToInt(FieldWriter::lengthOf).sum());
+    ensure(Math.toIntExact(commands.stream().mapToLong(FieldWriter::lengthOf).sum()));
     return list(commands, this::arguments);
   }
 
+  /** They usually end a request, so the array gets just the length that they need. */
   public FieldWriter arguments(byte[][] arguments) {
-    ensure(lengthOf(arguments));
+    int end = Math.addExact(size, lengthOf(arguments));
+    if (end > out.length) {
+      out = Arrays.copyOf(out, end);
+    }
     varint(arguments.length);
     for (byte[] argument : arguments) {
       bytes(argument);
@@ -92,9 +97,9 @@ public final class FieldWriter {
   }
 
   private static int lengthOf(byte[][] arguments) {
-    int length = 0;
+    int length = Varint.sizeOf(arguments.length);
     for (byte[] argument : arguments) {
-      length += argument.length + 5;
+      length += Varint.sizeOf(argument.length) + argument.length;
     }
     return length;
   }
@@ -113,7 +118,8 @@ public final class FieldWriter {
     return u8(key.database()).bytes(key.bytes());
   }
 
+  /** The bytes; nothing may be written afterwards. */
   public byte[] done() {
-    return Arrays.copyOf(out, size);
+    return size == out.length ? out : Arrays.copyOf(out, size);
   }
 }

@@ -31,6 +31,8 @@ public final class Batches {
   private final Requests requests;
   private final ReplicaClient client;
   private final Map<NodeId, Batch> open = new LinkedHashMap<>();
+  private List<Outgoing> lastWrites = List.of();
+  private byte[] lastRecords = {};
 
   public Batches(ClusterState state, Requests requests, ReplicaClient client) {
     this.state = state;
@@ -62,6 +64,19 @@ public final class Batches {
   public void send() {
     open.values().forEach(Batch::send);
     open.clear();
+  }
+
+  /** In a cluster of three, both replicas get the same bytes. */
+  private byte[] encode(List<Outgoing> writes) {
+    if (!writes.equals(lastWrites)) {
+      List<BatchCodec.Item> items = new ArrayList<>(writes.size());
+      for (Outgoing write : writes) {
+        items.add(new BatchCodec.Item(write.leaseNumber(), write.record()));
+      }
+      lastWrites = writes;
+      lastRecords = BatchCodec.encode(items);
+    }
+    return lastRecords;
   }
 
   private void sendAlone(NodeId node, Outgoing write) {
@@ -102,16 +117,13 @@ public final class Batches {
     }
 
     void send() {
-      List<BatchCodec.Item> items = new ArrayList<>(writes.size());
-      for (Outgoing write : writes) {
-        items.add(new BatchCodec.Item(write.leaseNumber(), write.record()));
-      }
+      byte[] records = encode(writes);
       requests.send(
           node,
           state.addressOf(node),
           ConnectionClass.DATA,
           deadlineNanos,
-          id -> new Message.Batch(id, epoch, items.size(), BatchCodec.encode(items)),
+          id -> new Message.Batch(id, epoch, writes.size(), records),
           this);
     }
 

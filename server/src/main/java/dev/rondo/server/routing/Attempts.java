@@ -97,7 +97,7 @@ final class Attempts implements ReplyTarget {
     }
     return call.writes() && call.isRepeatable() && peers.state().isUpgraded(to)
         ? ForwardCodec.repeatable(call.request(), beforeFirstAttempt())
-        : call.request();
+        : ForwardCodec.encode(call.request());
   }
 
   private long beforeFirstAttempt() {

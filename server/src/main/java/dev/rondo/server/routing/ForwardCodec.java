@@ -8,7 +8,6 @@ import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a {@link ForwardRequest} into bytes and back, each with its {@link RequestKind}. Pure. */
@@ -28,7 +27,10 @@ final class ForwardCodec {
   private ForwardCodec() {}
 
   static byte[] encode(ForwardRequest request) {
-    FieldWriter out = new FieldWriter().u8(VERSION);
+    return encode(request, new FieldWriter().u8(VERSION));
+  }
+
+  private static byte[] encode(ForwardRequest request, FieldWriter out) {
     if (request instanceof ForwardRequest.OfClient work && !work.caller().user().isEmpty()) {
       out.u8(FOR_USER).bytes(Bytes.of(work.caller().user()));
     }
@@ -40,25 +42,19 @@ final class ForwardCodec {
   /**
    * The request to run a command or transaction again.
    *
-   * @param request the encoded first one
    * @param since a hybrid time before an attempt that may have run
    */
-  static byte[] repeated(byte[] request, long since) {
+  static byte[] repeated(ForwardRequest request, long since) {
     return withTime(REPEATED, since, request);
   }
 
   /** The same for the first attempt; the previous release does not know it. */
-  static byte[] repeatable(byte[] request, long since) {
+  static byte[] repeatable(ForwardRequest request, long since) {
     return withTime(REPEATABLE, since, request);
   }
 
-  private static byte[] withTime(int prefix, long since, byte[] request) {
-    return ByteBuffer.allocate(request.length + 1 + Long.BYTES)
-        .put((byte) VERSION)
-        .put((byte) prefix)
-        .putLong(since)
-        .put(request, 1, request.length - 1) // without its version
-        .array();
+  private static byte[] withTime(int prefix, long since, ForwardRequest request) {
+    return encode(request, new FieldWriter().u8(VERSION).u8(prefix).i64(since));
   }
 
   /**

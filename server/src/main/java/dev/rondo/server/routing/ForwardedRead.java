@@ -34,7 +34,7 @@ final class ForwardedRead implements Completion<byte[]> {
   }
 
   void start() {
-    peers.forwarder().forwardRead(first, call.request(), this::isSlow, this);
+    peers.forwarder().forwardRead(first, ForwardCodec.encode(call.request()), this::isSlow, this);
   }
 
   private void isSlow() {
@@ -80,7 +80,7 @@ final class ForwardedRead implements Completion<byte[]> {
           .forwarder()
           .forwardRead(
               read.from(),
-              call.request(),
+              ForwardCodec.encode(call.request()),
               () -> {},
               Completions.of(this::success, cause -> failed(read.from(), cause, this::runHere)));
     } else {

@@ -27,7 +27,7 @@ sealed class RoutedCall permits RoutedTransaction {
   final Session session;
   final Consistency consistency;
 
-  private byte @Nullable [] request;
+  private @Nullable ForwardRequest request;
 
   RoutedCall(Dispatcher dispatcher, Command command, Session session, Consistency consistency) {
     this.dispatcher = dispatcher;
@@ -88,10 +88,10 @@ sealed class RoutedCall permits RoutedTransaction {
     return new ForwardRequest.Command(caller(), command.spec().forwarded(command.arguments()));
   }
 
-  /** The same, encoded once for all attempts. */
-  final byte[] request() {
+  /** The same, made once for all attempts. */
+  final ForwardRequest request() {
     if (request == null) {
-      request = ForwardCodec.encode(forwarded());
+      request = forwarded();
     }
     return request;
   }
