@@ -238,7 +238,8 @@ final class Normalization {
       new Normalization(Stream.concat(RULES.stream(), CLUSTER_RULES.stream()).toList(), true);
 
   /** They look at one copy of each key, which may get the latest write after its answer. */
-  private static final Set<String> LATE_ON_A_CLUSTER = Set.of("DBSIZE", "KEYS", "SCAN");
+  private static final Set<String> LATE_ON_A_CLUSTER =
+      Set.of("DBSIZE", "KEYS", "RANDOMKEY", "SCAN");
 
   private final List<Rule> rules;
   private final boolean ofCluster;

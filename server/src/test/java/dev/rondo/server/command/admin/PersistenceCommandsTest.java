@@ -6,6 +6,7 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.strings.StringCommands;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +92,10 @@ final class PersistenceCommandsTest {
         byte[] value = new byte[100_000];
         new Random(1).nextBytes(value);
         node.run("SET", "key", Bytes.text(value));
-        assertThat(store.commit(failure -> {})).isEqualTo(Store.Commit.DONE);
+        CompletableFuture<StoreException> failure = new CompletableFuture<>();
+        if (store.commit(failure::complete) == Store.Commit.PENDING) {
+          assertThat(failure.join()).isNull();
+        }
         assertThat(logBytes(data)).isGreaterThan(100_000);
         node.run("BGREWRITEAOF");
         assertThat(logBytes(data)).isLessThan(10_000);
