@@ -90,8 +90,10 @@ final class RowTable {
     return (long) WORDS.get(bytes, at);
   }
 
+  /** Both halves of the unsigned product; the signed one is the same for negated factors. */
   private static long fold(long one, long other) {
-    return Math.multiplyHigh(one, other) ^ (one * other);
+    long high = Math.multiplyHigh(one, other) + (one >> 63 & other) + (other >> 63 & one);
+    return high ^ (one * other);
   }
 
   /** The part of the index with a name; its monitor is the latch of these rows. */

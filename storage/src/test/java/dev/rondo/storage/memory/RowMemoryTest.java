@@ -23,6 +23,7 @@ import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -263,6 +264,16 @@ class RowMemoryTest {
     }
 
     assertThat(names).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void keyWithNegatedWordsHasAnotherNameForEverySeed() {
+    byte[] negated =
+        ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN).putLong(-2).putLong(-2).array();
+    for (int seed = 0; seed < 50; seed++) {
+      RowTable rows = new RowTable(new Budget(MB, MB), seed, true);
+      assertThat(rows.nameOf(0, negated)).isNotEqualTo(rows.nameOf(0, new byte[16]));
+    }
   }
 
   @Test
