@@ -211,8 +211,9 @@ public final class MerkleLeaves {
       return false;
     }
     ended.changed.forEach((key, share) -> ended.add(key, share, Share.NONE));
-    giveUp(ended);
+    // in this order: writers take no lock, and are not counted, while no slot is watched
     become(ended.slot, ended.counted, ended.countedTombstones);
+    giveUp(ended);
     return true;
   }
 
