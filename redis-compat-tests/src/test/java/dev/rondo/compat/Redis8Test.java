@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.compat.support.AgainstEachServer;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -117,7 +118,9 @@ class Redis8Test extends AgainstEachServer {
       client.call("RPUSH", "list", "a", "b", "c");
       client.call("HSETEX", "lasting", "EX", "600", "FIELDS", "1", "f", "v");
       client.call("HSET", "plain", "f", "v");
+      // The figures come from a sample, and a slow one is repeated only after a minute.
       Awaitility.await()
+          .atMost(Duration.ofSeconds(90))
           .untilAsserted(
               () ->
                   assertThat(client.call("INFO").string())
