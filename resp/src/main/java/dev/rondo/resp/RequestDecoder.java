@@ -250,8 +250,14 @@ public final class RequestDecoder implements AutoCloseable {
       return null;
     }
     countAllocation(bulkBytes + ARGUMENT_OVERHEAD_BYTES);
-    byte[] bulk = new byte[bulkBytes];
-    in.readBytes(bulk).skipBytes(LINE_END_BYTES);
+    byte[] bulk;
+    if (receivedArguments == 0 && SharedNames.canRead(in, bulkBytes)) {
+      bulk = SharedNames.get(in, bulkBytes);
+    } else {
+      bulk = new byte[bulkBytes];
+      in.getBytes(in.readerIndex(), bulk);
+    }
+    in.readerIndex(in.readerIndex() + bulkBytes + LINE_END_BYTES);
     return addArgument(bulk);
   }
 
@@ -309,7 +315,7 @@ public final class RequestDecoder implements AutoCloseable {
     for (int at = 1; at + LINE_END_BYTES <= Long.BYTES; at++) {
       byte next = (byte) (word >>> (at * Byte.SIZE));
       if (next == '\r' && number > 0) {
-        in.skipBytes(at + LINE_END_BYTES);
+        in.readerIndex(in.readerIndex() + at + LINE_END_BYTES);
         return number;
       } else if (next < (number == 0 ? '1' : '0') || next > '9') {
         break;

@@ -10,7 +10,7 @@ public interface RequestSink {
    * Takes one request.
    *
    * @param arguments the command's name and its arguments as they were sent: at least one element;
-   *     the arrays belong to the receiver
+   *     the arrays belong to the receiver, but the bytes of the name must not be changed
    * @return true to continue decoding; false to pause, so that {@link RequestDecoder#decode}
    *     returns at once and leaves the rest of its input unread
    */
