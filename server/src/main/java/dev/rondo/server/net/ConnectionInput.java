@@ -10,9 +10,11 @@ import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
+import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -147,8 +149,8 @@ final class ConnectionInput implements RequestSink {
     }
     Command command = context.dispatcher().table().command(arguments);
     decoded.add(command);
-    if (!mayBeDeferred(command)
-        || !lookahead.add(this, command.keys(session.database()).get(0), command.spec())) {
+    List<Key> keys = mayBeDeferred(command) ? command.keys(session.database()) : List.of();
+    if (keys.isEmpty() || !lookahead.add(this, keys.get(0), command)) {
       lookahead.run();
       startDecoded();
     }
@@ -162,8 +164,7 @@ final class ConnectionInput implements RequestSink {
   private boolean mayBeDeferred(Command command) {
     return !PipelineOrder.isBarrier(command.spec())
         && command.hasArity()
-        && command.sizeBytes() < RequestDecoder.UNRESERVED_BYTES
-        && !command.keys(session.database()).isEmpty();
+        && command.sizeBytes() < RequestDecoder.UNRESERVED_BYTES;
   }
 
   /** Returns false if this input is waiting for its {@link Lookahead} already. */

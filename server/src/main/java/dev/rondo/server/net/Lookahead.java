@@ -1,10 +1,9 @@
 package dev.rondo.server.net;
 
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandGroup;
-import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,12 @@ import java.util.concurrent.Executor;
  */
 final class Lookahead {
 
+  /** A long group also runs its code while that is in the processor's cache. */
+  static final int MAX_COMMANDS = 64;
+
+  /** The values of a group are still in that cache when they are stored. */
+  private static final int MAX_BYTES = 32 << 10;
+
   private final Keyspace keyspace;
   private final Executor afterReading;
   private final Runnable last = this::runLast;
@@ -26,6 +31,7 @@ final class Lookahead {
   /** A new list for each run, because the collector makes a store into an old one cost more. */
   private List<Key> keys = new ArrayList<>();
 
+  private long bytes;
   private boolean withContents;
   private boolean isScheduled;
 
@@ -42,9 +48,10 @@ final class Lookahead {
    *
    * @return false if it is time to {@link #run}
    */
-  boolean add(ConnectionInput input, Key key, CommandSpec spec) {
+  boolean add(ConnectionInput input, Key key, Command command) {
     keys.add(key);
-    withContents |= spec.group() != CommandGroup.GENERIC;
+    bytes += command.sizeBytes();
+    withContents |= command.spec().group() != CommandGroup.GENERIC;
     if (input.awaitLookahead()) {
       inputs.add(input);
     }
@@ -52,7 +59,7 @@ final class Lookahead {
       isScheduled = true;
       afterReading.execute(last);
     }
-    return keys.size() < Store.PREFETCHED_KEYS;
+    return keys.size() < MAX_COMMANDS && bytes < MAX_BYTES;
   }
 
   private void runLast() {
@@ -66,8 +73,9 @@ final class Lookahead {
       keyspace.prefetch(keys, withContents);
     }
     if (!keys.isEmpty()) {
-      keys = new ArrayList<>(Store.PREFETCHED_KEYS);
+      keys = new ArrayList<>(keys.size());
     }
+    bytes = 0;
     withContents = false;
     for (int left = inputs.size(); left > 0 && !inputs.isEmpty(); left--) {
       inputs.remove().lookaheadEnded();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.server.session.Session.ReplyMode;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.Store.Commit;
 import java.io.IOException;
 import java.util.List;
@@ -42,14 +41,25 @@ final class ConnectionTest {
   void rowsOfAPipelineArePrefetchedInGroups() {
     NetFixture.Client client = net.connect();
     List<String> keys =
-        IntStream.range(0, Store.PREFETCHED_KEYS + 3).mapToObj(i -> "k" + i).toList();
+        IntStream.range(0, Lookahead.MAX_COMMANDS + 3).mapToObj(i -> "k" + i).toList();
 
     client.send(keys.stream().map(key -> "FAST " + key).toArray(String[]::new));
     net.endIteration();
 
-    assertThat(net.store.prefetches).containsExactly(Store.PREFETCHED_KEYS, 3);
+    assertThat(net.store.prefetches).containsExactly(Lookahead.MAX_COMMANDS, 3);
     assertThat(client.received())
         .isEqualTo(String.join("", keys.stream().map(ConnectionTest::bulk).toList()));
+  }
+
+  @Test
+  void largeCommandsArePrefetchedInSmallerGroups() {
+    NetFixture.Client client = net.connect();
+
+    client.send(
+        IntStream.range(0, 7).mapToObj(i -> "FAST " + i + "k".repeat(7000)).toArray(String[]::new));
+    net.endIteration();
+
+    assertThat(net.store.prefetches).containsExactly(5, 2);
   }
 
   @Test
