@@ -1,10 +1,11 @@
 package dev.rondo.storage.change;
 
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 
 /**
- * A reentrant lock. {@code ReentrantLock} stores a reference to its owner, which costs a barrier of
- * the collector for each use; this one stores the thread's number.
+ * A reentrant lock with a version. {@code ReentrantLock} stores a reference to its owner, which
+ * costs a barrier of the collector for each use; this one stores the thread's number.
  */
 final class StripeLock extends AbstractQueuedSynchronizer {
 
@@ -13,18 +14,27 @@ final class StripeLock extends AbstractQueuedSynchronizer {
   /** No thread has this number. */
   private static final long NO_THREAD = 0;
 
+  private static final AtomicLongFieldUpdater<StripeLock> VERSION =
+      AtomicLongFieldUpdater.newUpdater(StripeLock.class, "version");
+
   /** Another thread may see a stale value, but never its own number. */
   private long owner = NO_THREAD;
 
   private int holds;
 
+  private volatile long version;
+
   void lock() {
     acquire(1);
   }
 
-  /** Whether some thread holds it; may be stale at once. */
-  boolean isLocked() {
-    return getState() != 0;
+  long version() {
+    return version;
+  }
+
+  /** Only for the holder. A row's latch publishes the version with the change. */
+  void advanceVersion() {
+    VERSION.lazySet(this, version + 1);
   }
 
   boolean tryLock() {

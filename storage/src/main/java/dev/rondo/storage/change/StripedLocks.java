@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * One lock for each group of keys ("stripe"), with a version that every change of its keys
@@ -18,7 +17,7 @@ public final class StripedLocks {
   static final int STRIPES = 1024;
 
   private final StripeLock[] locks = new StripeLock[STRIPES];
-  private final AtomicLongArray versions = new AtomicLongArray(STRIPES);
+
   private volatile boolean exclusive;
 
   public StripedLocks() {
@@ -58,7 +57,7 @@ public final class StripedLocks {
   /** Brings the locks of some keys into the processor's cache, by volatile reads that overlap. */
   public void prefetch(List<Key> keys) {
     for (int i = 0; i < keys.size(); i++) {
-      var unused = locks[stripeOf(keys.get(i))].isLocked();
+      var unused = locks[stripeOf(keys.get(i))].version();
     }
   }
 
@@ -149,7 +148,7 @@ public final class StripedLocks {
 
   /** The stripe's version; see {@link #isChanging}. */
   public long version(int stripe) {
-    return versions.get(stripe);
+    return locks[stripe].version();
   }
 
   /** Whether a change of the stripe was being made visible when this version was read. */
@@ -169,9 +168,8 @@ public final class StripedLocks {
     beginChange(stripes);
   }
 
-  /** Only the lock's holder writes a version. A row's latch publishes it with the change. */
   public void beginChange(int stripe) {
-    versions.setRelease(stripe, versions.getPlain(stripe) + 1);
+    locks[stripe].advanceVersion();
   }
 
   public void endChange(int stripe) {

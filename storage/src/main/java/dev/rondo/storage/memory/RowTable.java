@@ -24,7 +24,11 @@ final class RowTable {
   static final int NAME_BITS = 31;
 
   private static final int MAX_PARTS = 1024;
-  private static final int PAGE_BYTES_PER_PART = 128;
+
+  /** Few parts stay in the processor's cache, and small ones grow quickly. */
+  private static final int KEPT_BYTES_PER_PART = 2 << 20;
+
+  private static final int MIN_PARTS = 128;
 
   /** Room for what the first touch adds to a head, so that it need not move then. */
   private static final int SPARE_BYTES = 8;
@@ -55,8 +59,8 @@ final class RowTable {
     this.secret = SplitMix.mix(this.seed);
     this.heads = new Cells(budget, false);
     this.contents = new Contents(budget);
-    int count = Integer.highestOneBit(2 * budget.pageBytes() / PAGE_BYTES_PER_PART);
-    this.parts = new RowIndex[Math.min(MAX_PARTS, count)];
+    long count = Long.highestOneBit(budget.maxKeptBytes() / KEPT_BYTES_PER_PART);
+    this.parts = new RowIndex[(int) Math.max(MIN_PARTS, Math.min(MAX_PARTS, count))];
     this.partShift = NAME_BITS - Integer.numberOfTrailingZeros(parts.length);
     Arrays.setAll(parts, i -> new RowIndex(budget, isComplete));
   }
