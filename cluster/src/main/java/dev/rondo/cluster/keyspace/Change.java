@@ -36,7 +36,7 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
 
   /** This change with several keyspace notifications, in their order. */
   public Change<T> as(List<KeyEvent> names) {
-    return effect instanceof Keep ? this : new Change<>(result, effect, names);
+    return new Change<>(result, effect, effect instanceof Keep ? events : names);
   }
 
   /** What can happen to a key. */

@@ -94,26 +94,14 @@ final class LocalKeyspace implements Keyspace {
                   replica.nowMillis(),
                   replica.events().isListening(),
                   Authority.WITHOUT_LEASE);
-      Completion<T> last =
-          new Completion<>() {
-            @Override
-            public void success(T result) {
-              done.success(result);
-            }
-
-            @Override
-            public boolean borrows() {
-              return done.borrows();
-            }
-
-            @Override
-            public void failure(Throwable cause) {
-              claims
-                  .repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then))
-                  .failure(cause);
-            }
-          };
-      new SingleWrite<>(replica, SingleWrite.Kind.LOCAL, key, write, update.origin(), last).start();
+      new SingleWrite<T>(replica, SingleWrite.Kind.LOCAL, key, write, update.origin(), done) {
+        @Override
+        void fail(Throwable cause) {
+          claims
+              .repeating(done, NO_DEADLINE, then -> update(key, consistency, update, then))
+              .failure(cause);
+        }
+      }.start();
     }
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the row is unreadable and other replicas have it, the row is recovered and the write is
  * repeated.
  */
-final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion<T> {
+class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion<T> {
   /** Where a write comes from and goes to. */
   enum Kind {
     /** A client's write that stays on this node. */
@@ -138,10 +138,15 @@ final class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Comp
   @Override
   public void failure(Throwable cause) {
     if (recovered || replica.recovery().lostBy(cause) == null) {
-      done.failure(cause);
+      fail(cause);
     } else {
       recovered = true;
       replica.recovery().recover(key, Completions.then(done, replaced -> start()));
     }
+  }
+
+  /** The write has failed, and does not start again by itself. */
+  void fail(Throwable cause) {
+    done.failure(cause);
   }
 }

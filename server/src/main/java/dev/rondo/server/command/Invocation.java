@@ -440,10 +440,7 @@ public final class Invocation {
   }
 
   private <T extends @Nullable Object> Update<T> by(Update<T> update) {
-    long origin = session.caching().origin();
-    return origin == 0 && otherAttempt == null && turn == null
-        ? update
-        : Update.by(origin, otherAttempt, turn, update);
+    return Update.by(session.caching().origin(), otherAttempt, turn, update);
   }
 
   /** The command's flags say of what kind its work is, unless the work does. */

@@ -1,5 +1,9 @@
 package dev.rondo.storage.bytes;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * MurmurHash3 x86_32 with seed 0 (Austin Appleby's public-domain definition). Part of the row key,
  * so it never changes: see {@code storage/FORMAT.md}.
@@ -8,17 +12,16 @@ public final class Murmur3 {
   private static final int C1 = 0xcc9e2d51;
   private static final int C2 = 0x1b873593;
 
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
   private Murmur3() {}
 
   public static int hash32(byte[] data) {
     int hash = 0;
     int blocks = data.length & ~3;
     for (int i = 0; i < blocks; i += 4) {
-      int word =
-          (data[i] & 0xFF)
-              | (data[i + 1] & 0xFF) << 8
-              | (data[i + 2] & 0xFF) << 16
-              | (data[i + 3] & 0xFF) << 24;
+      int word = (int) WORDS.get(data, i);
       hash = Integer.rotateLeft(hash ^ scramble(word), 13) * 5 + 0xe6546b64;
     }
     int tail = 0;
