@@ -47,6 +47,9 @@ final class JvmOptions {
     // grows again, the young generation moves to pages that the system has yet to provide.
     options.add("-XX:MetaspaceSize=" + METASPACE_MEGABYTES + "m");
     options.add("-XX:ReservedCodeCacheSize=" + CODE_MEGABYTES + "m");
+    // keeps optimised code together; the default does that only in a much larger cache
+    options.add("-XX:+SegmentedCodeCache");
+
     if (!java.isCollectorChosen()) {
       options.addAll(collector(plan, java));
     }

@@ -35,6 +35,7 @@ class JvmOptionsTest {
             "-XX:MaxMetaspaceSize=64m",
             "-XX:MetaspaceSize=64m",
             "-XX:ReservedCodeCacheSize=64m",
+            "-XX:+SegmentedCodeCache",
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=10",
             "-XX:NewSize=99m",
