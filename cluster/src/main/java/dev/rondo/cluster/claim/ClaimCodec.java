@@ -11,12 +11,12 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.transport.Declarations;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -159,7 +159,7 @@ final class ClaimCodec {
   static ClaimReply decodeReply(byte[] bytes) {
     FieldReader in = new FieldReader(bytes);
     ClaimReply.Status status = in.oneOf(STATUSES);
-    ByteBuffer version = ByteBuffer.wrap(bytes(in));
+    ByteCursor version = ByteCursor.wrap(bytes(in));
     return new ClaimReply(
         status, version.hasRemaining() ? EntryCodec.decodeVersion(version).entry() : null);
   }

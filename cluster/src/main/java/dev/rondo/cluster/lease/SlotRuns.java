@@ -1,10 +1,10 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Slots;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -36,16 +36,14 @@ final class SlotRuns {
         first = slots.nextSetBit(slots.nextClearBit(first))) {
       runs++;
     }
-    ByteBuffer into = ByteBuffer.allocate(runs * MAX_RUN_BYTES);
+    ByteCursor into = ByteCursor.allocate(runs * MAX_RUN_BYTES);
     int end = 0;
     for (int first = slots.nextSetBit(0); first >= 0; first = slots.nextSetBit(end)) {
       Varint.write(first - end, into);
       end = slots.nextClearBit(first);
       Varint.write(end - first, into);
     }
-    byte[] bytes = new byte[into.position()];
-    into.flip().get(bytes);
-    return bytes;
+    return into.written();
   }
 
   /**
@@ -55,7 +53,7 @@ final class SlotRuns {
    */
   static BitSet decode(byte[] bytes) {
     BitSet slots = new BitSet(Slots.COUNT);
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    ByteCursor from = ByteCursor.wrap(bytes);
     long end = 0;
     try {
       while (from.hasRemaining()) {

@@ -3,6 +3,7 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
@@ -53,7 +54,7 @@ final class RowPage {
         KeyedRow next = KeyedRow.read(in);
         Entry entry =
             kind == ReadKind.VERSION
-                ? EntryCodec.decodeVersion(ByteBuffer.wrap(next.bytes())).entry()
+                ? EntryCodec.decodeVersion(ByteCursor.wrap(next.bytes())).entry()
                 : EntryCodec.decodeRowOrOffer(next.bytes());
         rows.add(new Row(next.key(), entry));
       }

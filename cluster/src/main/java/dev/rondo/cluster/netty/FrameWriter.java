@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +60,8 @@ final class FrameWriter {
   }
 
   private static void writeHead(Frame frame, ByteBuf out) {
-    int headBytes = frame.headBytes();
-    out.writeInt(headBytes).writeInt(frame.tail().length);
-    ByteBuffer room = out.internalNioBuffer(out.writerIndex(), headBytes);
-    frame.writeHead(room);
-    out.writerIndex(out.writerIndex() + headBytes);
+    byte[] head = frame.head();
+    out.writeInt(head.length).writeInt(frame.tail().length).writeBytes(head);
   }
 
   private ByteBuf room(int bytes) {

@@ -9,13 +9,13 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.Store;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -78,13 +78,13 @@ final class RepairService {
   }
 
   private static byte[] rootsOf(List<SlotLeaves> slots) {
-    ByteBuffer roots = ByteBuffer.allocate(slots.size() * Long.BYTES);
+    ByteCursor roots = ByteCursor.allocate(slots.size() * Long.BYTES);
     slots.forEach(slot -> roots.putLong(slot.root()));
     return roots.array();
   }
 
   private static byte[] leavesOf(SlotLeaves slot) {
-    ByteBuffer leaves = ByteBuffer.allocate(SlotLeaves.COUNT * Long.BYTES);
+    ByteCursor leaves = ByteCursor.allocate(SlotLeaves.COUNT * Long.BYTES);
     for (int leaf = 0; leaf < SlotLeaves.COUNT; leaf++) {
       leaves.putLong(slot.leaf(leaf));
     }

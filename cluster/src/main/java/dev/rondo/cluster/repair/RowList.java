@@ -1,13 +1,13 @@
 package dev.rondo.cluster.repair;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +29,7 @@ final class RowList {
       size += 1 + Varint.sizeOf(key.length) + key.length;
       size += Varint.sizeOf(version.length) + version.length;
     }
-    ByteBuffer into = ByteBuffer.allocate(size);
+    ByteCursor into = ByteCursor.allocate(size);
     for (int i = 0; i < rows.size(); i++) {
       Key key = rows.get(i).key();
       into.put((byte) key.database());
@@ -39,7 +39,7 @@ final class RowList {
     return into.array();
   }
 
-  private static void put(byte[] bytes, ByteBuffer into) {
+  private static void put(byte[] bytes, ByteCursor into) {
     Varint.write(bytes.length, into);
     into.put(bytes);
   }
@@ -50,13 +50,13 @@ final class RowList {
    * @throws StoreException CORRUPT when the bytes are malformed
    */
   static List<ScanPage.Row> decode(byte[] bytes) {
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    ByteCursor from = ByteCursor.wrap(bytes);
     List<ScanPage.Row> rows = new ArrayList<>();
     try {
       while (from.hasRemaining()) {
         int database = from.get() & 0xFF;
         Key key = new Key(database, get(from));
-        Entry entry = EntryCodec.decodeVersion(ByteBuffer.wrap(get(from))).entry();
+        Entry entry = EntryCodec.decodeVersion(ByteCursor.wrap(get(from))).entry();
         rows.add(new ScanPage.Row(key, entry));
       }
     } catch (BufferUnderflowException tooShort) {
@@ -65,9 +65,7 @@ final class RowList {
     return rows;
   }
 
-  private static byte[] get(ByteBuffer from) {
-    byte[] bytes = new byte[Varint.readCount(from, 1)];
-    from.get(bytes);
-    return bytes;
+  private static byte[] get(ByteCursor from) {
+    return from.getBytes(Varint.readCount(from, 1));
   }
 }

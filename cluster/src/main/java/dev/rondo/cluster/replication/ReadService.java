@@ -11,11 +11,11 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,7 +84,7 @@ public final class ReadService {
       seen =
           read.version().length == 0
               ? VectorClock.EMPTY
-              : EntryCodec.decodeVersion(ByteBuffer.wrap(read.version())).entry().clock();
+              : EntryCodec.decodeVersion(ByteCursor.wrap(read.version())).entry().clock();
     } catch (StoreException malformed) {
       done.failure(malformed);
       return;

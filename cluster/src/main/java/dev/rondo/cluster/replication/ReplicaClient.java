@@ -16,11 +16,11 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -135,7 +135,7 @@ public final class ReplicaClient {
         .map(
             row ->
                 kind == ReadKind.VERSION
-                    ? EntryCodec.decodeVersion(ByteBuffer.wrap(row)).entry()
+                    ? EntryCodec.decodeVersion(ByteCursor.wrap(row)).entry()
                     : EntryCodec.decodeRowOrOffer(row));
   }
 

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.transport;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +53,9 @@ public final class Frame {
     return headBytes;
   }
 
-  /** Writes the head: version(1) type(1) varint... [database(1) key]. */
-  public void writeHead(ByteBuffer into) {
+  /** The head: version(1) type(1) varint... [database(1) key]. */
+  public byte[] head() {
+    ByteCursor into = ByteCursor.allocate(headBytes());
     into.put((byte) MessageCodec.VERSION).put((byte) type);
     for (long number : numbers) {
       Varint.write(number, into);
@@ -62,6 +63,7 @@ public final class Frame {
     if (key != null) {
       into.put((byte) key.database()).put(key.bytes());
     }
+    return into.array();
   }
 
   /** The tail, often empty; must not be changed. */

@@ -18,6 +18,7 @@ import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -29,7 +30,6 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -117,7 +117,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
         request.message() instanceof Message.Batch batch
             ? BatchCodec.decode(batch).get(0).record().rows().get(0).bytes()
             : ((Message.Write) request.message()).row();
-    return EntryCodec.decode(ByteBuffer.wrap(row)).entry();
+    return EntryCodec.decode(ByteCursor.wrap(row)).entry();
   }
 
   public void answerWrite(Sent request, Message.Status status) {

@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The other end of one connection as a blocking socket, which can violate the protocol. */
@@ -104,11 +103,10 @@ final class RawPeer implements AutoCloseable {
 
   void send(Message message) throws IOException {
     Frame frame = MessageCodec.frame(message);
-    ByteBuffer head = ByteBuffer.allocate(frame.headBytes());
-    frame.writeHead(head);
-    out.writeInt(head.capacity());
+    byte[] head = frame.head();
+    out.writeInt(head.length);
     out.writeInt(frame.tail().length);
-    out.write(head.array());
+    out.write(head);
     out.write(frame.tail());
     out.flush();
   }

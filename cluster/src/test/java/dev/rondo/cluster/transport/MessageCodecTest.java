@@ -34,7 +34,6 @@ import dev.rondo.cluster.transport.Message.WriteAll;
 import dev.rondo.cluster.transport.Message.WriteReply;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.RecordComponent;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -183,7 +182,7 @@ final class MessageCodecTest {
     for (int i = 0; i < 20_000; i++) {
       Message message = randomMessage(random);
       Frame frame = MessageCodec.frame(message);
-      assertSame(MessageCodec.read(head(frame), frame.tail()), message);
+      assertSame(MessageCodec.read(frame.head(), frame.tail()), message);
     }
   }
 
@@ -192,7 +191,7 @@ final class MessageCodecTest {
     byte[] row = ascii("row");
     Frame frame = MessageCodec.frame(new ReadReply(1, Status.OK, row));
     assertThat(frame.tail()).isSameAs(row);
-    ReadReply read = (ReadReply) MessageCodec.read(head(frame), row);
+    ReadReply read = (ReadReply) MessageCodec.read(frame.head(), row);
     assertThat(read.row()).isSameAs(row);
   }
 
@@ -203,7 +202,7 @@ final class MessageCodecTest {
     int refused = 0;
     for (int i = 0; i < 50_000; i++) {
       Frame frame = MessageCodec.frame(randomMessage(random));
-      byte[] head = spoil(head(frame), random);
+      byte[] head = spoil(frame.head(), random);
       byte[] tail = random.nextBoolean() ? frame.tail() : bytes(random, 4);
       try {
         MessageCodec.read(head, tail);
@@ -327,20 +326,13 @@ final class MessageCodecTest {
   private static String hex(Message message) {
     Frame frame = MessageCodec.frame(message);
     HexFormat hex = HexFormat.of();
-    return hex.formatHex(head(frame)) + "/" + hex.formatHex(frame.tail());
+    return hex.formatHex(frame.head()) + "/" + hex.formatHex(frame.tail());
   }
 
   private static Message read(String bytes) {
     String[] parts = bytes.split("/", -1);
     HexFormat hex = HexFormat.of();
     return MessageCodec.read(hex.parseHex(parts[0]), hex.parseHex(parts[1]));
-  }
-
-  private static byte[] head(Frame frame) {
-    ByteBuffer head = ByteBuffer.allocate(frame.headBytes());
-    frame.writeHead(head);
-    assertThat(head.hasRemaining()).isFalse();
-    return head.array();
   }
 
   private static byte[] ascii(String text) {

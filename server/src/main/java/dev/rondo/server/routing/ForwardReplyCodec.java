@@ -5,12 +5,12 @@ import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +107,7 @@ final class ForwardReplyCodec {
 
   private static Entry version(byte[] bytes) {
     try {
-      return EntryCodec.decodeVersion(ByteBuffer.wrap(bytes)).entry();
+      return EntryCodec.decodeVersion(ByteCursor.wrap(bytes)).entry();
     } catch (StoreException e) {
       throw new MalformedForwardException(String.valueOf(e.getMessage()));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -19,7 +20,6 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ final class RestoreTest {
     for (RestoreTarget.Row row : batch) {
       restored
           .computeIfAbsent(database, any -> new TreeMap<>())
-          .put(new String(row.key(), UTF_8), EntryCodec.decode(ByteBuffer.wrap(row.row())).entry());
+          .put(new String(row.key(), UTF_8), EntryCodec.decode(ByteCursor.wrap(row.row())).entry());
     }
     return batch.size();
   }

@@ -23,7 +23,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,9 +115,7 @@ final class SimCluster {
   /** What arrives when a message is sent as bytes. */
   private static Message passed(Message message) {
     Frame frame = MessageCodec.frame(message);
-    ByteBuffer head = ByteBuffer.allocate(frame.headBytes());
-    frame.writeHead(head);
-    return MessageCodec.read(head.array(), frame.tail().clone());
+    return MessageCodec.read(frame.head(), frame.tail().clone());
   }
 
   /** Adds a node that is yet to be started. */

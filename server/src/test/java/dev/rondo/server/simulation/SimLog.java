@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.log.Frame;
 import dev.rondo.storage.log.Log;
 import dev.rondo.storage.log.LogReader;
-import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -31,10 +31,10 @@ final class SimLog implements Log, Log.Source {
   public Log open(LogReader.Receiver replay) {
     framesByPosition.forEach(
         (position, frame) -> {
-          if (position >= forced && !replay.isComplete(ByteBuffer.wrap(frame))) {
+          if (position >= forced && !replay.isComplete(ByteCursor.wrap(frame))) {
             throw new AssertionError("a frame was written before its bodies");
           }
-          replay.frame(ByteBuffer.wrap(frame));
+          replay.frame(ByteCursor.wrap(frame));
         });
     force();
     return this;

@@ -2,7 +2,6 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -168,9 +167,9 @@ final class SimTable implements Table {
     }
 
     @Override
-    public int value(ByteBuffer into) {
+    public int value(byte[] into) {
       byte[] value = value();
-      into.put(value, 0, Math.min(value.length, into.remaining())).flip();
+      System.arraycopy(value, 0, into, 0, Math.min(value.length, into.length));
       return value.length;
     }
 

@@ -1,13 +1,13 @@
 package dev.rondo.storage.bodies;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.Frame;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -34,7 +34,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
 
   /** Writes a record to the beginning of an array. */
   static void encode(Key key, Entry entry, byte[] into) {
-    ByteBuffer out = begin(key, into);
+    ByteCursor out = begin(key, into);
     BodyCodec.encode(Body.NO_ID, entry, out);
     out.putInt(0, checksum(into, out.position()));
   }
@@ -46,8 +46,8 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
     return new BodyRecord(key, bytes, headerBytes(key));
   }
 
-  private static ByteBuffer begin(Key key, byte[] into) {
-    ByteBuffer out = ByteBuffer.wrap(into).position(CHECKSUM_BYTES);
+  private static ByteCursor begin(Key key, byte[] into) {
+    ByteCursor out = ByteCursor.wrap(into).position(CHECKSUM_BYTES);
     out.put(VERSION).put((byte) key.database());
     Varint.write(key.bytes().length, out);
     return out.put(key.bytes());
@@ -59,15 +59,14 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
    * @throws StoreException CORRUPT when it is damaged
    */
   static BodyRecord decode(byte[] bytes) {
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    ByteCursor from = ByteCursor.wrap(bytes);
     if (bytes.length <= CHECKSUM_BYTES + 2
         || from.getInt() != checksum(bytes, bytes.length)
         || from.get() != VERSION) {
       throw StoreException.corrupt("a record of the body log is damaged");
     }
     int database = from.get() & 0xFF;
-    byte[] key = new byte[Varint.readCount(from, 1)];
-    from.get(key);
+    byte[] key = from.getBytes(Varint.readCount(from, 1));
     return new BodyRecord(new Key(database, key), bytes, from.position());
   }
 

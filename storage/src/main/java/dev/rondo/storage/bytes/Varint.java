@@ -1,7 +1,6 @@
 package dev.rondo.storage.bytes;
 
 import dev.rondo.storage.StoreException;
-import java.nio.ByteBuffer;
 
 /**
  * Unsigned numbers of 1 to 10 bytes, seven bits in each, the lowest first; the top bit says that
@@ -22,7 +21,15 @@ public final class Varint {
   }
 
   /** Writes a number, taken as unsigned. */
-  public static void write(long value, ByteBuffer into) {
+  public static void write(long value, ByteCursor into) {
+    if ((value & ~0x7FL) == 0) {
+      into.put((byte) value);
+    } else {
+      writeSeveral(value, into);
+    }
+  }
+
+  private static void writeSeveral(long value, ByteCursor into) {
     long rest = value;
     for (; rest >>> WORD_BITS != 0; rest >>>= WORD_BITS) {
       int low = (int) rest;
@@ -46,13 +53,14 @@ public final class Varint {
    * @throws StoreException of kind CORRUPT when it is malformed
    * @throws java.nio.BufferUnderflowException when the bytes end within it
    */
-  public static long read(ByteBuffer from) {
-    int at = from.position();
+  public static long read(ByteCursor from) {
     byte first = from.get();
-    if (first >= 0) {
-      return first;
-    }
-    long word = from.limit() - at < Long.BYTES ? -1 : Long.reverseBytes(from.getLong(at));
+    return first >= 0 ? first : readSeveral(first, from);
+  }
+
+  private static long readSeveral(byte first, ByteCursor from) {
+    int at = from.position() - 1;
+    long word = from.remaining() < Long.BYTES - 1 ? -1 : Long.reverseBytes(from.getLong(at));
     long ends = ~word & CONTINUE_BITS;
     if (ends == 0) {
       return readRest(first & 0x7F, from);
@@ -63,13 +71,13 @@ public final class Varint {
     if (bits >>> (lastByte * Byte.SIZE) == 0) {
       throw malformed();
     }
-    from.position(at + lastByte + 1);
+    from.skip(lastByte);
     bits = (bits & 0x007F007F007F007FL) | (bits & 0x7F007F007F007F00L) >>> 1;
     bits = (bits & 0x00003FFF00003FFFL) | (bits & 0x3FFF00003FFF0000L) >>> 2;
     return (bits & 0x000000000FFFFFFFL) | (bits & 0x0FFFFFFF00000000L) >>> 4;
   }
 
-  private static long readRest(long lowestBits, ByteBuffer from) {
+  private static long readRest(long lowestBits, ByteCursor from) {
     long value = lowestBits;
     for (int i = 1; i < MAX_BYTES; i++) {
       byte next = from.get();
@@ -98,7 +106,7 @@ public final class Varint {
   }
 
   /** Reads how many things follow, of at least so many bytes each: never more than can be there. */
-  public static int readCount(ByteBuffer from, int minBytesEach) {
+  public static int readCount(ByteCursor from, int minBytesEach) {
     long count = read(from);
     if (count < 0 || count > from.remaining() || count * minBytesEach > from.remaining()) {
       throw StoreException.corrupt("count of " + Long.toUnsignedString(count) + " is too large");

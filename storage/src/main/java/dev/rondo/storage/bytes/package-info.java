@@ -1,5 +1,5 @@
 /**
- * Variable-length numbers and the hash function that the formats share.
+ * What the formats share: a cursor over bytes, variable-length numbers and hash functions.
  *
  * <p>In this module it may use no other sub-package.
  */

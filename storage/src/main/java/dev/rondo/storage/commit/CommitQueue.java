@@ -1,12 +1,12 @@
 package dev.rondo.storage.commit;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.threads.StoreThreads;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +34,7 @@ public final class CommitQueue implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);
 
   private static final OpenBatch.Taken NOTHING =
-      new OpenBatch.Taken(List.of(), new Records(ByteBuffer.allocate(0)), 0, List.of());
+      new OpenBatch.Taken(List.of(), new Records(ByteCursor.allocate(0)), 0, List.of());
 
   private final OpenBatch open;
   private final BatchSink sink;

@@ -1,6 +1,7 @@
 package dev.rondo.storage.commit;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
@@ -18,7 +19,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.Frame;
 import dev.rondo.storage.store.HintCodec;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
@@ -52,7 +52,7 @@ public final class LogCodec {
     /**
      * The row becomes a short one, or a head whose body is in the body log; as the table has it.
      */
-    default void row(Key key, ByteBuffer value) {}
+    default void row(Key key, ByteCursor value) {}
 
     /** The {@link #row} that follows is the first with this body. */
     default void newBody(Key key, Body body) {}
@@ -63,7 +63,7 @@ public final class LogCodec {
     default void patch(Key key, EntryDelta delta, UnloadedElements after) {}
 
     /** The row takes the tree of a draft; the bytes are those of a row of the table. */
-    default void attach(Key key, ByteBuffer row) {}
+    default void attach(Key key, ByteCursor row) {}
 
     default void move(TreeMove move) {}
 
@@ -117,7 +117,7 @@ public final class LogCodec {
   }
 
   /** Writes that record. */
-  static void encodeValue(RowChange change, ByteBuffer into) {
+  static void encodeValue(RowChange change, ByteCursor into) {
     encodeKey(change.kind() == RowChange.Kind.ROW ? ROW : HEAD, change.key(), into);
     into.putInt(change.value().length).put(change.value());
   }
@@ -126,7 +126,7 @@ public final class LogCodec {
     EntryDeltaCodec.encode(change.delta(), record(PATCH, change.key(), change.deltaBytes(), into));
     UnloadedElements after = (UnloadedElements) change.after().entry().unloaded().elements();
     long beforeNever = Entry.NO_EXPIRY - after.fieldsEndMillis();
-    ByteBuffer out =
+    ByteCursor out =
         into.room(Long.BYTES + Varint.sizeOf(beforeNever) + Varint.sizeOf(after.weightBytes()));
     out.putLong(after.latestHybridTime());
     Varint.write(beforeNever, out);
@@ -140,8 +140,8 @@ public final class LogCodec {
     into.room(2 * Long.BYTES).putLong(move.number()).putLong(move.createdMillis());
   }
 
-  private static ByteBuffer record(byte kind, Key key, int size, Frame into) {
-    ByteBuffer out = into.room(Math.addExact(sizeOfKey(key) + Integer.BYTES, size));
+  private static ByteCursor record(byte kind, Key key, int size, Frame into) {
+    ByteCursor out = into.room(Math.addExact(sizeOfKey(key) + Integer.BYTES, size));
     encodeKey(kind, key, out);
     return out.putInt(size);
   }
@@ -150,7 +150,7 @@ public final class LogCodec {
     return 2 + Varint.sizeOf(key.bytes().length) + key.bytes().length;
   }
 
-  private static void encodeKey(byte kind, Key key, ByteBuffer into) {
+  private static void encodeKey(byte kind, Key key, ByteCursor into) {
     into.put(kind).put((byte) key.database());
     Varint.write(key.bytes().length, into);
     into.put(key.bytes());
@@ -200,7 +200,7 @@ public final class LogCodec {
    *
    * @throws StoreException CORRUPT when they are malformed
    */
-  public static void decode(ByteBuffer from, Receiver receiver) {
+  public static void decode(ByteCursor from, Receiver receiver) {
     try {
       while (from.hasRemaining()) {
         decodeRecord(from, receiver);
@@ -210,7 +210,7 @@ public final class LogCodec {
     }
   }
 
-  private static void decodeRecord(ByteBuffer from, Receiver receiver) {
+  private static void decodeRecord(ByteCursor from, Receiver receiver) {
     byte kind = from.get();
     switch (kind) {
       case PUT -> receiver.put(key(from), EntryCodec.decode(part(from)).entry());
@@ -250,15 +250,15 @@ public final class LogCodec {
     }
   }
 
-  private static ByteBuffer row(ByteBuffer from) {
-    ByteBuffer value = part(from);
+  private static ByteCursor row(ByteCursor from) {
+    ByteCursor value = part(from);
     if (!value.hasRemaining()) {
       throw StoreException.corrupt("the log has an empty row");
     }
     return value;
   }
 
-  private static void decodeHead(Key key, ByteBuffer value, Receiver receiver) {
+  private static void decodeHead(Key key, ByteCursor value, Receiver receiver) {
     StoredRow row = EntryCodec.decodeVersion(value.duplicate());
     Body body = row.body();
     if (body == null || !body.isLogged()) {
@@ -270,23 +270,23 @@ public final class LogCodec {
       receiver.row(key, value);
     } else { // format 6 leaves out the place in the expiry index
       StoredRow indexed = new StoredRow(row.entry(), Math.max(0, endMillis), body);
-      receiver.row(key, ByteBuffer.wrap(EntryCodec.encodeHead(indexed)));
+      receiver.row(key, ByteCursor.wrap(EntryCodec.encodeHead(indexed)));
     }
   }
 
-  private static UnloadedElements contents(ByteBuffer from) {
+  private static UnloadedElements contents(ByteCursor from) {
     return new UnloadedElements(
         from.getLong(), Entry.NO_EXPIRY - Varint.read(from), 0, Varint.read(from));
   }
 
-  private static TreeMove move(ByteBuffer from) {
+  private static TreeMove move(ByteCursor from) {
     Key target = key(from);
     EntryDelta version = EntryDeltaCodec.decode(bytes(from));
     Key source = new Key(from.get() & 0xFF, bytes(from));
     return new TreeMove(from.getLong(), source, target, version, from.getLong());
   }
 
-  private static BatchOperation.AddHint hint(ByteBuffer from) {
+  private static BatchOperation.AddHint hint(ByteCursor from) {
     byte[] value = bytes(from);
     long target = from.getLong();
     long sequence = from.getLong();
@@ -294,28 +294,23 @@ public final class LogCodec {
     return new BatchOperation.AddHint(target, sequence, hint.key(), hint.row());
   }
 
-  private static Key key(ByteBuffer from) {
+  private static Key key(ByteCursor from) {
     int database = from.get() & 0xFF;
-    byte[] bytes = new byte[Varint.readCount(from, 1)];
-    from.get(bytes);
+    byte[] bytes = from.getBytes(Varint.readCount(from, 1));
     return new Key(database, bytes);
   }
 
-  private static byte[] bytes(ByteBuffer from) {
-    ByteBuffer part = part(from);
-    byte[] bytes = new byte[part.remaining()];
-    part.get(bytes);
-    return bytes;
+  private static byte[] bytes(ByteCursor from) {
+    ByteCursor part = part(from);
+    return part.getBytes(part.remaining());
   }
 
   /** Reads a length-prefixed field. */
-  private static ByteBuffer part(ByteBuffer from) {
+  private static ByteCursor part(ByteCursor from) {
     int length = from.getInt();
     if (length < 0 || length > from.remaining()) {
       throw StoreException.corrupt("a record of the log is longer than its frame");
     }
-    ByteBuffer part = from.slice(from.position(), length);
-    from.position(from.position() + length);
-    return part;
+    return from.part(length);
   }
 }

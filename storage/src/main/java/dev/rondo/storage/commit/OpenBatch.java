@@ -1,6 +1,7 @@
 package dev.rondo.storage.commit;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.RowChange;
@@ -10,7 +11,6 @@ import dev.rondo.storage.counts.SlotCounts;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.Frame;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -60,7 +60,7 @@ public final class OpenBatch {
   private Records records = new Records(Records.newBuffer());
 
   /** The buffer of a batch that was written; it is still in the processor's cache. */
-  private final AtomicReference<@Nullable ByteBuffer> spare = new AtomicReference<>();
+  private final AtomicReference<@Nullable ByteCursor> spare = new AtomicReference<>();
 
   private final BitSet counted = new BitSet(DatabaseMap.IDS);
   private Map<Key, RowChange> large = new HashMap<>();
@@ -204,7 +204,7 @@ public final class OpenBatch {
     synchronized (lock) {
       Taken taken = new Taken(operations, records, weightBytes(), changedCounts());
       operations = new ArrayList<>(size());
-      ByteBuffer buffer = spare.getAndSet(null);
+      ByteCursor buffer = spare.getAndSet(null);
       records = new Records(buffer == null ? Records.newBuffer() : buffer);
       counted.clear();
       if (!large.isEmpty()) {

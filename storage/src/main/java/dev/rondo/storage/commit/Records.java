@@ -1,9 +1,9 @@
 package dev.rondo.storage.commit;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.log.Frame;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,10 +20,10 @@ public final class Records {
 
   /** Encoded records, and the operation that follows them, if any. */
   private static final class Run {
-    final ByteBuffer bytes;
+    final ByteCursor bytes;
     @Nullable BatchOperation then;
 
-    Run(ByteBuffer bytes) {
+    Run(ByteCursor bytes) {
       this.bytes = bytes;
     }
   }
@@ -36,17 +36,17 @@ public final class Records {
   /**
    * @param first takes the first records, from its beginning
    */
-  Records(ByteBuffer first) {
+  Records(ByteCursor first) {
     runs.add(new Run(first.clear()));
   }
 
   /** A buffer for the first records of a batch. */
-  static ByteBuffer newBuffer() {
-    return ByteBuffer.allocate(MAX_RUN_BYTES);
+  static ByteCursor newBuffer() {
+    return ByteCursor.allocate(MAX_RUN_BYTES);
   }
 
   /** The buffer that this was made with. */
-  ByteBuffer firstBuffer() {
+  ByteCursor firstBuffer() {
     return runs.get(0).bytes;
   }
 
@@ -83,7 +83,7 @@ public final class Records {
     if (last.then != null || length > last.bytes.remaining()) {
       // runs between other operations are short, unless they prove otherwise
       int wanted = Math.min(MAX_RUN_BYTES, 2 * last.bytes.position());
-      last = new Run(ByteBuffer.allocate(Math.max(length, wanted)));
+      last = new Run(ByteCursor.allocate(Math.max(length, wanted)));
       runs.add(last);
     }
     return last;
@@ -103,7 +103,7 @@ public final class Records {
   void encode(int from, int to, Frame into) {
     for (Run run : runs.subList(from, to)) {
       int length = run.bytes.position();
-      into.room(length).put(run.bytes.slice(0, length));
+      into.room(length).put(run.bytes.array(), 0, length);
       if (run.then != null) {
         LogCodec.encode(run.then, into);
       }

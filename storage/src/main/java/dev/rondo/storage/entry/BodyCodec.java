@@ -1,10 +1,10 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 
 /**
  * Encodes and decodes the {@link Body} of a row: see {@code storage/FORMAT.md}, "Heads and bodies".
@@ -19,20 +19,20 @@ public final class BodyCodec {
   }
 
   /** Encodes the contents of a loaded entry that is no tree. */
-  public static void encode(long id, Entry entry, ByteBuffer into) {
+  public static void encode(long id, Entry entry, ByteCursor into) {
     Varint.write(id, into);
     EntryCodec.encodeBody(entry, into);
   }
 
   /** As the other method, in an array of its own. */
   public static byte[] encode(long id, Entry entry) {
-    ByteBuffer into = ByteBuffer.allocate(sizeOf(id, entry));
+    ByteCursor into = ByteCursor.allocate(sizeOf(id, entry));
     encode(id, entry, into);
     return into.array();
   }
 
   /** Reads the id at the beginning of a body. */
-  public static long decodeId(ByteBuffer from) {
+  public static long decodeId(ByteCursor from) {
     try {
       return Varint.read(from);
     } catch (BufferUnderflowException tooShort) {
@@ -41,7 +41,7 @@ public final class BodyCodec {
   }
 
   /** The row of a head, with the contents of its body and its patch. */
-  public static StoredRow decode(StoredRow head, ByteBuffer from) {
+  public static StoredRow decode(StoredRow head, ByteCursor from) {
     Body body = head.body();
     Entry version = head.entry();
     byte[] patch = body == null ? Patch.NONE : body.patch();
@@ -57,7 +57,7 @@ public final class BodyCodec {
    * @param borrows see {@link EntryCodec#decodeWithBody}
    */
   static Elements contents(
-      ByteBuffer from, VectorClock clock, long latest, byte[] patch, boolean borrows) {
+      ByteCursor from, VectorClock clock, long latest, byte[] patch, boolean borrows) {
     var unused = decodeId(from);
     Elements elements;
     try {

@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.tree.ElementRun;
@@ -8,7 +9,6 @@ import dev.rondo.storage.tree.Measure;
 import dev.rondo.storage.tree.Summary;
 import dev.rondo.storage.version.Dot;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 
 /**
  * Computes the totals that a tree keeps about a collection's elements. It reads each {@link
@@ -33,7 +33,7 @@ record ElementMeasure(DataType type) implements Measure {
   private static final class Totals {
     private final DataType type;
     private final ElementRun run;
-    private final ByteBuffer in;
+    private final ByteCursor in;
     private int values;
     private long latestHybridTime;
     private long firstEndMillis = Summary.NO_END;
@@ -44,7 +44,7 @@ record ElementMeasure(DataType type) implements Measure {
     Totals(DataType type, ElementRun run) {
       this.type = type;
       this.run = run;
-      this.in = ByteBuffer.wrap(run.bytes());
+      this.in = ByteCursor.wrap(run.bytes());
     }
 
     /** The digest leaves the values out, because key and dot identify them. */

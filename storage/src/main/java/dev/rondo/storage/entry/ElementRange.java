@@ -1,10 +1,10 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.tree.ElementRun;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +34,13 @@ public record ElementRange(byte[] from, byte[] to, long digest, @Nullable Elemen
   /** Encodes ranges as {@code cluster/PROTOCOL.md} specifies. */
   public static byte[] encode(List<ElementRange> ranges) {
     int size = ranges.stream().mapToInt(ElementRange::sizeBytes).sum();
-    ByteBuffer into = ByteBuffer.allocate(1 + Varint.sizeOf(ranges.size()) + size).put(VERSION);
+    ByteCursor into = ByteCursor.allocate(1 + Varint.sizeOf(ranges.size()) + size).put(VERSION);
     Varint.write(ranges.size(), into);
     ranges.forEach(range -> range.write(into));
     return into.array();
   }
 
-  private void write(ByteBuffer into) {
+  private void write(ByteCursor into) {
     write(from, into);
     write(to, into);
     if (elements == null) {
@@ -50,7 +50,7 @@ public record ElementRange(byte[] from, byte[] to, long digest, @Nullable Elemen
     }
   }
 
-  private static void write(byte[] bytes, ByteBuffer into) {
+  private static void write(byte[] bytes, ByteCursor into) {
     Varint.write(bytes.length, into);
     into.put(bytes);
   }
@@ -61,7 +61,7 @@ public record ElementRange(byte[] from, byte[] to, long digest, @Nullable Elemen
    * @throws StoreException CORRUPT when the bytes are malformed
    */
   public static List<ElementRange> decode(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes);
+    ByteCursor in = ByteCursor.wrap(bytes);
     try {
       if (in.get() != VERSION) {
         throw StoreException.corrupt("ranges of unknown version " + bytes[0]);
@@ -79,7 +79,7 @@ public record ElementRange(byte[] from, byte[] to, long digest, @Nullable Elemen
     }
   }
 
-  private static ElementRange read(ByteBuffer in) {
+  private static ElementRange read(ByteCursor in) {
     byte[] from = EntryDeltaCodec.readBytes(in);
     byte[] to = EntryDeltaCodec.readBytes(in);
     return in.get() == 0

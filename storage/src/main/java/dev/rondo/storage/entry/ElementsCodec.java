@@ -1,10 +1,10 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,7 +48,7 @@ final class ElementsCodec {
     return size;
   }
 
-  static void encode(Elements elements, VectorClock clock, long latest, ByteBuffer into) {
+  static void encode(Elements elements, VectorClock clock, long latest, ByteCursor into) {
     if (elements instanceof ArrayElements map) {
       Varint.write(map.size(), into);
       for (int i = 0; i < map.size(); i++) {
@@ -61,7 +61,7 @@ final class ElementsCodec {
   }
 
   private static void encodeElement(
-      byte[] key, SingleElement element, VectorClock clock, long latest, ByteBuffer into) {
+      byte[] key, SingleElement element, VectorClock clock, long latest, ByteCursor into) {
     Varint.write(key.length, into);
     into.put(key);
     Varint.write(element.siblings(), into);
@@ -80,7 +80,7 @@ final class ElementsCodec {
   }
 
   static Elements decode(
-      DataType type, VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
+      DataType type, VectorClock clock, long latest, ByteCursor from, boolean borrows) {
     if (type != DataType.STRING) {
       return decodeCollection(clock, latest, from, borrows);
     }
@@ -92,7 +92,7 @@ final class ElementsCodec {
   }
 
   private static Elements decodeCollection(
-      VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
+      VectorClock clock, long latest, ByteCursor from, boolean borrows) {
     int size = Varint.readCount(from, MIN_ELEMENT_BYTES);
     if (size == 0) {
       throw StoreException.corrupt("collection without elements");
@@ -107,7 +107,7 @@ final class ElementsCodec {
   }
 
   private static SingleElement decodeElement(
-      VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
+      VectorClock clock, long latest, ByteCursor from, boolean borrows) {
     int siblings = Varint.readCount(from, MIN_SIBLING_BYTES);
     if (siblings == 0) {
       throw StoreException.corrupt("element without a value");
@@ -117,11 +117,9 @@ final class ElementsCodec {
       Dot dot = new Dot(decodeActor(clock, from), decodeCounter(from), latest - Varint.read(from));
       int length = Varint.readCount(from, 1);
       if (borrows && length >= MIN_BORROWED_BYTES) {
-        int start = from.position();
-        from.position(start + length);
-        return SingleElement.borrowing(dot, from.array(), from.arrayOffset() + start, length);
+        return SingleElement.borrowing(dot, from.array(), from.skip(length), length);
       }
-      return SingleElement.of(dot, decodeBytes(length, from));
+      return SingleElement.of(dot, from.getBytes(length));
     }
     List<Dot> dots = new ArrayList<>(siblings);
     List<byte[]> values = new ArrayList<>(siblings);
@@ -132,7 +130,7 @@ final class ElementsCodec {
     return SingleElement.ofSiblings(dots, values);
   }
 
-  private static long decodeActor(VectorClock clock, ByteBuffer from) {
+  private static long decodeActor(VectorClock clock, ByteCursor from) {
     long index = Varint.read(from);
     if (index < 0 || index > clock.size()) {
       throw StoreException.corrupt("no actor " + Long.toUnsignedString(index) + " in the clock");
@@ -140,7 +138,7 @@ final class ElementsCodec {
     return index < clock.size() ? clock.actor((int) index) : from.getLong();
   }
 
-  private static long decodeCounter(ByteBuffer from) {
+  private static long decodeCounter(ByteCursor from) {
     long counter = Varint.read(from);
     if (counter <= 0) {
       throw StoreException.corrupt("write without a number");
@@ -148,14 +146,8 @@ final class ElementsCodec {
     return counter;
   }
 
-  private static byte[] decodeBytes(ByteBuffer from) {
-    return decodeBytes(Varint.readCount(from, 1), from);
-  }
-
-  private static byte[] decodeBytes(int length, ByteBuffer from) {
-    byte[] bytes = new byte[length];
-    from.get(bytes);
-    return bytes;
+  private static byte[] decodeBytes(ByteCursor from) {
+    return from.getBytes(Varint.readCount(from, 1));
   }
 
   private static SingleElement single(Elements elements) {

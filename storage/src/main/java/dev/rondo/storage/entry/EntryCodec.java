@@ -1,11 +1,11 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +33,7 @@ public final class EntryCodec {
 
   private static final byte OFFER = (byte) 0x82;
   private static final long UNKNOWN = -1;
+  private static final long[] NO_OTHER_ACTORS = {};
 
   private static final int EMPTY = 1;
   private static final int EXPIRES = 1 << 1;
@@ -49,8 +50,8 @@ public final class EntryCodec {
   public static final int MAX_HEAD_BYTES = Character.MAX_VALUE;
 
   /** Measuring a head would take half as long as encoding it. */
-  private static final ThreadLocal<ByteBuffer> SCRATCH =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocate(MAX_HEAD_BYTES));
+  private static final ThreadLocal<ByteCursor> SCRATCH =
+      ThreadLocal.withInitial(() -> ByteCursor.allocate(MAX_HEAD_BYTES));
 
   private EntryCodec() {}
 
@@ -72,7 +73,7 @@ public final class EntryCodec {
    * Encodes a row for this node's disk; a collection in a tree is encoded as a reference. The
    * buffer must have {@link #sizeOfStored} bytes left.
    */
-  public static void encodeStored(StoredRow row, ByteBuffer into) {
+  public static void encodeStored(StoredRow row, ByteCursor into) {
     if (row.entry().elements() instanceof TreeElements tree) {
       encodeVersion(row, STORED_TREE, into);
       tree.encodeRoots(into);
@@ -84,9 +85,9 @@ public final class EntryCodec {
 
   /** As {@link #encodeStored}, for a row that {@linkplain Body#isShort is short}. */
   public static byte[] encodeShort(StoredRow row) {
-    ByteBuffer into = SCRATCH.get().clear();
+    ByteCursor into = SCRATCH.get().clear();
     encodeStored(row, into);
-    return written(into);
+    return into.written();
   }
 
   /**
@@ -94,7 +95,7 @@ public final class EntryCodec {
    * what the table has.
    */
   public static byte[] encodeHead(StoredRow row) {
-    ByteBuffer into = SCRATCH.get().clear();
+    ByteCursor into = SCRATCH.get().clear();
     Body body = row.body();
     if (body == null) {
       encodeVersion(row, row.entry().elements().collection() == 0 ? STORED : STORED_TREE, into);
@@ -103,18 +104,12 @@ public final class EntryCodec {
       encodeVersion(row, version, into);
       into.put(body.patch());
     }
-    return written(into);
-  }
-
-  private static byte[] written(ByteBuffer scratch) {
-    byte[] bytes = new byte[scratch.position()];
-    scratch.get(0, bytes);
-    return bytes;
+    return into.written();
   }
 
   /** Whether the encoded row at a buffer's position is a head. */
-  public static boolean isHead(ByteBuffer row) {
-    return row.get(row.position()) >= HEAD;
+  public static boolean isHead(ByteCursor row) {
+    return row.array()[row.position()] >= HEAD;
   }
 
   private static int sizeOfVersion(StoredRow row) {
@@ -133,7 +128,7 @@ public final class EntryCodec {
   public static byte[] encodeVersion(Entry entry) {
     StoredRow row = StoredRow.of(entry);
     byte[] bytes = new byte[sizeOfVersion(row)];
-    encodeVersion(row, SENT, ByteBuffer.wrap(bytes));
+    encodeVersion(row, SENT, ByteCursor.wrap(bytes));
     return bytes;
   }
 
@@ -146,7 +141,7 @@ public final class EntryCodec {
    */
   public static byte[] encodeOffer(Entry entry) {
     StoredRow row = StoredRow.of(entry);
-    ByteBuffer into = ByteBuffer.allocate(1 + sizeOfVersion(row) + sizeOfStoredFields(entry));
+    ByteCursor into = ByteCursor.allocate(1 + sizeOfVersion(row) + sizeOfStoredFields(entry));
     encodeVersion(row, STORED, into.put(OFFER));
     return into.array();
   }
@@ -158,7 +153,7 @@ public final class EntryCodec {
 
   /** Decodes a whole row, or an offer, whose entry is unloaded. */
   public static Entry decodeRowOrOffer(byte[] bytes) {
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    ByteCursor from = ByteCursor.wrap(bytes);
     return (isOffer(bytes) ? decodeVersion(from.position(1)) : decode(from)).entry();
   }
 
@@ -177,16 +172,16 @@ public final class EntryCodec {
   }
 
   /**
-   * Encodes a row; the buffer must have {@link #sizeOf} bytes left, and may be a direct one.
+   * Encodes a row; the buffer must have {@link #sizeOf} bytes left.
    *
    * @throws IllegalStateException when the entry is not loaded
    */
-  public static void encode(StoredRow row, ByteBuffer into) {
+  public static void encode(StoredRow row, ByteCursor into) {
     encodeVersion(row, SENT, into);
     encodeContents(row.entry(), row.entry().elements().latestHybridTime(), into);
   }
 
-  private static void encodeVersion(StoredRow row, int rowVersion, ByteBuffer into) {
+  private static void encodeVersion(StoredRow row, int rowVersion, ByteCursor into) {
     Entry entry = row.entry();
     int flags = flagsOf(row);
     into.put((byte) rowVersion).put((byte) entry.type().code()).put((byte) flags);
@@ -230,7 +225,7 @@ public final class EntryCodec {
     return size;
   }
 
-  static void encodeClock(VectorClock clock, ByteBuffer into) {
+  static void encodeClock(VectorClock clock, ByteCursor into) {
     Varint.write(clock.size(), into);
     for (int i = 0; i < clock.size(); i++) {
       into.putLong(clock.actor(i));
@@ -245,7 +240,7 @@ public final class EntryCodec {
   }
 
   /** Encodes the row in a body: that of an entry with contents, without its expiry. */
-  static void encodeBody(Entry entry, ByteBuffer into) {
+  static void encodeBody(Entry entry, ByteCursor into) {
     if (entry.isTombstone()) {
       throw new IllegalArgumentException("a tombstone has no body");
     }
@@ -260,7 +255,7 @@ public final class EntryCodec {
     encodeContents(entry, latest, into);
   }
 
-  private static void encodeContents(Entry entry, long latest, ByteBuffer into) {
+  private static void encodeContents(Entry entry, long latest, ByteCursor into) {
     if (entry.elements() instanceof ConflictingElements several) {
       into.put((byte) several.types());
       for (DataType type : DataType.values()) {
@@ -279,19 +274,19 @@ public final class EntryCodec {
     Entry entry = row.entry().inMemory();
     StoredRow whole = new StoredRow(entry, row.indexedExpiryMillis());
     byte[] bytes = new byte[sizeOf(whole)];
-    encode(whole, ByteBuffer.wrap(bytes));
+    encode(whole, ByteCursor.wrap(bytes));
     return bytes;
   }
 
   /** As {@link #encodeStored}, in an array of its own. */
   public static byte[] encodeStored(StoredRow row) {
     byte[] bytes = new byte[sizeOfStored(row)];
-    encodeStored(row, ByteBuffer.wrap(bytes));
+    encodeStored(row, ByteCursor.wrap(bytes));
     return bytes;
   }
 
   /** Decodes the rest of the buffer as a row with its contents. */
-  public static StoredRow decode(ByteBuffer from) {
+  public static StoredRow decode(ByteCursor from) {
     StoredRow row =
         decodeStored(
             from,
@@ -309,12 +304,12 @@ public final class EntryCodec {
    *
    * @param pages reads the pages of a collection's tree
    */
-  public static StoredRow decodeStored(ByteBuffer from, LongFunction<PageSource> pages) {
+  public static StoredRow decodeStored(ByteCursor from, LongFunction<PageSource> pages) {
     return decode(from, pages, null, false);
   }
 
   /** Decodes only the version at the beginning of a row; the contents stay unloaded. */
-  public static StoredRow decodeVersion(ByteBuffer from) {
+  public static StoredRow decodeVersion(ByteCursor from) {
     return decode(from, null, null, false);
   }
 
@@ -324,7 +319,7 @@ public final class EntryCodec {
    * @param borrows whether long values stay in the body's array instead of being copied; see {@link
    *     Entry#isBorrowed}
    */
-  public static StoredRow decodeWithBody(ByteBuffer version, ByteBuffer body, boolean borrows) {
+  public static StoredRow decodeWithBody(ByteCursor version, ByteCursor body, boolean borrows) {
     return decode(version, null, body, borrows);
   }
 
@@ -333,9 +328,9 @@ public final class EntryCodec {
    * @param bodyBytes null unless the version's contents are to be taken from there
    */
   private static StoredRow decode(
-      ByteBuffer from,
+      ByteCursor from,
       @Nullable LongFunction<PageSource> pages,
-      @Nullable ByteBuffer bodyBytes,
+      @Nullable ByteCursor bodyBytes,
       boolean borrows) {
     try {
       return decodeRow(from, pages, bodyBytes, borrows);
@@ -345,9 +340,9 @@ public final class EntryCodec {
   }
 
   private static StoredRow decodeRow(
-      ByteBuffer from,
+      ByteCursor from,
       @Nullable LongFunction<PageSource> pages,
-      @Nullable ByteBuffer bodyBytes,
+      @Nullable ByteCursor bodyBytes,
       boolean borrows) {
     int version = from.get();
     if (version < SENT || version > HEAD_OF_LOGGED) {
@@ -406,7 +401,7 @@ public final class EntryCodec {
    * @param ofHead the clock of its head
    * @param borrows see {@link #decodeWithBody}
    */
-  static Elements decodeBody(ByteBuffer from, VectorClock ofHead, boolean borrows) {
+  static Elements decodeBody(ByteCursor from, VectorClock ofHead, boolean borrows) {
     int version = from.get();
     DataType type = DataType.ofCode(from.get());
     int flags = from.get() & 0xFF;
@@ -428,7 +423,7 @@ public final class EntryCodec {
   }
 
   /** Passes over a clock if it has the same actors as another; otherwise returns false. */
-  private static boolean skipActorsOf(VectorClock other, ByteBuffer from) {
+  private static boolean skipActorsOf(VectorClock other, ByteCursor from) {
     if (Varint.read(from) != other.size()) {
       return false;
     }
@@ -440,7 +435,7 @@ public final class EntryCodec {
     return true;
   }
 
-  private static int decodeRecordBytes(ByteBuffer from) {
+  private static int decodeRecordBytes(ByteCursor from) {
     long bytes = Varint.read(from);
     if (bytes <= 0 || bytes > Body.PART_BYTES) {
       throw StoreException.corrupt("a small body of " + bytes + " bytes");
@@ -448,26 +443,30 @@ public final class EntryCodec {
     return (int) bytes;
   }
 
-  private static byte[] rest(ByteBuffer from) {
+  private static byte[] rest(ByteCursor from) {
     if (!from.hasRemaining()) {
       return Patch.NONE;
     }
-    byte[] bytes = new byte[from.remaining()];
-    from.get(bytes);
-    return bytes;
+    return from.getBytes(from.remaining());
   }
 
-  static VectorClock decodeClock(ByteBuffer from) {
-    long[] pairs = new long[2 * Varint.readCount(from, 9)];
-    for (int i = 0; i < pairs.length; i += 2) {
-      pairs[i] = from.getLong();
-      pairs[i + 1] = Varint.read(from);
+  static VectorClock decodeClock(ByteCursor from) {
+    int size = Varint.readCount(from, 9);
+    if (size == 0) {
+      return VectorClock.EMPTY;
     }
-    return VectorClock.ofPairs(pairs);
+    long firstActor = from.getLong();
+    long firstCounter = Varint.read(from);
+    long[] others = size == 1 ? NO_OTHER_ACTORS : new long[2 * (size - 1)];
+    for (int i = 0; i < others.length; i += 2) {
+      others[i] = from.getLong();
+      others[i + 1] = Varint.read(from);
+    }
+    return VectorClock.of(firstActor, firstCounter, others);
   }
 
   private static Elements decodeContents(
-      DataType type, int flags, VectorClock clock, long latest, ByteBuffer from, boolean borrows) {
+      DataType type, int flags, VectorClock clock, long latest, ByteCursor from, boolean borrows) {
     if (!has(flags, CONFLICTING)) {
       return ElementsCodec.decode(type, clock, latest, from, borrows);
     }

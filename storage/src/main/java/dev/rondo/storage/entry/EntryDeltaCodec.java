@@ -1,10 +1,10 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class EntryDeltaCodec {
   /** A delta's bytes. */
   public static byte[] encode(EntryDelta delta) {
     byte[] bytes = new byte[sizeOf(delta)];
-    encode(delta, ByteBuffer.wrap(bytes));
+    encode(delta, ByteCursor.wrap(bytes));
     return bytes;
   }
 
@@ -65,7 +65,7 @@ public final class EntryDeltaCodec {
   }
 
   /** Writes a delta; the buffer must have {@link #sizeOf} bytes left. */
-  public static void encode(EntryDelta delta, ByteBuffer into) {
+  public static void encode(EntryDelta delta, ByteCursor into) {
     into.put(VERSION).put((byte) delta.type().code());
     EntryCodec.encodeClock(delta.seen(), into);
     EntryCodec.encodeClock(delta.clock(), into);
@@ -76,7 +76,7 @@ public final class EntryDeltaCodec {
     }
   }
 
-  static void encodeElement(byte[] key, SingleElement element, ByteBuffer into) {
+  static void encodeElement(byte[] key, SingleElement element, ByteCursor into) {
     Varint.write(key.length, into);
     into.put(key);
     Varint.write(sizeOf(element), into);
@@ -91,7 +91,7 @@ public final class EntryDeltaCodec {
    * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
   public static EntryDelta decode(byte[] bytes) {
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    ByteCursor from = ByteCursor.wrap(bytes);
     try {
       if (from.get() != VERSION) {
         throw StoreException.corrupt("delta of unknown version " + bytes[0]);
@@ -114,15 +114,13 @@ public final class EntryDeltaCodec {
     }
   }
 
-  private static void decodeElement(ByteBuffer from, SortedMap<byte[], SingleElement> into) {
+  private static void decodeElement(ByteCursor from, SortedMap<byte[], SingleElement> into) {
     byte[] key = readBytes(from);
     byte[] element = readBytes(from);
     into.put(key, element.length == 0 ? SingleElement.NOTHING : StoredElement.decode(element));
   }
 
-  static byte[] readBytes(ByteBuffer from) {
-    byte[] bytes = new byte[Varint.readCount(from, 1)];
-    from.get(bytes);
-    return bytes;
+  static byte[] readBytes(ByteCursor from) {
+    return from.getBytes(Varint.readCount(from, 1));
   }
 }

@@ -1,8 +1,8 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Patch {
   static final byte[] NONE = {};
 
-  private final ByteBuffer from;
+  private final ByteCursor from;
 
   // The present element: its key's length, its key, its value's length, and its value.
   private int start;
@@ -30,7 +30,7 @@ final class Patch {
   private int end;
 
   private Patch(byte[] patch) {
-    this.from = ByteBuffer.wrap(patch);
+    this.from = ByteCursor.wrap(patch);
     next();
   }
 
@@ -70,9 +70,7 @@ final class Patch {
     if (valueStart == end) {
       return SingleElement.NOTHING;
     }
-    SingleElement element = StoredElement.decode(from.limit(end).position(valueStart));
-    from.limit(from.capacity());
-    return element;
+    return StoredElement.decode(ByteCursor.wrap(from.array(), valueStart, end - valueStart));
   }
 
   /** Those elements of a patch that have one of some keys, and were not removed. */
@@ -111,7 +109,7 @@ final class Patch {
     if (size > maxBytes) {
       return null;
     }
-    ByteBuffer into = ByteBuffer.allocate(patch.length + size);
+    ByteCursor into = ByteCursor.allocate(patch.length + size);
     Patch walk = new Patch(patch);
     int copied = 0;
     for (var change : changes) {

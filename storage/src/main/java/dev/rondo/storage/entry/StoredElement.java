@@ -1,11 +1,11 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.version.Dot;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +26,7 @@ final class StoredElement {
 
   private record Unencoded(SingleElement element, int sizeBytes) implements Edit.Value {
     @Override
-    public void encode(ByteBuffer into) {
+    public void encode(ByteCursor into) {
       StoredElement.encode(element, into);
     }
   }
@@ -57,12 +57,12 @@ final class StoredElement {
 
   static byte[] encode(SingleElement element) {
     byte[] bytes = new byte[sizeOf(element)];
-    encode(element, ByteBuffer.wrap(bytes));
+    encode(element, ByteCursor.wrap(bytes));
     return bytes;
   }
 
   /** Writes an element; the buffer must have {@link #sizeOf} bytes left. */
-  static void encode(SingleElement element, ByteBuffer into) {
+  static void encode(SingleElement element, ByteCursor into) {
     Varint.write(element.siblings(), into);
     for (int i = 0; i < element.siblings(); i++) {
       Dot dot = element.dot(i);
@@ -81,11 +81,11 @@ final class StoredElement {
    * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
   static SingleElement decode(byte[] bytes) {
-    return decode(ByteBuffer.wrap(bytes));
+    return decode(ByteCursor.wrap(bytes));
   }
 
   /** The same for the rest of a buffer. */
-  static SingleElement decode(ByteBuffer from) {
+  static SingleElement decode(ByteCursor from) {
     try {
       int siblings = Varint.readCount(from, MIN_SIBLING_BYTES);
       SingleElement element =
@@ -101,7 +101,7 @@ final class StoredElement {
     }
   }
 
-  private static SingleElement readSiblings(int siblings, ByteBuffer from) {
+  private static SingleElement readSiblings(int siblings, ByteCursor from) {
     List<Dot> dots = new ArrayList<>(siblings);
     List<byte[]> values = new ArrayList<>(siblings);
     for (int i = 0; i < siblings; i++) {
@@ -111,7 +111,7 @@ final class StoredElement {
     return SingleElement.ofSiblings(dots, values);
   }
 
-  static Dot readDot(ByteBuffer from) {
+  static Dot readDot(ByteCursor from) {
     long actor = from.getLong();
     long counter = Varint.read(from);
     return new Dot(actor, counter, counter ^ Varint.read(from));

@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.Measure;
@@ -8,7 +9,6 @@ import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.tree.Summary;
 import dev.rondo.storage.version.Dot;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -214,7 +214,7 @@ public final class TreeElements extends MapElements {
     return elements.rootSizeBytes() + (byValue == null ? 0 : byValue.rootSizeBytes());
   }
 
-  void encodeRoots(ByteBuffer into) {
+  void encodeRoots(ByteCursor into) {
     elements.encodeRoot(into);
     if (byValue != null) {
       byValue.encodeRoot(into);
@@ -222,7 +222,7 @@ public final class TreeElements extends MapElements {
   }
 
   static TreeElements decodeRoots(
-      DataType type, long collection, ByteBuffer from, PageSource source) {
+      DataType type, long collection, ByteCursor from, PageSource source) {
     return new TreeElements(
         type,
         collection,
@@ -278,7 +278,7 @@ public final class TreeElements extends MapElements {
   /** The key of an element in the tree. */
   static byte[] placeKey(DataType type, byte[] key) {
     return isHashed(type)
-        ? ByteBuffer.allocate(HASH_BYTES + key.length).putInt((int) hashOf(key)).put(key).array()
+        ? ByteCursor.allocate(HASH_BYTES + key.length).putInt((int) hashOf(key)).put(key).array()
         : key;
   }
 
@@ -319,7 +319,7 @@ public final class TreeElements extends MapElements {
     if (value.length != Scores.BYTES) {
       throw StoreException.corrupt("a score of " + value.length + " bytes");
     }
-    return ByteBuffer.allocate(value.length + key.length).put(value).put(key).array();
+    return ByteCursor.allocate(value.length + key.length).put(value).put(key).array();
   }
 
   @Override
@@ -338,7 +338,7 @@ public final class TreeElements extends MapElements {
         if (hash >>> Integer.SIZE != 0) {
           return size();
         }
-        int index = elements.indexOf(ByteBuffer.allocate(HASH_BYTES).putInt((int) hash).array());
+        int index = elements.indexOf(ByteCursor.allocate(HASH_BYTES).putInt((int) hash).array());
         return index >= 0 ? index : -index - 1;
       }
     };

@@ -17,7 +17,6 @@ import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.threads.StoreThreads.Task;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -96,10 +95,10 @@ public final class HintLog implements HintStore {
   }
 
   private void count(Table.Cursor rows) {
-    ByteBuffer noBytes = ByteBuffer.allocateDirect(0);
+    byte[] noBytes = {};
     for (rows.seekToFirst(); rows.isValid(); rows.next()) {
       byte[] key = rows.key();
-      int valueBytes = rows.value(noBytes.clear());
+      int valueBytes = rows.value(noBytes);
       of(HintCodec.target(key)).found(HintCodec.sequence(key), (long) key.length + valueBytes);
     }
   }

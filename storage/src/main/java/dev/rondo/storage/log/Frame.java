@@ -1,6 +1,6 @@
 package dev.rondo.storage.log;
 
-import java.nio.ByteBuffer;
+import dev.rondo.storage.bytes.ByteCursor;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -22,23 +22,23 @@ public sealed class Frame permits PartedFrame {
   /** A buffer that has grown beyond this is not kept for the next frame. */
   private static final int MAX_KEPT_BYTES = 4 << 20;
 
-  private ByteBuffer bytes = ByteBuffer.allocate(INITIAL_BYTES);
+  private ByteCursor bytes = ByteCursor.allocate(INITIAL_BYTES);
 
   /** Makes the frame empty. */
   public void clear() {
     if (bytes.capacity() > MAX_KEPT_BYTES) {
-      bytes = ByteBuffer.allocate(INITIAL_BYTES);
+      bytes = ByteCursor.allocate(INITIAL_BYTES);
     }
     bytes.clear().position(HEADER_BYTES);
   }
 
   /** The buffer to write contents to, at its position, with room for so many more bytes. */
-  public ByteBuffer room(int moreBytes) {
+  public ByteCursor room(int moreBytes) {
     int needed = Math.addExact(Math.addExact(bytes.position(), moreBytes), CHECKSUM_BYTES);
     if (needed > bytes.capacity()) {
       int doubled = (int) Math.min(2L * bytes.capacity(), Integer.MAX_VALUE - 8);
-      ByteBuffer larger = ByteBuffer.allocate(Math.max(needed, doubled));
-      bytes = larger.put(bytes.flip());
+      ByteCursor larger = ByteCursor.allocate(Math.max(needed, doubled));
+      bytes = larger.put(bytes.array(), 0, bytes.position());
     }
     return bytes;
   }
@@ -53,7 +53,7 @@ public sealed class Frame permits PartedFrame {
   }
 
   /** Appends the contents to a buffer. */
-  public void copyContents(ByteBuffer into) {
+  public void copyContents(ByteCursor into) {
     into.put(bytes.array(), HEADER_BYTES, contentBytes());
   }
 
@@ -84,7 +84,7 @@ public sealed class Frame permits PartedFrame {
     return bytes.array();
   }
 
-  static void putHeader(ByteBuffer into, int contentBytes, long forced) {
+  static void putHeader(ByteCursor into, int contentBytes, long forced) {
     into.putInt(MARKER).putInt(contentBytes).putLong(forced);
   }
 

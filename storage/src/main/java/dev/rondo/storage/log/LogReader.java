@@ -1,6 +1,7 @@
 package dev.rondo.storage.log;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.files.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -37,13 +38,13 @@ public final class LogReader {
   /** Gets the frames. */
   public interface Receiver {
     /** The contents of a frame; the buffer is not used again. */
-    void frame(ByteBuffer contents);
+    void frame(ByteCursor contents);
 
     /**
      * Whether what a frame needs from other files has survived. It is asked first, for each frame
      * that may not have been forced.
      */
-    default boolean isComplete(ByteBuffer contents) {
+    default boolean isComplete(ByteCursor contents) {
       return true;
     }
   }
@@ -126,7 +127,7 @@ public final class LogReader {
         if (in.readInt() != Frame.checksum(frame, 0, frame.length)) {
           return good;
         }
-        ByteBuffer contents = ByteBuffer.wrap(frame, header.length, length).slice();
+        ByteCursor contents = ByteCursor.wrap(frame, header.length, length);
         long position = files.get(file) + good;
         if (position >= forced
             && !receiver.isComplete(contents.duplicate())

@@ -1,8 +1,8 @@
 package dev.rondo.storage.log;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -28,15 +28,15 @@ final class PartedFrame extends Frame {
   }
 
   @Override
-  public ByteBuffer room(int moreBytes) {
-    ByteBuffer bytes = super.room(0);
+  public ByteCursor room(int moreBytes) {
+    ByteCursor bytes = super.room(0);
     if (bytes.position() > 0 && (long) bytes.position() + moreBytes > MAX_PART_BYTES) {
       passOn(bytes);
     }
     return super.room(moreBytes);
   }
 
-  private void passOn(ByteBuffer bytes) {
+  private void passOn(ByteCursor bytes) {
     checksum.update(array(), 0, bytes.position());
     sizeBytes += bytes.position();
     try {

@@ -1,12 +1,12 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A copy of a row as it was when its generation ended, for the table's writer. Not thread-safe. */
@@ -50,7 +50,7 @@ public final class ChangedRow {
   /** The physical key. */
   public Key key() {
     if (key == null) {
-      key = RowKey.decode(ByteBuffer.wrap(rowKey));
+      key = RowKey.decode(ByteCursor.wrap(rowKey));
     }
     return key;
   }
@@ -84,7 +84,7 @@ public final class ChangedRow {
   public StoredRow row() {
     if (row == null) {
       StoredRow head =
-          isRemoved() ? StoredRow.ABSENT : EntryCodec.decodeVersion(ByteBuffer.wrap(value));
+          isRemoved() ? StoredRow.ABSENT : EntryCodec.decodeVersion(ByteCursor.wrap(value));
       row = elements == null ? head : head.with(elements);
     }
     return row;

@@ -1,12 +1,12 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
@@ -42,8 +42,8 @@ final class Contents {
   private static final long ADDRESS_MASK = (1L << Cells.ADDRESS_BITS) - 1;
 
   /** The last cell that a thread has borrowed; it stays in the processor's cache. */
-  private static final ThreadLocal<ByteBuffer> BORROWED =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocate(Cells.MAX_CELL_BYTES));
+  private static final ThreadLocal<ByteCursor> BORROWED =
+      ThreadLocal.withInitial(() -> ByteCursor.allocate(Cells.MAX_CELL_BYTES));
 
   /** Contents as objects. */
   private static final class Held {
@@ -110,7 +110,7 @@ final class Contents {
       address = cached.allocate(length, owner);
     }
     long next = handle(length, address);
-    ByteBuffer cell = bytes(next);
+    ByteCursor cell = bytes(next);
     if (cell == null) {
       free(next);
       return NONE;
@@ -181,13 +181,11 @@ final class Contents {
 
   /** The bytes of a cell; null for other contents. */
   byte @Nullable [] copyCached(long handle) {
-    ByteBuffer cell = isCached(handle) ? bytes(handle) : null;
+    ByteCursor cell = isCached(handle) ? bytes(handle) : null;
     if (cell == null) {
       return null;
     }
-    byte[] copy = new byte[cell.remaining()];
-    cell.get(copy);
-    return copy;
+    return cell.getBytes(cell.remaining());
   }
 
   /** Another handle with the same objects. */
@@ -214,10 +212,10 @@ final class Contents {
     }
   }
 
-  private @Nullable ByteBuffer bytes(long handle) {
+  private @Nullable ByteCursor bytes(long handle) {
     long address = handle & ADDRESS_MASK;
     byte[] bytes = cached.array(address);
-    return bytes == null ? null : ByteBuffer.wrap(bytes, Cells.offset(address), length(handle));
+    return bytes == null ? null : ByteCursor.wrap(bytes, Cells.offset(address), length(handle));
   }
 
   /** The address of a handle's cell, or {@link Cells#NONE}; the handle may be any number. */
@@ -245,13 +243,13 @@ final class Contents {
     if (page == null) {
       return head.row();
     }
-    ByteBuffer version = head.value();
+    ByteCursor version = head.value();
     // a touch of an older format's row writes its first body, and so needs the contents for longer
     boolean lends = borrows && EntryCodec.isHead(version);
-    ByteBuffer body =
+    ByteCursor body =
         lends
             ? BORROWED.get().clear().put(page, Cells.offset(address), length(handle)).flip()
-            : ByteBuffer.wrap(page, Cells.offset(address), length(handle));
+            : ByteCursor.wrap(page, Cells.offset(address), length(handle));
     return EntryCodec.decodeWithBody(version, body, lends);
   }
 

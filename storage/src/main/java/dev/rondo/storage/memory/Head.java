@@ -1,5 +1,6 @@
 package dev.rondo.storage.memory;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -7,7 +8,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
@@ -112,10 +112,10 @@ final class Head {
     }
 
     /** The rest of a buffer with an encoded short row or head. */
-    static Value of(ByteBuffer row) {
+    static Value of(ByteCursor row) {
       int kind = EntryCodec.isHead(row) ? 0 : WHOLE;
-      int from = row.arrayOffset() + row.position();
-      return new Value(kind, row.array(), from, row.remaining(), NOT_DECODED);
+
+      return new Value(kind, row.array(), row.position(), row.remaining(), NOT_DECODED);
     }
 
     private static Value of(StoredRow row, int kind, byte[] bytes) {
@@ -144,7 +144,7 @@ final class Head {
     }
     flags(USED);
     INT.set(bytes, at + KEY_LENGTH, RowKey.sizeOf(key));
-    RowKey.encode(key, ByteBuffer.wrap(bytes, at + KEY, keyLength()));
+    RowKey.encode(key, ByteCursor.wrap(bytes, at + KEY, keyLength()));
   }
 
   /** Replaces all but the key and the uses. */
@@ -280,9 +280,9 @@ final class Head {
     return at + KEY + keyLength() + (char) CHAR.get(bytes, at + VALUE_LENGTH);
   }
 
-  ByteBuffer value() {
+  ByteCursor value() {
     int start = at + KEY + keyLength();
-    return ByteBuffer.wrap(bytes, start, valueEnd() - start);
+    return ByteCursor.wrap(bytes, start, valueEnd() - start);
   }
 
   byte[] copyValue() {

@@ -1,6 +1,7 @@
 package dev.rondo.storage.memory;
 
 import dev.rondo.storage.bodies.BodyRecord;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PageSources;
@@ -13,7 +14,6 @@ import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.tree.PageSource;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,7 +152,7 @@ public final class RowMemory {
           boolean isThere = body != null && body.isAt(position);
           byte[] bytes = isThere ? rows.contents.copyCached(head.contents()) : null;
           if (bytes != null) {
-            found.add(BodyRecord.of(RowKey.decode(ByteBuffer.wrap(head.copyRowKey())), bytes));
+            found.add(BodyRecord.of(RowKey.decode(ByteCursor.wrap(head.copyRowKey())), bytes));
           }
           return true;
         });
@@ -195,7 +195,7 @@ public final class RowMemory {
             place.name(),
             (head, index, at) -> {
               if (!head.is(Head.SUPERSEDED | Head.REMOVED)) {
-                due.add(new Due(place.millis(), RowKey.decode(ByteBuffer.wrap(head.copyRowKey()))));
+                due.add(new Due(place.millis(), RowKey.decode(ByteCursor.wrap(head.copyRowKey()))));
               }
               return true;
             });
@@ -257,7 +257,7 @@ public final class RowMemory {
    *
    * @param values for each key, a short row or a head whose body is in the body log
    */
-  public void restore(List<Key> physical, List<ByteBuffer> values) {
+  public void restore(List<Key> physical, List<ByteCursor> values) {
     Generation generation = current;
     int[] names = new int[physical.size()];
     Arrays.setAll(names, i -> generation.rows.nameOf(physical.get(i)));

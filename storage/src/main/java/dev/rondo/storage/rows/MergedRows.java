@@ -1,5 +1,6 @@
 package dev.rondo.storage.rows;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.ChangedRows;
@@ -8,7 +9,6 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.table.RowWalk;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.UnreadableRows;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,7 @@ final class MergedRows {
 
   /** The physical key of the row; null when it is not a valid one. */
   @Nullable Key key() {
-    return current != null ? RowKey.decode(ByteBuffer.wrap(rowKey)) : walk().key();
+    return current != null ? RowKey.decode(ByteCursor.wrap(rowKey)) : walk().key();
   }
 
   /** The version of the row, with or without its contents; absent for a removed one. */

@@ -1,12 +1,12 @@
 package dev.rondo.storage.rows;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.counts.SlotCounts;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -178,7 +178,7 @@ public final class PageScanner {
       if (!page.hasRoomAt(position)) {
         return false;
       }
-      page.add(position, RowKey.decode(ByteBuffer.wrap(first.getKey())), first.getValue());
+      page.add(position, RowKey.decode(ByteCursor.wrap(first.getKey())), first.getValue());
       changed.pollFirstEntry();
     }
     return true;

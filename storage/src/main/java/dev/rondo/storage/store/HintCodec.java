@@ -1,10 +1,10 @@
 package dev.rondo.storage.store;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +32,12 @@ public final class HintCodec {
 
   /** The row's key. */
   public static byte[] encodeKey(long target, long sequence) {
-    return ByteBuffer.allocate(KEY_BYTES).putLong(target).putLong(sequence).array();
+    return ByteCursor.allocate(KEY_BYTES).putLong(target).putLong(sequence).array();
   }
 
   /** The row's value. */
   public static byte[] encode(Key key, byte @Nullable [] row) {
-    ByteBuffer into = ByteBuffer.allocate(Math.toIntExact(sizeOfValue(key, row)));
+    ByteCursor into = ByteCursor.allocate(Math.toIntExact(sizeOfValue(key, row)));
     into.put((byte) VERSION).put((byte) key.database());
     Varint.write(key.bytes().length, into);
     into.put(key.bytes());
@@ -57,29 +57,25 @@ public final class HintCodec {
     return checked(rowKey).getLong(Long.BYTES);
   }
 
-  private static ByteBuffer checked(byte[] rowKey) {
+  private static ByteCursor checked(byte[] rowKey) {
     if (rowKey.length != KEY_BYTES) {
       throw StoreException.corrupt("key of a hint of " + rowKey.length + " bytes");
     }
-    return ByteBuffer.wrap(rowKey);
+    return ByteCursor.wrap(rowKey);
   }
 
   /** Reads a hint from the key and the value of its row. */
   public static Hint decode(byte[] rowKey, byte[] value) {
     long sequence = sequence(rowKey);
     try {
-      ByteBuffer from = ByteBuffer.wrap(value);
+      ByteCursor from = ByteCursor.wrap(value);
       int version = from.get();
       if (version != VERSION) {
         throw StoreException.corrupt("hint of unknown version " + version);
       }
       int database = from.get() & 0xFF;
-      byte[] key = new byte[Varint.readCount(from, 1)];
-      from.get(key);
-      byte[] row = from.hasRemaining() ? new byte[from.remaining()] : null;
-      if (row != null) {
-        from.get(row);
-      }
+      byte[] key = from.getBytes(Varint.readCount(from, 1));
+      byte[] row = from.hasRemaining() ? from.getBytes(from.remaining()) : null;
       return new Hint(sequence, new Key(database, key), row);
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("hint ends early");

@@ -1,8 +1,8 @@
 package dev.rondo.storage.store;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 
@@ -39,20 +39,20 @@ public final class RowKey {
   }
 
   /** Writes a row key; the buffer must have {@link #sizeOf} bytes left. */
-  public static void encode(Key key, ByteBuffer into) {
+  public static void encode(Key key, ByteCursor into) {
     encodePrefix(key, into);
     into.put(key.bytes());
   }
 
   /** Writes what stands before the key itself, {@link #PREFIX_BYTES}. */
-  public static void encodePrefix(Key key, ByteBuffer into) {
+  public static void encodePrefix(Key key, ByteCursor into) {
     into.putShort((short) key.slot()).putInt(key.hash()).put((byte) key.database());
   }
 
   /** A row key in an array of its own. */
   public static byte[] encode(Key key) {
     byte[] row = new byte[sizeOf(key)];
-    encode(key, ByteBuffer.wrap(row));
+    encode(key, ByteCursor.wrap(row));
     return row;
   }
 
@@ -61,15 +61,14 @@ public final class RowKey {
    *
    * @throws StoreException if it is invalid
    */
-  public static Key decode(ByteBuffer from) {
+  public static Key decode(ByteCursor from) {
     if (from.remaining() < PREFIX_BYTES) {
       throw StoreException.corrupt("row key of " + from.remaining() + " bytes");
     }
     int slot = from.getShort() & 0xFFFF;
     int hash = from.getInt();
     int database = from.get() & 0xFF;
-    byte[] bytes = new byte[from.remaining()];
-    from.get(bytes);
+    byte[] bytes = from.getBytes(from.remaining());
     Key key = new Key(database, bytes);
     if (key.hash() != hash || key.slot() != slot) {
       throw StoreException.corrupt("row key does not match its key's slot and hash");
@@ -94,13 +93,13 @@ public final class RowKey {
     if (row.length < POSITION_BYTES) {
       throw StoreException.corrupt("row key of " + row.length + " bytes");
     }
-    ByteBuffer bytes = ByteBuffer.wrap(row);
+    ByteCursor bytes = ByteCursor.wrap(row);
     return ScanPage.cursorAt(bytes.getShort() & 0xFFFF, bytes.getInt());
   }
 
   /** The first bytes of every row key at a position, for seeking. */
   public static byte[] firstAt(long position) {
-    return ByteBuffer.allocate(POSITION_BYTES)
+    return ByteCursor.allocate(POSITION_BYTES)
         .putShort((short) (position >>> 32))
         .putInt((int) position)
         .array();

@@ -1,7 +1,7 @@
 package dev.rondo.storage.stream;
 
 import dev.rondo.storage.StoreException;
-import java.nio.ByteBuffer;
+import dev.rondo.storage.bytes.ByteCursor;
 
 /**
  * The activity times of a group's consumer: the value of an element {@link StreamKeys#consumer}.
@@ -28,12 +28,12 @@ public record StreamConsumer(long seenMillis, long activeMillis) {
     if (stored.length != BYTES) {
       throw StoreException.corrupt("not the state of a stream's consumer");
     }
-    ByteBuffer from = ByteBuffer.wrap(stored);
+    ByteCursor from = ByteCursor.wrap(stored);
     return new StreamConsumer(from.getLong(), from.getLong());
   }
 
   public byte[] encode() {
-    return ByteBuffer.allocate(BYTES).putLong(seenMillis).putLong(activeMillis).array();
+    return ByteCursor.allocate(BYTES).putLong(seenMillis).putLong(activeMillis).array();
   }
 
   /** Merges concurrent values: the later times win. */

@@ -1,9 +1,9 @@
 package dev.rondo.storage.stream;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 
 /**
  * The consumer that received a pending entry: the value of an element {@link StreamKeys#pending}.
@@ -24,12 +24,11 @@ public record StreamDelivery(long deliveredMillis, long deliveries, byte[] consu
    * @throws StoreException if the bytes cannot be decoded
    */
   public static StreamDelivery decode(byte[] stored) {
-    ByteBuffer from = ByteBuffer.wrap(stored);
+    ByteCursor from = ByteCursor.wrap(stored);
     try {
       long deliveredMillis = from.getLong();
       long deliveries = Varint.read(from);
-      byte[] consumer = new byte[from.remaining()];
-      from.get(consumer);
+      byte[] consumer = from.getBytes(from.remaining());
       return new StreamDelivery(deliveredMillis, deliveries, consumer);
     } catch (BufferUnderflowException e) {
       throw StoreException.corrupt("not a pending entry of a stream");
@@ -37,7 +36,7 @@ public record StreamDelivery(long deliveredMillis, long deliveries, byte[] consu
   }
 
   public byte[] encode() {
-    ByteBuffer into = ByteBuffer.allocate(Long.BYTES + Varint.sizeOf(deliveries) + consumer.length);
+    ByteCursor into = ByteCursor.allocate(Long.BYTES + Varint.sizeOf(deliveries) + consumer.length);
     into.putLong(deliveredMillis);
     Varint.write(deliveries, into);
     return into.put(consumer).array();

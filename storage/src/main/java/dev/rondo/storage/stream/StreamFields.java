@@ -1,9 +1,9 @@
 package dev.rondo.storage.stream;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class StreamFields {
     for (byte[] part : fieldsAndValues) {
       bytes += Varint.sizeOf(part.length) + part.length;
     }
-    ByteBuffer into = ByteBuffer.allocate(bytes);
+    ByteCursor into = ByteCursor.allocate(bytes);
     Varint.write(pairs, into);
     for (byte[] part : fieldsAndValues) {
       Varint.write(part.length, into);
@@ -48,7 +48,7 @@ public final class StreamFields {
 
   /** How many fields and values there are together. */
   public static int count(byte[] stored) {
-    return 2 * Varint.readCount(ByteBuffer.wrap(stored), 2);
+    return 2 * Varint.readCount(ByteCursor.wrap(stored), 2);
   }
 
   /**
@@ -57,7 +57,7 @@ public final class StreamFields {
    * @throws StoreException when the bytes are malformed
    */
   public static void forEach(byte[] stored, Part part) {
-    ByteBuffer from = ByteBuffer.wrap(stored);
+    ByteCursor from = ByteCursor.wrap(stored);
     try {
       for (int left = 2 * Varint.readCount(from, 2); left > 0; left--) {
         int length = Varint.readCount(from, 1);

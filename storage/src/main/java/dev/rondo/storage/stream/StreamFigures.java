@@ -1,7 +1,7 @@
 package dev.rondo.storage.stream;
 
 import dev.rondo.storage.StoreException;
-import java.nio.ByteBuffer;
+import dev.rondo.storage.bytes.ByteCursor;
 
 /**
  * A stream's metadata: the value of its element {@link StreamKeys#figures}.
@@ -29,12 +29,12 @@ public record StreamFigures(StreamId lastId, long entriesAdded, StreamId maxDele
     if (stored.length != BYTES) {
       throw StoreException.corrupt("not the figures of a stream");
     }
-    ByteBuffer from = ByteBuffer.wrap(stored);
+    ByteCursor from = ByteCursor.wrap(stored);
     return new StreamFigures(StreamId.read(from), from.getLong(), StreamId.read(from));
   }
 
   public byte[] encode() {
-    ByteBuffer into = ByteBuffer.allocate(BYTES);
+    ByteCursor into = ByteCursor.allocate(BYTES);
     lastId.write(into);
     into.putLong(entriesAdded);
     maxDeletedId.write(into);

@@ -1,7 +1,7 @@
 package dev.rondo.storage.stream;
 
 import dev.rondo.storage.StoreException;
-import java.nio.ByteBuffer;
+import dev.rondo.storage.bytes.ByteCursor;
 
 /**
  * The position of a consumer group in its stream: the value of an element {@link StreamKeys#group}.
@@ -28,12 +28,12 @@ public record StreamGroup(StreamId lastDeliveredId, long entriesRead) {
     if (stored.length != BYTES) {
       throw StoreException.corrupt("not the state of a stream's group");
     }
-    ByteBuffer from = ByteBuffer.wrap(stored);
+    ByteCursor from = ByteCursor.wrap(stored);
     return new StreamGroup(StreamId.read(from), from.getLong());
   }
 
   public byte[] encode() {
-    ByteBuffer into = ByteBuffer.allocate(BYTES);
+    ByteCursor into = ByteCursor.allocate(BYTES);
     lastDeliveredId.write(into);
     return into.putLong(entriesRead).array();
   }

@@ -1,6 +1,6 @@
 package dev.rondo.storage.stream;
 
-import java.nio.ByteBuffer;
+import dev.rondo.storage.bytes.ByteCursor;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +21,12 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
   public static final StreamId MAX = new StreamId(-1, -1);
 
   /** Reads an id, as {@link #write} writes it. */
-  static StreamId read(ByteBuffer from) {
+  static StreamId read(ByteCursor from) {
     return new StreamId(from.getLong(), from.getLong());
   }
 
   /** Writes both numbers, big-endian: ascending bytes are ascending ids. */
-  void write(ByteBuffer into) {
+  void write(ByteCursor into) {
     into.putLong(millis).putLong(sequence);
   }
 

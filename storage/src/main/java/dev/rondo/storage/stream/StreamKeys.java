@@ -1,8 +1,8 @@
 package dev.rondo.storage.stream;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -48,7 +48,7 @@ public final class StreamKeys {
 
   /** A group. */
   public static byte[] group(byte[] name) {
-    return ByteBuffer.allocate(1 + name.length).put(GROUP).put(name).array();
+    return ByteCursor.allocate(1 + name.length).put(GROUP).put(name).array();
   }
 
   /** The key prefix of all groups. */
@@ -94,7 +94,7 @@ public final class StreamKeys {
   /** The key prefix of all pending entries of a consumer. */
   public static byte[] owned(byte[] group, byte[] consumer) {
     byte[] ofGroup = owned(group);
-    ByteBuffer key = ByteBuffer.allocate(ofGroup.length + sizeOf(consumer)).put(ofGroup);
+    ByteCursor key = ByteCursor.allocate(ofGroup.length + sizeOf(consumer)).put(ofGroup);
     putNamed(consumer, key);
     return key.array();
   }
@@ -109,7 +109,7 @@ public final class StreamKeys {
     if (key.length <= StreamId.BYTES) {
       throw StoreException.corrupt("a stream's element key of " + key.length + " bytes");
     }
-    return StreamId.read(ByteBuffer.wrap(key, key.length - StreamId.BYTES, StreamId.BYTES));
+    return StreamId.read(ByteCursor.wrap(key, key.length - StreamId.BYTES, StreamId.BYTES));
   }
 
   /** The lowest key above all that begin with a prefix, whose first byte is not the highest one. */
@@ -124,7 +124,7 @@ public final class StreamKeys {
   }
 
   private static byte[] prefix(byte kind, byte[] group) {
-    ByteBuffer key = ByteBuffer.allocate(1 + sizeOf(group)).put(kind);
+    ByteCursor key = ByteCursor.allocate(1 + sizeOf(group)).put(kind);
     putNamed(group, key);
     return key.array();
   }
@@ -133,18 +133,18 @@ public final class StreamKeys {
     return Varint.sizeOf(name.length) + name.length;
   }
 
-  private static void putNamed(byte[] name, ByteBuffer into) {
+  private static void putNamed(byte[] name, ByteCursor into) {
     Varint.write(name.length, into);
     into.put(name);
   }
 
   private static byte[] withId(byte[] prefix, StreamId id) {
-    ByteBuffer key = ByteBuffer.allocate(prefix.length + StreamId.BYTES).put(prefix);
+    ByteCursor key = ByteCursor.allocate(prefix.length + StreamId.BYTES).put(prefix);
     id.write(key);
     return key.array();
   }
 
   private static byte[] concatenated(byte[] prefix, byte[] rest) {
-    return ByteBuffer.allocate(prefix.length + rest.length).put(prefix).put(rest).array();
+    return ByteCursor.allocate(prefix.length + rest.length).put(prefix).put(rest).array();
   }
 }

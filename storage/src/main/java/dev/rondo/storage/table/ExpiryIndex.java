@@ -1,8 +1,8 @@
 package dev.rondo.storage.table;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import java.nio.ByteBuffer;
 
 /**
  * Rows of the expiry index, a column family ordered by time: the key is {@code time(8) row key},
@@ -12,21 +12,21 @@ public final class ExpiryIndex {
   private ExpiryIndex() {}
 
   public static byte[] encode(long millis, byte[] rowKey) {
-    return ByteBuffer.allocate(Long.BYTES + rowKey.length).putLong(millis).put(rowKey).array();
+    return ByteCursor.allocate(Long.BYTES + rowKey.length).putLong(millis).put(rowKey).array();
   }
 
   /** A key after all index rows of earlier times and before those of this time. */
   public static byte[] before(long millis) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
+    return ByteCursor.allocate(Long.BYTES).putLong(millis).array();
   }
 
   /** The time in an index row. */
   public static long millis(byte[] indexRow) {
-    return ByteBuffer.wrap(indexRow).getLong();
+    return ByteCursor.wrap(indexRow).getLong();
   }
 
   /** The physical key in an index row. */
   public static Key key(byte[] indexRow) {
-    return RowKey.decode(ByteBuffer.wrap(indexRow, Long.BYTES, indexRow.length - Long.BYTES));
+    return RowKey.decode(ByteCursor.wrap(indexRow, Long.BYTES, indexRow.length - Long.BYTES));
   }
 }

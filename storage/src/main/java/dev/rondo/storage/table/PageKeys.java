@@ -1,8 +1,8 @@
 package dev.rondo.storage.table;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import java.nio.ByteBuffer;
 
 /** The keys of the column family {@code pages}: see {@code storage/FORMAT.md}, "Trees". */
 public final class PageKeys {
@@ -19,16 +19,16 @@ public final class PageKeys {
   /** The key of a page: {@code slot(2) hash(4) db(1) collection(8) page(8)}. */
   public static byte[] key(Key physical, long collection, long id) {
     byte[] prefix = prefix(physical, collection);
-    return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(id).array();
+    return ByteCursor.allocate(prefix.length + Long.BYTES).put(prefix).putLong(id).array();
   }
 
   /** The beginning of the keys of a collection's pages; zeros precede a movable collection. */
   static byte[] prefix(Key physical, long collection) {
     byte[] rowPrefix = new byte[RowKey.PREFIX_BYTES + Long.BYTES];
     if (!isMovable(collection)) {
-      RowKey.encodePrefix(physical, ByteBuffer.wrap(rowPrefix));
+      RowKey.encodePrefix(physical, ByteCursor.wrap(rowPrefix));
     }
-    ByteBuffer.wrap(rowPrefix).putLong(RowKey.PREFIX_BYTES, collection);
+    ByteCursor.wrap(rowPrefix).position(RowKey.PREFIX_BYTES).putLong(collection);
     return rowPrefix;
   }
 

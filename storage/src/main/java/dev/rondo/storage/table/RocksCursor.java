@@ -1,6 +1,5 @@
 package dev.rondo.storage.table;
 
-import java.nio.ByteBuffer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -57,7 +56,7 @@ final class RocksCursor implements Table.Cursor {
   }
 
   @Override
-  public int value(ByteBuffer into) {
+  public int value(byte[] into) {
     return rows.value(into);
   }
 

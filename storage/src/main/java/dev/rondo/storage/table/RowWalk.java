@@ -1,6 +1,7 @@
 package dev.rondo.storage.table;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -8,7 +9,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanPage;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ public final class RowWalk {
 
   private final Table.Cursor rows;
   private final UnreadableRows unreadable;
-  private final ByteBuffer buffer = ByteBuffer.allocateDirect(VERSION_BYTES);
+  private final byte[] beginning = new byte[VERSION_BYTES];
   private byte[] rowKey = {};
 
   public RowWalk(Table.Cursor rows, UnreadableRows unreadable) {
@@ -76,7 +76,7 @@ public final class RowWalk {
   /** The physical key of the row; null when it is not a valid one. */
   public @Nullable Key key() {
     try {
-      return RowKey.decode(ByteBuffer.wrap(rowKey));
+      return RowKey.decode(ByteCursor.wrap(rowKey));
     } catch (StoreException misplaced) {
       unreadable.foundMisplaced(rowKey);
       return null;
@@ -89,19 +89,19 @@ public final class RowWalk {
    * @param physical the row's key
    */
   public StoredRow version(Key physical) {
-    int size = rows.value(buffer.clear());
+    int size = rows.value(beginning);
     try {
-      return EntryCodec.decodeVersion(buffer);
+      return decodeBeginning(size);
     } catch (StoreException endsEarly) {
-      return size <= buffer.capacity() ? unreadable(physical) : wholeVersion(physical);
+      return size <= VERSION_BYTES ? unreadable(physical) : wholeVersion(physical);
     }
   }
 
   /** The body of the row; null if it has none, or cannot be read. */
   public @Nullable Body body() {
-    var unused = rows.value(buffer.clear());
+    int size = rows.value(beginning);
     try {
-      return EntryCodec.decodeVersion(buffer).body();
+      return decodeBeginning(size).body();
     } catch (StoreException endsEarly) {
       Key physical = key();
       return physical == null ? null : version(physical).body();
@@ -113,9 +113,13 @@ public final class RowWalk {
     return rows.value();
   }
 
+  private StoredRow decodeBeginning(int size) {
+    return EntryCodec.decodeVersion(ByteCursor.wrap(beginning, 0, Math.min(size, VERSION_BYTES)));
+  }
+
   private StoredRow wholeVersion(Key physical) {
     try {
-      return EntryCodec.decodeVersion(ByteBuffer.wrap(rows.value()));
+      return EntryCodec.decodeVersion(ByteCursor.wrap(rows.value()));
     } catch (StoreException malformed) {
       return unreadable(physical);
     }

@@ -1,6 +1,5 @@
 package dev.rondo.storage.table;
 
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,11 +40,11 @@ public interface Table extends AutoCloseable {
     byte[] value();
 
     /**
-     * Copies as much of the value as fits into a direct buffer, and limits the buffer to that.
+     * Copies as much of the value as fits into an array.
      *
      * @return the length of the whole value
      */
-    int value(ByteBuffer into);
+    int value(byte[] into);
 
     /** Throws the failure at which it has stopped, if there is one. */
     void check();

@@ -1,12 +1,12 @@
 package dev.rondo.storage.table;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,14 +28,14 @@ public final class TableBodies {
   /** What the column family has of a large body. */
   private record Parts(long id, long collection, int length) {
     byte[] encode() {
-      ByteBuffer into = ByteBuffer.allocate(Varint.sizeOf(id) + Long.BYTES + Integer.BYTES);
+      ByteCursor into = ByteCursor.allocate(Varint.sizeOf(id) + Long.BYTES + Integer.BYTES);
       Varint.write(id, into);
       return into.putLong(collection).putInt(length).array();
     }
 
     /** Null if the bytes are something else. */
     static @Nullable Parts decode(byte[] value) {
-      ByteBuffer from = ByteBuffer.wrap(value);
+      ByteCursor from = ByteCursor.wrap(value);
       long id = BodyCodec.decodeId(from);
       return from.remaining() == Long.BYTES + Integer.BYTES
           ? new Parts(id, from.getLong(), from.getInt())
@@ -46,7 +46,7 @@ public final class TableBodies {
   /** The bytes of a body; null if the table has none, or has replaced it by another one. */
   public byte @Nullable [] read(Key physical, Body body) {
     byte[] value = table.get(Family.BODIES, RowKey.encode(physical));
-    if (value == null || BodyCodec.decodeId(ByteBuffer.wrap(value)) != body.id()) {
+    if (value == null || BodyCodec.decodeId(ByteCursor.wrap(value)) != body.id()) {
       return null;
     }
     if (!body.isLarge()) {
@@ -84,7 +84,7 @@ public final class TableBodies {
       table.put(Family.PAGES, key, Arrays.copyOfRange(body, at, end));
       at = end;
     }
-    Parts parts = new Parts(BodyCodec.decodeId(ByteBuffer.wrap(body)), collection, body.length);
+    Parts parts = new Parts(BodyCodec.decodeId(ByteCursor.wrap(body)), collection, body.length);
     batch.put(Family.BODIES, RowKey.encode(physical), parts.encode());
     batch.delete(Family.META, mark);
   }

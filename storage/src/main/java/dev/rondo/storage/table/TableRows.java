@@ -2,6 +2,7 @@ package dev.rondo.storage.table;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.PageSources;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
@@ -9,7 +10,6 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -114,7 +114,7 @@ public final class TableRows {
   private StoredRow tryDecode(Key physical, byte[] value, boolean needsElements) {
     if (needsElements || value.length <= SHORT_BYTES) {
       try {
-        return EntryCodec.decodeStored(ByteBuffer.wrap(value), id -> pages.now(physical, id));
+        return EntryCodec.decodeStored(ByteCursor.wrap(value), id -> pages.now(physical, id));
       } catch (StoreException malformed) {
         if (needsElements) {
           return StoredRow.UNREADABLE;
@@ -122,7 +122,7 @@ public final class TableRows {
       }
     }
     try {
-      return EntryCodec.decodeVersion(ByteBuffer.wrap(value));
+      return EntryCodec.decodeVersion(ByteCursor.wrap(value));
     } catch (StoreException malformed) {
       return StoredRow.UNREADABLE;
     }
@@ -139,7 +139,7 @@ public final class TableRows {
     try {
       Body place = Objects.requireNonNull(head.body());
       body = place.isLogged() ? log.read(physical, place) : bodies.read(physical, place);
-      return body == null ? null : new Whole(BodyCodec.decode(head, ByteBuffer.wrap(body)), body);
+      return body == null ? null : new Whole(BodyCodec.decode(head, ByteCursor.wrap(body)), body);
     } catch (StoreException e) {
       reportIfDamage(e, physical, body);
       return new Whole(StoredRow.UNREADABLE, new byte[0]);

@@ -1,7 +1,7 @@
 package dev.rondo.storage.tree;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +17,11 @@ public record Edit(byte[] key, @Nullable Value value) {
   public interface Value {
     int sizeBytes();
 
-    void encode(ByteBuffer into);
+    void encode(ByteCursor into);
 
     /** The encoded value; must not be changed. */
     default byte[] bytes() {
-      ByteBuffer into = ByteBuffer.allocate(sizeBytes());
+      ByteCursor into = ByteCursor.allocate(sizeBytes());
       encode(into);
       return into.array();
     }
@@ -34,7 +34,7 @@ public record Edit(byte[] key, @Nullable Value value) {
     }
 
     @Override
-    public void encode(ByteBuffer into) {
+    public void encode(ByteCursor into) {
       into.put(bytes);
     }
   }

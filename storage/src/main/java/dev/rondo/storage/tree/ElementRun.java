@@ -1,7 +1,7 @@
 package dev.rondo.storage.tree;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
@@ -32,7 +32,7 @@ public final class ElementRun {
    * @throws java.nio.BufferUnderflowException if they end early
    */
   @SuppressWarnings("ByteBufferBackingArray")
-  public static ElementRun decode(ByteBuffer from) {
+  public static ElementRun decode(ByteCursor from) {
     int[] offsets = new int[2 * Varint.readCount(from, MIN_ELEMENT_BYTES) + 1];
     offsets[0] = from.position();
     for (int i = 1; i < offsets.length; i++) {
@@ -43,7 +43,7 @@ public final class ElementRun {
   }
 
   /** Writes what {@link #decode} reads. */
-  public void encode(ByteBuffer into) {
+  public void encode(ByteCursor into) {
     Varint.write(size(), into);
     into.put(bytes, offsets[0], length());
   }
@@ -201,12 +201,12 @@ public final class ElementRun {
 
   /** Fills a run whose exact size is known. */
   private static final class Writer {
-    private final ByteBuffer into;
+    private final ByteCursor into;
     private final int[] offsets;
     private int next;
 
     Writer(int size, long length) {
-      into = ByteBuffer.allocate(Math.toIntExact(length));
+      into = ByteCursor.allocate(Math.toIntExact(length));
       offsets = new int[2 * size + 1];
     }
 

@@ -1,11 +1,11 @@
 package dev.rondo.storage.tree;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 
 /** Turns pages into bytes and back: see {@code storage/FORMAT.md}, "Pages". Pure. */
 public final class PageCodec {
@@ -20,7 +20,7 @@ public final class PageCodec {
 
   /** A page's bytes; the children of an inner one must be stored. */
   public static byte[] encode(Page page) {
-    ByteBuffer into = ByteBuffer.allocate(sizeOf(page));
+    ByteCursor into = ByteCursor.allocate(sizeOf(page));
     into.put(VERSION);
     if (page instanceof Leaf leaf) {
       leaf.elements().encode(into.put(LEAF));
@@ -54,7 +54,7 @@ public final class PageCodec {
    * @throws StoreException CORRUPT if the bytes cannot be decoded
    */
   public static Page decode(byte[] bytes) {
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    ByteCursor from = ByteCursor.wrap(bytes);
     try {
       if (from.get() != VERSION) {
         throw StoreException.corrupt("page of unknown version " + bytes[0]);
@@ -75,13 +75,13 @@ public final class PageCodec {
     }
   }
 
-  private static Leaf decodeLeaf(ByteBuffer from) {
+  private static Leaf decodeLeaf(ByteCursor from) {
     ElementRun elements = ElementRun.decode(from);
     requireEntries(elements.size());
     return new Leaf(elements);
   }
 
-  private static Inner decodeInner(ByteBuffer from, boolean overLeaves) {
+  private static Inner decodeInner(ByteCursor from, boolean overLeaves) {
     PageRef[] children = new PageRef[Varint.readCount(from, MIN_CHILD_BYTES)];
     requireEntries(children.length);
     for (int i = 0; i < children.length; i++) {
@@ -100,7 +100,7 @@ public final class PageCodec {
     return sizeOf(ref.firstKey()) + Long.BYTES + ref.summary().sizeBytes();
   }
 
-  static void encodeRef(PageRef ref, ByteBuffer into) {
+  static void encodeRef(PageRef ref, ByteCursor into) {
     if (!ref.isStored()) {
       throw new IllegalStateException("a page that is referred to has no id yet");
     }
@@ -109,7 +109,7 @@ public final class PageCodec {
     ref.summary().encode(into);
   }
 
-  static PageRef decodeRef(ByteBuffer from) {
+  static PageRef decodeRef(ByteCursor from) {
     byte[] firstKey = decodeBytes(from);
     long id = from.getLong();
     return new PageRef(firstKey, Summary.decode(from), id);
@@ -119,14 +119,12 @@ public final class PageCodec {
     return Varint.sizeOf(bytes.length) + bytes.length;
   }
 
-  private static void encode(byte[] bytes, ByteBuffer into) {
+  private static void encode(byte[] bytes, ByteCursor into) {
     Varint.write(bytes.length, into);
     into.put(bytes);
   }
 
-  private static byte[] decodeBytes(ByteBuffer from) {
-    byte[] bytes = new byte[Varint.readCount(from, 1)];
-    from.get(bytes);
-    return bytes;
+  private static byte[] decodeBytes(ByteCursor from) {
+    return from.getBytes(Varint.readCount(from, 1));
   }
 }

@@ -1,9 +1,9 @@
 package dev.rondo.storage.tree;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -304,12 +304,12 @@ public final class PageTree {
   }
 
   /** Writes the reference to the root, which must be stored. */
-  public void encodeRoot(ByteBuffer into) {
+  public void encodeRoot(ByteCursor into) {
     PageCodec.encodeRef(root, into);
   }
 
   /** A stored tree. */
-  public static PageTree decodeRoot(ByteBuffer from, PageSource source, Measure measure) {
+  public static PageTree decodeRoot(ByteCursor from, PageSource source, Measure measure) {
     return new PageTree(PageCodec.decodeRef(from), source, measure, 0);
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.storage.tree;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +88,7 @@ public record Summary(
         + Varint.sizeOf(bytes);
   }
 
-  void encode(ByteBuffer into) {
+  void encode(ByteCursor into) {
     if (digest != NO_DIGEST) {
       into.put(HAS_DIGEST).putLong(digest);
     }
@@ -100,7 +100,7 @@ public record Summary(
     Varint.write(bytes, into);
   }
 
-  static Summary decode(ByteBuffer from) {
+  static Summary decode(ByteCursor from) {
     long first = Varint.read(from);
     long digest = first == HAS_DIGEST ? from.getLong() : NO_DIGEST;
     return new Summary(

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
  */
 public final class VectorClock {
   /** The clock of a key that was never written. */
-  public static final VectorClock EMPTY = new VectorClock(new long[0]);
+  public static final VectorClock EMPTY = new VectorClock(0, 0, new long[0]);
 
   /** The relation of two clocks. */
   public enum Order {
@@ -31,15 +31,21 @@ public final class VectorClock {
   /** The actor of the floor. */
   private static final long FLOOR_ACTOR = 0;
 
-  /** Each actor followed by its counter. One array, because every cached row has a clock. */
-  private final long[] pairs;
+  // Most clocks have one counter, and need no array of their own. It is 0 in the empty clock.
+  private final long firstActor;
+  private final long firstCounter;
 
-  private final long floor;
+  /** Each further actor followed by its counter. */
+  private final long[] others;
 
-  private VectorClock(long[] pairs) {
-    this.pairs = pairs;
-    int at = indexOf(FLOOR_ACTOR);
-    this.floor = at < 0 ? 0 : counter(at);
+  private VectorClock(long firstActor, long firstCounter, long[] others) {
+    this.firstActor = firstActor;
+    this.firstCounter = firstCounter;
+    this.others = others;
+  }
+
+  private static VectorClock of(long actor, long counter) {
+    return new VectorClock(actor, counter, EMPTY.others);
   }
 
   /** A clock from its parts; actors must ascend and counters be positive. */
@@ -47,30 +53,37 @@ public final class VectorClock {
     if (actors.length != counters.length) {
       throw new IllegalArgumentException("one counter an actor");
     }
-    long[] pairs = new long[2 * actors.length];
-    Arrays.setAll(pairs, i -> (i % 2 == 0 ? actors : counters)[i / 2]);
-    return ofPairs(pairs);
+    if (actors.length == 0) {
+      return EMPTY;
+    }
+    long[] others = new long[2 * (actors.length - 1)];
+    Arrays.setAll(others, i -> (i % 2 == 0 ? actors : counters)[1 + i / 2]);
+    return of(actors[0], counters[0], others);
   }
 
   /**
-   * As {@link #of}, as a codec reads them.
+   * A clock that is not empty, as a codec reads it.
    *
-   * @param pairs each actor followed by its counter; the caller must not use it any more
+   * @param others each further actor followed by its counter; must not be changed any more
    */
-  public static VectorClock ofPairs(long[] pairs) {
-    for (int i = 0; i < pairs.length; i += 2) {
-      if (pairs[i + 1] <= 0 || (i > 0 && pairs[i - 2] >= pairs[i])) {
-        throw StoreException.corrupt("vector clock out of order");
-      }
+  public static VectorClock of(long firstActor, long firstCounter, long[] others) {
+    VectorClock clock = new VectorClock(firstActor, firstCounter, others);
+    boolean isValid = firstCounter > 0;
+    for (int i = 1; i < clock.size(); i++) {
+      isValid &= clock.counter(i) > 0 && clock.actor(i - 1) < clock.actor(i);
     }
-    return pairs.length == 0 ? EMPTY : new VectorClock(pairs);
+    if (!isValid) {
+      throw StoreException.corrupt("vector clock out of order");
+    }
+    return clock;
   }
 
   /**
    * The number up to which all writes of all nodes count as seen; 0 unless the clock was shortened.
    */
   public long floor() {
-    return floor;
+    int i = indexOf(FLOOR_ACTOR);
+    return i < 0 ? 0 : counter(i);
   }
 
   /**
@@ -79,7 +92,7 @@ public final class VectorClock {
    * @param number all existing writes up to it must have been seen, or be lost
    */
   public VectorClock withFloor(long number) {
-    return number <= floor ? this : merge(new VectorClock(new long[] {FLOOR_ACTOR, number}));
+    return number <= floor() ? this : merge(of(FLOOR_ACTOR, number));
   }
 
   /** The highest number of any write that this clock has seen; 0 for none. */
@@ -93,23 +106,23 @@ public final class VectorClock {
 
   /** How many counters are kept, the floor included. */
   public int size() {
-    return pairs.length / 2;
+    return firstCounter == 0 ? 0 : 1 + others.length / 2;
   }
 
   /** The i-th actor, in ascending order. */
   public long actor(int i) {
-    return pairs[2 * i];
+    return i == 0 ? firstActor : others[2 * i - 2];
   }
 
   /** The counter of the i-th actor. */
   public long counter(int i) {
-    return pairs[2 * i + 1];
+    return i == 0 ? firstCounter : others[2 * i - 1];
   }
 
   /** The last write of an actor that was seen; 0 for none. */
   public long counterOf(long actor) {
     int i = indexOf(actor);
-    return i < 0 ? floor : counter(i);
+    return i < 0 ? floor() : counter(i);
   }
 
   /** The index of an actor, or a negative number. */
@@ -141,18 +154,20 @@ public final class VectorClock {
       throw new IllegalArgumentException("event " + counter + " is not after " + this);
     }
     int i = indexOf(actor);
-    if (i >= 0) {
-      long[] raised = Arrays.copyOf(pairs, pairs.length);
-      raised[2 * i + 1] = counter;
-      return new VectorClock(raised);
+    if (i < 0) {
+      return merge(of(actor, counter));
+    } else if (i == 0) {
+      return new VectorClock(actor, counter, others);
     }
-    return merge(new VectorClock(new long[] {actor, counter}));
+    long[] raised = Arrays.copyOf(others, others.length);
+    raised[2 * i - 1] = counter;
+    return new VectorClock(firstActor, firstCounter, raised);
   }
 
   /** The writes that either clock has seen. */
   public VectorClock merge(VectorClock other) {
-    long mergedFloor = Math.max(floor, other.floor);
-    long[] merged = new long[pairs.length + other.pairs.length];
+    long mergedFloor = Math.max(floor(), other.floor());
+    long[] merged = new long[2 * (size() + other.size())];
     int size = 0;
     int i = 0;
     int j = 0;
@@ -168,7 +183,9 @@ public final class VectorClock {
       i += mine ? 1 : 0;
       j += theirs ? 1 : 0;
     }
-    return size == 0 ? EMPTY : new VectorClock(Arrays.copyOf(merged, size));
+    return size == 0
+        ? EMPTY
+        : new VectorClock(merged[0], merged[1], Arrays.copyOfRange(merged, 2, size));
   }
 
   /** The relation of this clock to another one. */
@@ -202,12 +219,15 @@ public final class VectorClock {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof VectorClock clock && Arrays.equals(clock.pairs, pairs);
+    return other instanceof VectorClock clock
+        && clock.firstActor == firstActor
+        && clock.firstCounter == firstCounter
+        && Arrays.equals(clock.others, others);
   }
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(pairs);
+    return 31 * Long.hashCode(firstActor ^ firstCounter) + Arrays.hashCode(others);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.rondo.storage.writeback;
 
 import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.TreeMove;
@@ -25,7 +26,6 @@ import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.TableRows;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -78,7 +78,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   // The rows of the latest records. Copying several at once waits less for memory.
   private final List<Key> keys = new ArrayList<>();
-  private final List<ByteBuffer> values = new ArrayList<>();
+  private final List<ByteCursor> values = new ArrayList<>();
 
   /** Rows whose base version for a delta is missing, until a later record replaces them. */
   private final Map<Key, EntryDelta> incomplete = new HashMap<>();
@@ -124,7 +124,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   }
 
   @Override
-  public void frame(ByteBuffer contents) {
+  public void frame(ByteCursor contents) {
     waitingBytes += contents.remaining();
     LogCodec.decode(contents, this);
     if (waiting.size() >= MAX_WAITING || waitingBytes >= MAX_WAITING_BYTES) {
@@ -134,7 +134,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   /** A machine that crashes may keep a frame and lose its bodies. */
   @Override
-  public boolean isComplete(ByteBuffer contents) {
+  public boolean isComplete(ByteCursor contents) {
     var check =
         new LogCodec.Receiver() {
           boolean hasAll = true;
@@ -164,7 +164,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   }
 
   @Override
-  public void row(Key key, ByteBuffer value) {
+  public void row(Key key, ByteCursor value) {
     waiting.remove(key);
     incomplete.remove(key);
     keys.add(key);
@@ -265,7 +265,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   }
 
   @Override
-  public void attach(Key key, ByteBuffer row) {
+  public void attach(Key key, ByteCursor row) {
     applyWaiting();
     Entry entry = EntryCodec.decodeStored(row, id -> pages.now(key, id)).entry();
     long collection = entry.elements().collection();

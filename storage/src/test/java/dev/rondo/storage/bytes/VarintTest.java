@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
-import java.nio.ByteBuffer;
+import java.nio.BufferUnderflowException;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,24 +24,40 @@ class VarintTest {
   })
   void hasTheBytesOfTheFormat(long value, String hex) {
     byte[] expected = HexFormat.of().parseHex(hex);
-    ByteBuffer buffer = ByteBuffer.allocate(10);
+    ByteCursor buffer = ByteCursor.allocate(10);
     Varint.write(value, buffer);
-    assertThat(buffer.flip()).isEqualTo(ByteBuffer.wrap(expected));
+    assertThat(buffer.written()).isEqualTo(expected);
     assertThat(Varint.sizeOf(value)).isEqualTo(expected.length);
-    assertThat(Varint.read(buffer)).isEqualTo(value);
+    assertThat(Varint.read(buffer.flip())).isEqualTo(value);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"8000", "ff8000", "ffffffffffffffffff02", "ffffffffffffffffffff01"})
   void refusesNeedlessAndExcessiveBytes(String hex) {
-    ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+    ByteCursor bytes = ByteCursor.wrap(HexFormat.of().parseHex(hex));
     assertThatThrownBy(() -> Varint.read(bytes)).isInstanceOf(StoreException.class);
   }
 
   @Test
   void refusesACountOfMoreThanCanFollow() {
-    ByteBuffer bytes = ByteBuffer.wrap(new byte[] {3, 0, 0, 0, 0, 0});
+    ByteCursor bytes = ByteCursor.wrap(new byte[] {3, 0, 0, 0, 0, 0});
     assertThat(Varint.readCount(bytes.duplicate(), 1)).isEqualTo(3);
     assertThatThrownBy(() -> Varint.readCount(bytes, 2)).isInstanceOf(StoreException.class);
+  }
+
+  @Test
+  void numbersOfEachLengthEndAtTheLimitAndNotBeyond() {
+    for (int bits = 1; bits <= Long.SIZE; bits++) {
+      long value = -1L >>> (Long.SIZE - bits);
+      int size = Varint.sizeOf(value);
+      ByteCursor into = ByteCursor.allocate(32).position(1);
+      Varint.write(value, into);
+
+      ByteCursor whole = ByteCursor.wrap(into.array(), 1, size);
+      assertThat(Varint.read(whole)).isEqualTo(value);
+      assertThat(whole.hasRemaining()).isFalse();
+      assertThatThrownBy(() -> Varint.read(ByteCursor.wrap(into.array(), 1, size - 1)))
+          .isInstanceOf(BufferUnderflowException.class);
+    }
   }
 }

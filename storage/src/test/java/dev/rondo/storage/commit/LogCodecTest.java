@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.RowChange;
@@ -25,7 +26,6 @@ import dev.rondo.storage.table.DraftMarks;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,16 +53,15 @@ class LogCodecTest {
     Frame frame = new Frame();
     frame.clear();
     LogCodec.encode(operation, frame);
-    ByteBuffer bytes = frame.room(0).duplicate().flip().position(16);
-    byte[] contents = new byte[bytes.remaining()];
-    bytes.get(contents);
+    ByteCursor bytes = frame.room(0).duplicate().flip().position(16);
+    byte[] contents = bytes.getBytes(bytes.remaining());
     return HexFormat.of().formatHex(contents) + " " + read(contents);
   }
 
   private static List<String> read(byte[] contents) {
     List<String> read = new ArrayList<>();
     LogCodec.decode(
-        ByteBuffer.wrap(contents),
+        ByteCursor.wrap(contents),
         new LogCodec.Receiver() {
           @Override
           public void put(Key key, Entry entry) {
@@ -70,7 +69,7 @@ class LogCodecTest {
           }
 
           @Override
-          public void row(Key key, ByteBuffer value) {
+          public void row(Key key, ByteCursor value) {
             StoredRow row = EntryCodec.decodeVersion(value);
             String place = row.isIndexed() ? " at " + row.indexedExpiryMillis() : "";
             read.add("row " + key + " " + row.entry().clock() + place);
@@ -92,7 +91,7 @@ class LogCodecTest {
           }
 
           @Override
-          public void attach(Key key, ByteBuffer row) {
+          public void attach(Key key, ByteCursor row) {
             read.add(
                 "attach "
                     + key
@@ -310,7 +309,7 @@ class LogCodecTest {
     String row = version + "0000000000000005" + root;
     Entry entry =
         EntryCodec.decodeStored(
-                ByteBuffer.wrap(HexFormat.of().parseHex(row)), id -> PageSource.NONE)
+                ByteCursor.wrap(HexFormat.of().parseHex(row)), id -> PageSource.NONE)
             .entry();
     assertThat(written(RowChange.attach(KEY, StoredRow.ABSENT, entry)))
         .isEqualTo("0b03016b" + "00000039" + row + " [attach 3/k 9]");

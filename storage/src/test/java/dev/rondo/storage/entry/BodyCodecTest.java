@@ -3,9 +3,9 @@ package dev.rondo.storage.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -84,9 +84,9 @@ class BodyCodecTest {
 
   @Test
   void patchReplacesElementsOfTheBody() {
-    StoredRow head = EntryCodec.decodeVersion(ByteBuffer.wrap(head(patched())));
+    StoredRow head = EntryCodec.decodeVersion(ByteCursor.wrap(head(patched())));
 
-    StoredRow whole = BodyCodec.decode(head, ByteBuffer.wrap(HexFormat.of().parseHex(BODY)));
+    StoredRow whole = BodyCodec.decode(head, ByteCursor.wrap(HexFormat.of().parseHex(BODY)));
 
     assertThat(EntryCodec.encodeStored(StoredRow.of(whole.entry())))
         .isEqualTo(EntryCodec.encodeStored(StoredRow.of(second)));
@@ -97,7 +97,7 @@ class BodyCodecTest {
   void refusesTheBodyOfAnotherVersion() {
     StoredRow head = new StoredRow(first.unloaded(), 900, new Body(ID, false, Patch.NONE));
 
-    assertThatThrownBy(() -> BodyCodec.decode(head, ByteBuffer.wrap(BodyCodec.encode(ID, second))))
+    assertThatThrownBy(() -> BodyCodec.decode(head, ByteCursor.wrap(BodyCodec.encode(ID, second))))
         .hasMessageContaining("does not fit its head");
   }
 

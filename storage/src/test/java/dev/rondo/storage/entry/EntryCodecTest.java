@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -198,7 +198,7 @@ class EntryCodecTest {
     byte[] bytes = EntryCodec.encode(golden.row());
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(golden.hex());
     assertThat(EntryCodec.sizeOf(golden.row())).isEqualTo(bytes.length);
-    StoredRow read = EntryCodec.decode(ByteBuffer.wrap(bytes));
+    StoredRow read = EntryCodec.decode(ByteCursor.wrap(bytes));
     assertThat(read.indexedExpiryMillis()).isEqualTo(golden.row().indexedExpiryMillis());
     assertThat(read.entry())
         .usingRecursiveComparison()
@@ -208,18 +208,17 @@ class EntryCodecTest {
 
   @ParameterizedTest
   @MethodSource("goldens")
-  void encodesIntoADirectBuffer(Golden golden) {
-    ByteBuffer direct = ByteBuffer.allocateDirect(1024).position(3);
-    EntryCodec.encode(golden.row(), direct);
-    byte[] written = new byte[direct.position() - 3];
-    direct.get(3, written);
+  void encodesAtThePosition(Golden golden) {
+    ByteCursor into = ByteCursor.allocate(1024).position(3);
+    EntryCodec.encode(golden.row(), into);
+    byte[] written = into.flip().position(3).getBytes(into.remaining());
     assertThat(written).isEqualTo(EntryCodec.encode(golden.row()));
   }
 
   @ParameterizedTest
   @MethodSource("goldens")
   void readsTheVersionAlone(Golden golden) {
-    StoredRow version = EntryCodec.decodeVersion(ByteBuffer.wrap(EntryCodec.encode(golden.row())));
+    StoredRow version = EntryCodec.decodeVersion(ByteCursor.wrap(EntryCodec.encode(golden.row())));
     assertSameVersion(version, golden.row().unloaded());
     assertThat(version.entry().isLoaded()).isEqualTo(golden.row().entry().isTombstone());
   }
@@ -232,7 +231,7 @@ class EntryCodecTest {
     byte[] row = EntryCodec.encode(StoredRow.of(entry));
     assertThat(row).startsWith(version);
     assertThat(version.length == row.length).isEqualTo(entry.isTombstone());
-    ByteBuffer read = ByteBuffer.wrap(version);
+    ByteCursor read = ByteCursor.wrap(version);
     assertSameVersion(EntryCodec.decodeVersion(read), StoredRow.of(entry).unloaded());
     assertThat(read.hasRemaining()).isFalse();
   }
@@ -250,11 +249,11 @@ class EntryCodecTest {
     Entry entry = new Entry(DataType.STRING, ONE, Entry.NO_EXPIRY, 0, 1000, value("hi"));
     byte[] bytes = EntryCodec.encodeStored(StoredRow.of(entry));
     assertThat(HexFormat.of().formatHex(bytes)).startsWith("030100" + "e807" + "5a" + "01");
-    assertThat(EntryCodec.decodeVersion(ByteBuffer.wrap(bytes)))
+    assertThat(EntryCodec.decodeVersion(ByteCursor.wrap(bytes)))
         .isEqualTo(StoredRow.of(entry).unloaded());
-    Entry read = EntryCodec.decode(ByteBuffer.wrap(bytes)).entry();
+    Entry read = EntryCodec.decode(ByteCursor.wrap(bytes)).entry();
     assertThat(read.createdMillis()).isEqualTo(1000);
-    Entry sent = EntryCodec.decode(ByteBuffer.wrap(EntryCodec.encode(StoredRow.of(entry)))).entry();
+    Entry sent = EntryCodec.decode(ByteCursor.wrap(EntryCodec.encode(StoredRow.of(entry)))).entry();
     assertThat(sent.createdMillis()).as("of its last change").isEqualTo(TIME >>> 16);
   }
 
@@ -281,7 +280,7 @@ class EntryCodecTest {
 
   @Test
   void refusesAnUnknownVersion() {
-    assertThatThrownBy(() -> EntryCodec.decode(ByteBuffer.wrap(new byte[] {8, 1, 1, 0})))
+    assertThatThrownBy(() -> EntryCodec.decode(ByteCursor.wrap(new byte[] {8, 1, 1, 0})))
         .hasMessageContaining("version 8");
   }
 
@@ -304,7 +303,7 @@ class EntryCodecTest {
     byte[] bytes = EntryCodec.encode(StoredRow.of(hashOfExpiringFields(Entry.NO_EXPIRY)));
     int end = HexFormat.of().formatHex(bytes).indexOf("0000018bcfe56800") / 2;
     bytes[end + 7]++;
-    assertCorrupt(() -> EntryCodec.decode(ByteBuffer.wrap(bytes)));
+    assertCorrupt(() -> EntryCodec.decode(ByteCursor.wrap(bytes)));
   }
 
   @ParameterizedTest
@@ -312,11 +311,11 @@ class EntryCodecTest {
   void everyBeginningOfARowIsCorrupt(Golden golden) {
     byte[] bytes = EntryCodec.encode(golden.row());
     for (int length = 0; length < bytes.length; length++) {
-      ByteBuffer beginning = ByteBuffer.wrap(bytes, 0, length);
+      ByteCursor beginning = ByteCursor.wrap(bytes, 0, length);
       assertCorrupt(() -> EntryCodec.decode(beginning));
     }
     byte[] longer = java.util.Arrays.copyOf(bytes, bytes.length + 1);
-    assertCorrupt(() -> EntryCodec.decode(ByteBuffer.wrap(longer)));
+    assertCorrupt(() -> EntryCodec.decode(ByteCursor.wrap(longer)));
   }
 
   @Test
@@ -330,9 +329,9 @@ class EntryCodecTest {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
       }
       try {
-        StoredRow row = EntryCodec.decode(ByteBuffer.wrap(bytes));
+        StoredRow row = EntryCodec.decode(ByteCursor.wrap(bytes));
         EntryCodec.encode(row);
-        EntryCodec.decodeVersion(ByteBuffer.wrap(bytes));
+        EntryCodec.decodeVersion(ByteCursor.wrap(bytes));
       } catch (StoreException expected) {
         assertThat(expected.kind()).isEqualTo(StoreException.Kind.CORRUPT);
       } catch (RuntimeException e) {

@@ -2,9 +2,9 @@ package dev.rondo.storage.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +49,7 @@ class HeadFieldsTest {
   }
 
   private Entry version() {
-    return EntryCodec.decodeVersion(ByteBuffer.wrap(head(whole, body))).entry();
+    return EntryCodec.decodeVersion(ByteCursor.wrap(head(whole, body))).entry();
   }
 
   private Body after(Entry before, Entry after) {

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.Page;
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.tree.Summary;
 import dev.rondo.storage.version.Dot;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,7 +44,7 @@ class RangeDifferenceTest {
   }
 
   private static byte[] key(int number) {
-    return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+    return ByteCursor.allocate(Integer.BYTES).putInt(number).array();
   }
 
   private static ElementEdits putting(int from, int to) {
@@ -189,7 +189,7 @@ class RangeDifferenceTest {
     Page leaf = new Page.Leaf(tree.range(0, 4, Long.MAX_VALUE));
     byte[] root = HexFormat.of().parseHex("00" + "0000000000000001" + "0404010000a003");
     PageTree earlier =
-        PageTree.decodeRoot(ByteBuffer.wrap(root), id -> leaf, new ElementMeasure(DataType.LIST));
+        PageTree.decodeRoot(ByteCursor.wrap(root), id -> leaf, new ElementMeasure(DataType.LIST));
     assertThat(earlier.summary().digest()).isEqualTo(Summary.NO_DIGEST);
     assertThat(earlier.summary(0, 4)).isEqualTo(tree.summary());
     assertThat(tree.summary().digest()).isEqualTo(0x392200CC235C990DL);

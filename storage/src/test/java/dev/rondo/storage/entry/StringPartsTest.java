@@ -2,6 +2,7 @@ package dev.rondo.storage.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
@@ -73,7 +74,7 @@ class StringPartsTest {
                 + "07" // part 0
                 + "04000000010100010002"
                 + "0809"); // part 1
-    assertThat(EntryCodec.decode(java.nio.ByteBuffer.wrap(row)).entry().stringValue())
+    assertThat(EntryCodec.decode(ByteCursor.wrap(row)).entry().stringValue())
         .isEqualTo(put(new byte[] {7}, 4096, new byte[] {8, 9}));
   }
 

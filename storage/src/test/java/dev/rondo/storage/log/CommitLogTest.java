@@ -36,7 +36,9 @@ class CommitLogTest {
     read.clear();
     long end =
         LogReader.read(
-            directory, frame -> read.add(StandardCharsets.US_ASCII.decode(frame).toString()));
+            directory,
+            frame ->
+                read.add(new String(frame.getBytes(frame.remaining()), StandardCharsets.US_ASCII)));
     return CommitLog.open(directory, files, reserve, end);
   }
 

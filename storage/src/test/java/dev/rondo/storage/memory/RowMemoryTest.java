@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.ManualClock;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
@@ -290,7 +291,7 @@ class RowMemoryTest {
               List<Key> keys = new ArrayList<>();
               rows.seek(RowKey.encode(expected.get(0)), Slots.COUNT - 1);
               for (ChangedRows.Row row = rows.peek(); row != null; row = rows.peek()) {
-                keys.add(RowKey.decode(ByteBuffer.wrap(row.rowKey())));
+                keys.add(RowKey.decode(ByteCursor.wrap(row.rowKey())));
                 rows.advance();
               }
               return keys;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.key.Key;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -28,7 +28,7 @@ class RowKeyTest {
   void readsBackWhatItWrote() {
     Key key = key(255, "{user}:42");
     byte[] row = RowKey.encode(key);
-    assertThat(RowKey.decode(ByteBuffer.wrap(row))).isEqualTo(key);
+    assertThat(RowKey.decode(ByteCursor.wrap(row))).isEqualTo(key);
     assertThat(RowKey.database(row)).isEqualTo(255);
     assertThat(RowKey.position(row)).isEqualTo(ScanPage.cursorAt(key.slot(), key.hash()));
     assertThat(RowKey.sizeOf(key)).isEqualTo(row.length);
@@ -38,9 +38,9 @@ class RowKeyTest {
   void refusesAKeyThatStandsWhereItDoesNotBelong() {
     byte[] row = RowKey.encode(key(0, "foo"));
     row[3]++;
-    assertThatThrownBy(() -> RowKey.decode(ByteBuffer.wrap(row)))
+    assertThatThrownBy(() -> RowKey.decode(ByteCursor.wrap(row)))
         .isInstanceOf(StoreException.class);
-    assertThatThrownBy(() -> RowKey.decode(ByteBuffer.wrap(new byte[6])))
+    assertThatThrownBy(() -> RowKey.decode(ByteCursor.wrap(new byte[6])))
         .isInstanceOf(StoreException.class);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
-import java.nio.ByteBuffer;
+import dev.rondo.storage.bytes.ByteCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -51,7 +51,7 @@ class PageTreeTest {
 
   /** The tree as it is read after a restart. */
   private PageTree reopened(PageTree tree) {
-    ByteBuffer root = ByteBuffer.allocate(tree.rootSizeBytes());
+    ByteCursor root = ByteCursor.allocate(tree.rootSizeBytes());
     tree.encodeRoot(root);
     return PageTree.decodeRoot(root.flip(), disk, Measure.COUNT);
   }

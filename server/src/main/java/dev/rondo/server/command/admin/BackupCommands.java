@@ -29,11 +29,11 @@ import dev.rondo.server.text.Arguments;
 import dev.rondo.server.text.Numbers;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -208,7 +208,7 @@ public final class BackupCommands {
 
   private static Entry decode(byte[] row) {
     try {
-      return EntryCodec.decode(ByteBuffer.wrap(row)).entry();
+      return EntryCodec.decode(ByteCursor.wrap(row)).entry();
     } catch (StoreException | IllegalArgumentException e) {
       throw new CommandException("ERR not a row of a backup: " + e.getMessage());
     }
