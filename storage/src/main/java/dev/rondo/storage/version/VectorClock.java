@@ -225,9 +225,14 @@ public final class VectorClock {
         && Arrays.equals(clock.others, others);
   }
 
+  /** Nodes send this to each other as a short name of a version, so it never changes. */
   @Override
   public int hashCode() {
-    return 31 * Long.hashCode(firstActor ^ firstCounter) + Arrays.hashCode(others);
+    int hash = 1;
+    for (int i = 0; i < size(); i++) {
+      hash = 31 * (31 * hash + Long.hashCode(actor(i))) + Long.hashCode(counter(i));
+    }
+    return hash;
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.version.VectorClock.Order;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -123,5 +124,13 @@ class VectorClockTest {
       case AFTER -> Order.BEFORE;
       case EQUAL, CONCURRENT -> order;
     };
+  }
+
+  @Test
+  void hashIsTheSameInEveryRelease() {
+    assertThat(VectorClock.EMPTY.hashCode()).isEqualTo(1);
+    assertThat(VectorClock.of(new long[] {7}, new long[] {3}).hashCode()).isEqualTo(1181);
+    assertThat(VectorClock.of(new long[] {-2, 7}, new long[] {1L << 40, 3}).hashCode())
+        .isEqualTo(Arrays.hashCode(new long[] {-2, 1L << 40, 7, 3}));
   }
 }
