@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Reads or writes a part of an array, big-endian, from a position up to a limit. Its methods are
- * those of {@link java.nio.ByteBuffer}, and throw the same exceptions. A request makes several
- * cursors, and a buffer takes more than twice the memory. Compared by identity; not thread-safe.
+ * Reads or writes a part of an array, big-endian, from a position up to a limit. It is used like a
+ * {@link java.nio.ByteBuffer}, which takes more than twice the memory; a request makes several.
+ * Compared by identity; not thread-safe.
  */
 public final class ByteCursor {
   private static final VarHandle SHORT = view(short[].class);
@@ -169,7 +169,7 @@ public final class ByteCursor {
     return this;
   }
 
-  /** Overwrites a number; the position stays. */
+  /** Overwrites a number anywhere in the array; the position stays. */
   public ByteCursor putInt(int index, int value) {
     INT.set(bytes, index, value);
     return this;

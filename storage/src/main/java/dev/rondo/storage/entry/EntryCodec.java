@@ -109,7 +109,7 @@ public final class EntryCodec {
 
   /** Whether the encoded row at a buffer's position is a head. */
   public static boolean isHead(ByteCursor row) {
-    return row.array()[row.position()] >= HEAD;
+    return row.duplicate().get() >= HEAD;
   }
 
   private static int sizeOfVersion(StoredRow row) {

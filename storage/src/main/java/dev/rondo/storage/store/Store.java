@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * To keep the order of a connection's commands, start each one when the previous one has completed.
  */
 public interface Store extends MerkleStore, AutoCloseable {
-  /** How many keys are worth a {@link #prefetch}: more displace each other from the cache. */
+  /** How many keys a {@link #prefetch} needs for its full effect. */
   int PREFETCHED_KEYS = 16;
 
   /**

@@ -31,7 +31,6 @@ public final class ElementRun {
    * @throws dev.rondo.storage.StoreException CORRUPT if the bytes are malformed
    * @throws java.nio.BufferUnderflowException if they end early
    */
-  @SuppressWarnings("ByteBufferBackingArray")
   public static ElementRun decode(ByteCursor from) {
     int[] offsets = new int[2 * Varint.readCount(from, MIN_ELEMENT_BYTES) + 1];
     offsets[0] = from.position();
