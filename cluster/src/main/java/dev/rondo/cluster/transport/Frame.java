@@ -48,7 +48,7 @@ public final class Frame {
     return MessageCodec.isRequest(type) ? OptionalLong.of(numbers[0]) : OptionalLong.empty();
   }
 
-  /** How many bytes {@link #writeHead} writes. */
+  /** How many bytes the {@link #head} has. */
   public int headBytes() {
     return headBytes;
   }

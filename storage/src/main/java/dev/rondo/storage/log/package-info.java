@@ -7,7 +7,7 @@
  * end, as a crash leaves it, from damage. The format is specified in {@code storage/FORMAT.md},
  * "Commit log".
  *
- * <p>In this module it may use {@code files}.
+ * <p>In this module it may use {@code bytes} and {@code files}.
  */
 @NullMarked
 package dev.rondo.storage.log;

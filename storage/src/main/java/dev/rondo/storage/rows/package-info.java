@@ -3,8 +3,9 @@
  * {@link dev.rondo.storage.rows.RowOperations} takes the locks, {@code RowLookup} finds a row, and
  * {@code RowPublisher} makes a change visible.
  *
- * <p>In this module it may use {@code bodies}, {@code change}, {@code commit}, {@code counts},
- * {@code entry}, {@code key}, {@code memory}, {@code pages}, {@code store} and {@code table}.
+ * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code commit},
+ * {@code counts}, {@code entry}, {@code key}, {@code memory}, {@code pages}, {@code store} and
+ * {@code table}.
  */
 @NullMarked
 package dev.rondo.storage.rows;
