@@ -66,7 +66,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
       throw StoreException.corrupt("a record of the body log is damaged");
     }
     int database = from.get() & 0xFF;
-    byte[] key = from.getBytes(Varint.readCount(from, 1));
+    byte[] key = Varint.readBytes(from);
     return new BodyRecord(new Key(database, key), bytes, from.position());
   }
 

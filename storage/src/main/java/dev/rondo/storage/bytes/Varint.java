@@ -113,4 +113,9 @@ public final class Varint {
     }
     return (int) count;
   }
+
+  /** Reads a length, and a copy of so many bytes. */
+  public static byte[] readBytes(ByteCursor from) {
+    return from.getBytes(readCount(from, 1));
+  }
 }

@@ -296,7 +296,7 @@ public final class LogCodec {
 
   private static Key key(ByteCursor from) {
     int database = from.get() & 0xFF;
-    byte[] bytes = from.getBytes(Varint.readCount(from, 1));
+    byte[] bytes = Varint.readBytes(from);
     return new Key(database, bytes);
   }
 

@@ -80,8 +80,8 @@ public record ElementRange(byte[] from, byte[] to, long digest, @Nullable Elemen
   }
 
   private static ElementRange read(ByteCursor in) {
-    byte[] from = EntryDeltaCodec.readBytes(in);
-    byte[] to = EntryDeltaCodec.readBytes(in);
+    byte[] from = Varint.readBytes(in);
+    byte[] to = Varint.readBytes(in);
     return in.get() == 0
         ? new ElementRange(from, to, in.getLong(), null)
         : new ElementRange(from, to, 0, ElementRun.decode(in));

@@ -100,7 +100,7 @@ final class ElementsCodec {
     byte[][] keys = new byte[size][];
     SingleElement[] values = new SingleElement[size];
     for (int i = 0; i < size; i++) {
-      keys[i] = decodeBytes(from);
+      keys[i] = Varint.readBytes(from);
       values[i] = decodeElement(clock, latest, from, borrows);
     }
     return ArrayElements.decoded(keys, values);
@@ -125,7 +125,7 @@ final class ElementsCodec {
     List<byte[]> values = new ArrayList<>(siblings);
     for (int i = 0; i < siblings; i++) {
       dots.add(new Dot(decodeActor(clock, from), decodeCounter(from), latest - Varint.read(from)));
-      values.add(decodeBytes(from));
+      values.add(Varint.readBytes(from));
     }
     return SingleElement.ofSiblings(dots, values);
   }
@@ -144,10 +144,6 @@ final class ElementsCodec {
       throw StoreException.corrupt("write without a number");
     }
     return counter;
-  }
-
-  private static byte[] decodeBytes(ByteCursor from) {
-    return from.getBytes(Varint.readCount(from, 1));
   }
 
   private static SingleElement single(Elements elements) {

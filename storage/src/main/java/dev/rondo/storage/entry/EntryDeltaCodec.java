@@ -115,12 +115,8 @@ public final class EntryDeltaCodec {
   }
 
   private static void decodeElement(ByteCursor from, SortedMap<byte[], SingleElement> into) {
-    byte[] key = readBytes(from);
-    byte[] element = readBytes(from);
+    byte[] key = Varint.readBytes(from);
+    byte[] element = Varint.readBytes(from);
     into.put(key, element.length == 0 ? SingleElement.NOTHING : StoredElement.decode(element));
-  }
-
-  static byte[] readBytes(ByteCursor from) {
-    return from.getBytes(Varint.readCount(from, 1));
   }
 }

@@ -90,7 +90,7 @@ final class StoredElement {
       int siblings = Varint.readCount(from, MIN_SIBLING_BYTES);
       SingleElement element =
           siblings == 1
-              ? SingleElement.of(readDot(from), EntryDeltaCodec.readBytes(from))
+              ? SingleElement.of(readDot(from), Varint.readBytes(from))
               : readSiblings(siblings, from);
       if (siblings == 0 || from.hasRemaining()) {
         throw StoreException.corrupt("not an element of a tree");
@@ -106,7 +106,7 @@ final class StoredElement {
     List<byte[]> values = new ArrayList<>(siblings);
     for (int i = 0; i < siblings; i++) {
       dots.add(readDot(from));
-      values.add(EntryDeltaCodec.readBytes(from));
+      values.add(Varint.readBytes(from));
     }
     return SingleElement.ofSiblings(dots, values);
   }

@@ -74,7 +74,7 @@ public final class HintCodec {
         throw StoreException.corrupt("hint of unknown version " + version);
       }
       int database = from.get() & 0xFF;
-      byte[] key = from.getBytes(Varint.readCount(from, 1));
+      byte[] key = Varint.readBytes(from);
       byte[] row = from.hasRemaining() ? from.getBytes(from.remaining()) : null;
       return new Hint(sequence, new Key(database, key), row);
     } catch (BufferUnderflowException tooShort) {

@@ -110,7 +110,7 @@ public final class PageCodec {
   }
 
   static PageRef decodeRef(ByteCursor from) {
-    byte[] firstKey = decodeBytes(from);
+    byte[] firstKey = Varint.readBytes(from);
     long id = from.getLong();
     return new PageRef(firstKey, Summary.decode(from), id);
   }
@@ -122,9 +122,5 @@ public final class PageCodec {
   private static void encode(byte[] bytes, ByteCursor into) {
     Varint.write(bytes.length, into);
     into.put(bytes);
-  }
-
-  private static byte[] decodeBytes(ByteCursor from) {
-    return from.getBytes(Varint.readCount(from, 1));
   }
 }
