@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the bytes a client sends into requests: a state machine with one method a state.
+ * Turns the bytes a client sends into requests: a state machine with one method a state, for all
+ * that {@link WholeRequests} leaves.
  *
  * <pre>
  *  START --"*2\r\n"--&gt; LENGTH --"$3\r\n"--&gt; BULK ------"GET\r\n"------&gt; LENGTH ... COMPLETE
@@ -92,7 +93,7 @@ public final class RequestDecoder implements AutoCloseable {
   private int expectedArguments;
   private int receivedArguments;
 
-  /** Null between requests: the collector makes any other store cost more. */
+  /** Null between requests. */
   private byte @Nullable [][] arguments;
 
   private int bulkBytes;
@@ -133,10 +134,10 @@ public final class RequestDecoder implements AutoCloseable {
    */
   public void decode(ByteBuf in, RequestSink sink) {
     try {
-      // a local variable, because the collector makes each store of a reference in a field costly
-      State present = state;
-      for (State next = step(present, in, sink); next != null; next = step(present, in, sink)) {
-        present = next;
+      boolean goesOn = true;
+      while (goesOn) {
+        byte[][] whole = state == State.START && searchedBytes == 0 ? readWhole(in) : null;
+        goesOn = whole != null ? sink.onRequest(whole) : step(in, sink);
       }
     } catch (ProtocolException e) {
       close();
@@ -154,12 +155,21 @@ public final class RequestDecoder implements AutoCloseable {
     state = State.CLOSED;
   }
 
-  /**
-   * Takes a step, and returns the next state; null when it needs more input, or the sink paused.
-   */
-  private @Nullable State step(State present, ByteBuf in, RequestSink sink) {
+  /** Takes a request that is below every limit, and needs no reservation. */
+  private byte @Nullable [][] readWhole(ByteBuf in) {
+    RequestLimits current = limits.get();
+    long maxBytes =
+        Math.min(UNRESERVED_BYTES - 1, Math.min(current.maxBulkBytes(), current.maxRequestBytes()));
+    return WholeRequests.read(
+        in,
+        (int) Math.min(MAX_UNAUTHENTICATED_ARGUMENTS, current.maxArguments()),
+        maxBytes - MAX_UNAUTHENTICATED_ARGUMENTS * ARGUMENT_OVERHEAD_BYTES);
+  }
+
+  /** Takes a step; false when it needs more input, or the sink paused. */
+  private boolean step(ByteBuf in, RequestSink sink) {
     State next =
-        switch (present) {
+        switch (state) {
           case START -> readStart(in);
           case LENGTH -> readLength(in);
           case BULK -> readBulk(in);
@@ -168,10 +178,10 @@ public final class RequestDecoder implements AutoCloseable {
           case COMPLETE -> handOver(sink);
           case CLOSED -> discard(in);
         };
-    if (next == null && present != State.COMPLETE) {
-      state = present;
+    if (next != null) {
+      state = next;
     }
-    return next;
+    return next != null;
   }
 
   private @Nullable State readStart(ByteBuf in) {
@@ -195,14 +205,11 @@ public final class RequestDecoder implements AutoCloseable {
   }
 
   private @Nullable State readCount(ByteBuf in) {
-    long count = readShortHeader(in, '*');
-    if (count < 0) {
-      int length = lineLength(in, '\r', 1, "too big mbulk count string");
-      if (length < 0) {
-        return null;
-      }
-      count = readNumber(in, length, "invalid multibulk length");
+    int length = lineLength(in, '\r', 1, "too big mbulk count string");
+    if (length < 0) {
+      return null;
     }
+    long count = readNumber(in, length, "invalid multibulk length");
     if (count > limits.get().maxArguments()) {
       throw ProtocolException.malformed("invalid multibulk length");
     }
@@ -218,18 +225,15 @@ public final class RequestDecoder implements AutoCloseable {
   }
 
   private @Nullable State readLength(ByteBuf in) {
-    long bytes = readShortHeader(in, '$');
-    if (bytes < 0) {
-      int length = lineLength(in, '\r', 1, "too big bulk count string");
-      if (length < 0) {
-        return null;
-      }
-      byte type = in.getByte(in.readerIndex());
-      if (type != '$') {
-        throw ProtocolException.malformed("expected '$', got '" + (char) (type & 0xFF) + "'");
-      }
-      bytes = readNumber(in, length, "invalid bulk length");
+    int length = lineLength(in, '\r', 1, "too big bulk count string");
+    if (length < 0) {
+      return null;
     }
+    byte type = in.getByte(in.readerIndex());
+    if (type != '$') {
+      throw ProtocolException.malformed("expected '$', got '" + (char) (type & 0xFF) + "'");
+    }
+    long bytes = readNumber(in, length, "invalid bulk length");
     RequestLimits current = limits.get();
     if (bytes < 0 || bytes > Math.min(current.maxBulkBytes(), MAX_ARRAY_BYTES)) {
       throw ProtocolException.malformed("invalid bulk length");
@@ -250,14 +254,8 @@ public final class RequestDecoder implements AutoCloseable {
       return null;
     }
     countAllocation(bulkBytes + ARGUMENT_OVERHEAD_BYTES);
-    byte[] bulk;
-    if (receivedArguments == 0 && SharedNames.canRead(in, bulkBytes)) {
-      bulk = SharedNames.get(in, bulkBytes);
-    } else {
-      bulk = new byte[bulkBytes];
-      in.getBytes(in.readerIndex(), bulk);
-    }
-    in.readerIndex(in.readerIndex() + bulkBytes + LINE_END_BYTES);
+    byte[] bulk = new byte[bulkBytes];
+    in.readBytes(bulk).skipBytes(LINE_END_BYTES);
     return addArgument(bulk);
   }
 
@@ -286,9 +284,7 @@ public final class RequestDecoder implements AutoCloseable {
   private @Nullable State handOver(RequestSink sink) {
     byte[][] complete = Objects.requireNonNull(arguments);
     clear();
-    if (state != State.START) {
-      state = State.START;
-    }
+    state = State.START;
     try {
       // the sink may close this decoder
       return sink.onRequest(complete) ? state : null;
@@ -300,29 +296,6 @@ public final class RequestDecoder implements AutoCloseable {
   private static @Nullable State discard(ByteBuf in) {
     in.skipBytes(in.readableBytes());
     return null;
-  }
-
-  /**
-   * Consumes a header line that fits in eight bytes, as nearly all do, and returns its positive
-   * number. Otherwise it consumes nothing and returns -1.
-   */
-  private int readShortHeader(ByteBuf in, char type) {
-    long word = in.readableBytes() < Long.BYTES ? 0 : in.getLongLE(in.readerIndex());
-    if ((byte) word != type || searchedBytes > 0) {
-      return -1;
-    }
-    int number = 0;
-    for (int at = 1; at + LINE_END_BYTES <= Long.BYTES; at++) {
-      byte next = (byte) (word >>> (at * Byte.SIZE));
-      if (next == '\r' && number > 0) {
-        in.readerIndex(in.readerIndex() + at + LINE_END_BYTES);
-        return number;
-      } else if (next < (number == 0 ? '1' : '0') || next > '9') {
-        break;
-      }
-      number = 10 * number + next - '0';
-    }
-    return -1;
   }
 
   /**

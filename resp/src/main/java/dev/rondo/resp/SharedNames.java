@@ -24,17 +24,17 @@ final class SharedNames {
   private SharedNames() {}
 
   /** Whether a name and its length fit in one number, and the buffer has a whole one. */
-  static boolean canRead(ByteBuf in, int length) {
-    return length < Long.BYTES && in.readableBytes() >= Long.BYTES;
+  static boolean canRead(int length, int readableBytes) {
+    return length < Long.BYTES && readableBytes >= Long.BYTES;
   }
 
-  /** The name at the start of a buffer, if this {@link #canRead} it; consumes nothing. */
-  static byte[] get(ByteBuf in, int length) {
-    long word = (in.getLong(in.readerIndex()) & ~(-1L >>> (length * Byte.SIZE))) | length;
+  /** The name at an index of a buffer, if this {@link #canRead} it; consumes nothing. */
+  static byte[] get(ByteBuf in, int at, int length) {
+    long word = (in.getLong(at) & ~(-1L >>> (length * Byte.SIZE))) | length;
     int place = (int) ((word * GOLDEN_RATIO) >>> (Long.SIZE - PLACE_BITS));
     Name name = KNOWN[place];
     if (name == null || name.word != word) {
-      name = new Name(word, ByteBufUtil.getBytes(in, in.readerIndex(), length));
+      name = new Name(word, ByteBufUtil.getBytes(in, at, length));
       KNOWN[place] = name;
     }
     return name.bytes;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SharedNamesTest {
   private static byte[] read(String input, int length) {
-    return SharedNames.get(Unpooled.copiedBuffer(input, US_ASCII), length);
+    return SharedNames.get(Unpooled.copiedBuffer(input, US_ASCII), 0, length);
   }
 
   @Test
