@@ -3,6 +3,7 @@ package dev.rondo.storage.key;
 import dev.rondo.storage.bytes.Murmur3;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
 /**
  * The name of an entry: a database number and the key's bytes.
@@ -10,12 +11,18 @@ import java.util.Arrays;
  * <p>The array is not copied: the caller must not change it any more.
  */
 public final class Key {
+  private static final AtomicLongFieldUpdater<Key> SEEDED_HASH =
+      AtomicLongFieldUpdater.newUpdater(Key.class, "seededHash");
+
   private final int database;
   private final byte[] bytes;
   private final int hash;
 
   /** The slot plus one; 0 until it is computed. Threads may compute it at the same time. */
   private int slotPlusOne;
+
+  /** What {@link SeededHash} has left here; volatile only so that it is never read in halves. */
+  private volatile long seededHash;
 
   /**
    * @param database 0 to 255
@@ -60,9 +67,22 @@ public final class Key {
     return known - 1;
   }
 
+  long seededHash() {
+    return seededHash;
+  }
+
+  void seededHash(long marked) {
+    SEEDED_HASH.lazySet(this, marked);
+  }
+
   /** The same name in another database. */
   public Key inDatabase(int otherDatabase) {
-    return otherDatabase == database ? this : new Key(otherDatabase, bytes, hash, slotPlusOne);
+    if (otherDatabase == database) {
+      return this;
+    }
+    Key other = new Key(otherDatabase, bytes, hash, slotPlusOne);
+    other.seededHash(seededHash);
+    return other;
   }
 
   @Override

@@ -17,8 +17,11 @@ final class PageArrays {
 
   private final boolean isLent;
 
-  /** Each is an array of pages, or its soft reference. */
-  private volatile @Nullable Object[] groups = new Object[1];
+  /** The pages that are not lent. */
+  private volatile byte[][] kept = new byte[GROUP_PAGES][];
+
+  /** Each is the soft reference of an array of lent pages. */
+  private volatile @Nullable SoftReference<?>[] groups = new SoftReference<?>[1];
 
   PageArrays(boolean isLent) {
     this.isLent = isLent;
@@ -26,18 +29,27 @@ final class PageArrays {
 
   /** Null if there is no such page, or the collector has taken it. */
   byte @Nullable [] get(int number) {
+    if (!isLent) {
+      byte[][] all = kept;
+      return number < all.length ? all[number] : null;
+    }
     byte[][] group = group(number / GROUP_PAGES);
     return group == null ? null : group[number % GROUP_PAGES];
   }
 
   private byte @Nullable [][] group(int index) {
-    @Nullable Object[] all = groups;
-    Object held = index < all.length ? all[index] : null;
-    return (byte[][]) (isLent && held != null ? ((SoftReference<?>) held).get() : held);
+    @Nullable SoftReference<?>[] all = groups;
+    SoftReference<?> held = index < all.length ? all[index] : null;
+    return held == null ? null : (byte[][]) held.get();
   }
 
-  @SuppressWarnings("NullAway") // a group has null for each missing page
+  @SuppressWarnings("NullAway") // there is null for each missing page
   void set(int number, byte @Nullable [] bytes) {
+    if (!isLent) {
+      kept = number < kept.length ? kept : Arrays.copyOf(kept, 2 * number);
+      kept[number] = bytes;
+      return;
+    }
     int index = number / GROUP_PAGES;
     byte[][] group = group(index);
     if (group == null) {
@@ -45,7 +57,7 @@ final class PageArrays {
       if (index >= groups.length) {
         groups = Arrays.copyOf(groups, 2 * index);
       }
-      groups[index] = isLent ? new SoftReference<>(group) : group;
+      groups[index] = new SoftReference<>(group);
     }
     group[number % GROUP_PAGES] = bytes;
   }

@@ -35,14 +35,14 @@ final class RowEditor {
     boolean isFirst;
     int slot;
     synchronized (index) {
-      int place = rows.find(index, name, key);
-      Head old = place == RowIndex.NOWHERE ? null : rows.head(index, place);
+      Head old = rows.find(index, name, key);
       long contents = old == null ? Contents.NONE : old.contents();
       change.shown(generation.number, old == null || written.has(old.generation()));
 
       isFirst = old == null || old.generation() != generation.number;
       ReplacedRow replaced;
       long weightBefore = 0;
+      boolean keepsOld = false;
       if (old != null && !isFirst) {
         replaced = old.replaced(change.before().indexedExpiryMillis());
         weightBefore = weigh(rows, old);
@@ -50,11 +50,15 @@ final class RowEditor {
         replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
         if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
           contents = supersede(rows, old, keepsBody, name);
-          place = RowIndex.NOWHERE;
+          keepsOld = true;
         }
       }
 
-      Head head = cellFor(rows, index, place, name, key, value.headBytes(key, replaced), old);
+      int bytes = value.headBytes(key, replaced);
+      Head head =
+          keepsOld
+              ? add(rows, index, name, key, bytes, old)
+              : cellFor(rows, index, name, key, bytes, old);
       contents = contentsOf(rows, contents, value, after, keepsBody, name);
       head.write(value, replaced, generation.number, contents, flagsOf(after, generation.number));
       if (old == null || change.changesEntry()) {
@@ -77,12 +81,11 @@ final class RowEditor {
     RowTable rows = generation.rows;
     RowIndex index = rows.indexOf(name);
     synchronized (index) {
-      int place = rows.find(index, name, key);
-      Head old = place == RowIndex.NOWHERE ? null : rows.head(index, place);
+      Head old = rows.find(index, name, key);
       ReplacedRow replaced = old == null ? ReplacedRow.UNKNOWN : old.replaced();
       long weightBefore = old == null ? 0 : weigh(rows, old);
       rows.contents.free(old == null ? Contents.NONE : old.contents());
-      Head head = cellFor(rows, index, place, name, key, value.headBytes(key, replaced), old);
+      Head head = cellFor(rows, index, name, key, value.headBytes(key, replaced), old);
       int flags = value.kind() == Head.WHOLE ? Head.NEW_CONTENTS : 0;
       head.write(value, replaced, generation.number, Contents.NONE, flags);
       head.lastUse(nowSecond);
@@ -123,23 +126,24 @@ final class RowEditor {
     return contents;
   }
 
-  /**
-   * A cell in the index with the row's key: the one at a place if it fits.
-   *
-   * @param place {@link RowIndex#NOWHERE} if no cell may be replaced
-   */
+  /** A cell in the index that replaces the row's old one, if there is one: the same if it fits. */
   private static Head cellFor(
-      RowTable rows, RowIndex index, int place, int name, Key key, int bytes, @Nullable Head old) {
-    if (old != null && place != RowIndex.NOWHERE && old.fits(bytes)) {
+      RowTable rows, RowIndex index, int name, Key key, int bytes, @Nullable Head old) {
+    if (old == null) {
+      return add(rows, index, name, key, bytes, null);
+    } else if (old.fits(bytes)) {
       return old;
     }
     Head head = rows.allocate(name, key, bytes, old);
-    if (place == RowIndex.NOWHERE) {
-      index.add(name, head.address);
-    } else {
-      rows.heads.free(index.address(place));
-      index.set(place, head.address);
-    }
+    index.move(name, old.address, head.address);
+    rows.heads.free(old.address);
+    return head;
+  }
+
+  private static Head add(
+      RowTable rows, RowIndex index, int name, Key key, int bytes, @Nullable Head earlier) {
+    Head head = rows.allocate(name, key, bytes, earlier);
+    index.add(name, head.address);
     return head;
   }
 
@@ -212,14 +216,13 @@ final class RowEditor {
             index.isComplete &= change.before().isAbsent();
             return false;
           }
-          undo(change, rows, index, place, name, head);
+          undo(change, rows, index, name, head);
           return true;
         });
   }
 
   /** The row stays a changed one, because the table may not have its earlier state. */
-  private void undo(
-      RowChange change, RowTable rows, RowIndex index, int place, int name, Head head) {
+  private void undo(RowChange change, RowTable rows, RowIndex index, int name, Head head) {
     StoredRow before = change.before();
     int generation = head.generation();
     int superseded = head.is(Head.SUPERSEDED) ? Head.SUPERSEDED : 0;
@@ -235,7 +238,7 @@ final class RowEditor {
             ? undoBody(change, rows, head.contents(), name)
             : contentsOf(rows, head.contents(), value, row, hasStoredBody(before), name);
     int bytes = value.headBytes(change.key(), replaced);
-    Head cell = cellFor(rows, index, place, name, change.key(), bytes, head);
+    Head cell = cellFor(rows, index, name, change.key(), bytes, head);
     cell.write(value, replaced, generation, contents, superseded | flagsOf(row, generation));
   }
 

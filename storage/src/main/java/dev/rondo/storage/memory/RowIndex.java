@@ -83,6 +83,15 @@ final class RowIndex {
     entries[place] = (entries[place] & ~ADDRESS_MASK) | address;
   }
 
+  /** Notes that a row has moved. */
+  void move(int name, long from, long to) {
+    int place = first(name);
+    while (address(place) != from) {
+      place = next(place, name);
+    }
+    set(place, to);
+  }
+
   /** Adds a row; others may change their places. */
   void add(int name, long address) {
     if (4L * (size + 1) > 3L * entries.length) {

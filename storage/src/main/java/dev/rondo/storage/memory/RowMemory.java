@@ -131,7 +131,7 @@ public final class RowMemory {
     int[] names = new int[logical.size()];
     for (int i = 0; i < names.length; i++) {
       Key key = logical.get(i);
-      names[i] = rows.nameOf(map.physical(key.database()), key.bytes());
+      names[i] = rows.nameOf(map.physical(key.database()), key);
     }
     rows.prefetcher.prefetch(names, withContents);
   }

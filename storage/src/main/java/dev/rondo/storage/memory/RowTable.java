@@ -1,13 +1,10 @@
 package dev.rondo.storage.memory;
 
-import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import dev.rondo.storage.key.SeededHash;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +30,14 @@ final class RowTable {
   /** Room for what the first touch adds to a head, so that it need not move then. */
   private static final int SPARE_BYTES = 8;
 
-  private static final VarHandle WORDS =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  /** Spreads the names of one key in several databases. */
+  private static final int GOLDEN_RATIO = 0x9E3779B9;
 
   final Cells heads;
   final Contents contents;
   final Prefetcher prefetcher = new Prefetcher(this);
 
-  private final long seed;
-  private final long secret;
+  private final SeededHash hash;
   private final RowIndex[] parts;
   private final int partShift;
 
@@ -55,8 +51,7 @@ final class RowTable {
    * @param isComplete whether the table on the disk has no rows
    */
   RowTable(Budget budget, long seed, boolean isComplete) {
-    this.seed = SplitMix.mix(seed);
-    this.secret = SplitMix.mix(this.seed);
+    this.hash = new SeededHash(seed);
     this.heads = new Cells(budget, false);
     this.contents = new Contents(budget);
     long count = Long.highestOneBit(budget.maxKeptBytes() / KEPT_BYTES_PER_PART);
@@ -66,38 +61,12 @@ final class RowTable {
   }
 
   int nameOf(Key key) {
-    return nameOf(key.database(), key.bytes());
+    return nameOf(key.database(), key);
   }
 
-  /** One multiplication for 16 bytes, as in wyhash; a secret in each factor. */
-  int nameOf(int database, byte[] key) {
-    long hash = seed;
-    int length = key.length;
-    for (int at = 0; at < length - 2 * Long.BYTES; at += 2 * Long.BYTES) {
-      hash = fold(word(key, at) ^ secret, word(key, at + Long.BYTES) ^ hash);
-    }
-    long first = 0;
-    long last = 0;
-    if (length >= Long.BYTES) {
-      first = word(key, Math.max(0, length - 2 * Long.BYTES));
-      last = word(key, length - Long.BYTES);
-    } else {
-      for (byte each : key) {
-        last = last << Byte.SIZE | (each & 0xFF);
-      }
-    }
-    hash = fold(first ^ secret, last ^ hash) ^ ((long) length << Byte.SIZE | database);
-    return (int) (fold(hash, seed) >>> (Long.SIZE - NAME_BITS));
-  }
-
-  private static long word(byte[] bytes, int at) {
-    return (long) WORDS.get(bytes, at);
-  }
-
-  /** Both halves of the unsigned product; the signed one is the same for negated factors. */
-  private static long fold(long one, long other) {
-    long high = Math.multiplyHigh(one, other) + (one >> 63 & other) + (other >> 63 & one);
-    return high ^ (one * other);
+  /** The name of a key in another database than its own. */
+  int nameOf(int database, Key key) {
+    return (hash.of(key) ^ (database * GOLDEN_RATIO)) >>> (Integer.SIZE - NAME_BITS);
   }
 
   /** The part of the index with a name; its monitor is the latch of these rows. */
@@ -105,21 +74,21 @@ final class RowTable {
     return parts[name >>> partShift];
   }
 
-  Head head(RowIndex index, int place) {
+  private Head head(RowIndex index, int place) {
     return new Head(heads, index.address(place));
   }
 
-  /** The place of a key's present state, or {@link RowIndex#NOWHERE}; under the latch. */
-  int find(RowIndex index, int name, Key key) {
-    int place = index.first(name);
-    while (place != RowIndex.NOWHERE) {
+  /** A key's present state, or null; under the latch. */
+  @Nullable Head find(RowIndex index, int name, Key key) {
+    for (int place = index.first(name);
+        place != RowIndex.NOWHERE;
+        place = index.next(place, name)) {
       Head head = head(index, place);
       if (head.isOf(key) && !head.is(Head.SUPERSEDED)) {
-        break;
+        return head;
       }
-      place = index.next(place, name);
     }
-    return place;
+    return null;
   }
 
   /**
@@ -133,11 +102,10 @@ final class RowTable {
     int name = nameOf(key);
     RowIndex index = indexOf(name);
     synchronized (index) {
-      int place = find(index, name, key);
-      if (place == RowIndex.NOWHERE) {
+      Head head = find(index, name, key);
+      if (head == null) {
         return index.isComplete ? StoredRow.ABSENT : null;
       }
-      Head head = head(index, place);
       head.use(useSecond != 0);
       if (useSecond != 0) {
         head.lastUse(useSecond);
@@ -156,11 +124,8 @@ final class RowTable {
     RowIndex index = indexOf(name);
     Entry entry = row.entry();
     synchronized (index) {
-      int place = find(index, name, key);
-      Head head;
-      if (place != RowIndex.NOWHERE) {
-        head = head(index, place);
-      } else {
+      Head head = find(index, name, key);
+      if (head == null) {
         boolean isWhole =
             row.body() == null
                 && entry.isLoaded()
@@ -213,8 +178,8 @@ final class RowTable {
     int name = nameOf(key);
     RowIndex index = indexOf(name);
     synchronized (index) {
-      int place = find(index, name, key);
-      return place == RowIndex.NOWHERE ? null : work.apply(head(index, place));
+      Head head = find(index, name, key);
+      return head == null ? null : work.apply(head);
     }
   }
 

@@ -20,7 +20,6 @@ import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.RowLookup;
 import dev.rondo.storage.store.RowKey;
-import dev.rondo.storage.store.Store;
 import dev.rondo.storage.table.DraftMarks;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
@@ -61,6 +60,8 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   private static final int MAX_WAITING = 20_000;
 
   private static final long MAX_WAITING_BYTES = 32 << 20;
+
+  private static final int ROWS_AT_ONCE = 64;
 
   private final RowMemory memory;
   private final Table table;
@@ -169,7 +170,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
     incomplete.remove(key);
     keys.add(key);
     values.add(value);
-    if (keys.size() == Store.PREFETCHED_KEYS) {
+    if (keys.size() == ROWS_AT_ONCE) {
       restoreRows();
     }
   }

@@ -255,12 +255,12 @@ class RowMemoryTest {
     RowTable rows = new RowTable(new Budget(MB, MB), 1, true);
     List<Integer> names = new ArrayList<>();
     for (int length = 0; length <= 50; length++) {
-      names.add(rows.nameOf(0, new byte[length]));
-      names.add(rows.nameOf(1, new byte[length]));
+      names.add(rows.nameOf(new Key(0, new byte[length])));
+      names.add(rows.nameOf(new Key(1, new byte[length])));
       for (int at = 0; at < length; at++) {
         byte[] key = new byte[length];
         key[at] = 1;
-        names.add(rows.nameOf(0, key));
+        names.add(rows.nameOf(new Key(0, key)));
       }
     }
 
@@ -273,7 +273,8 @@ class RowMemoryTest {
         ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN).putLong(-2).putLong(-2).array();
     for (int seed = 0; seed < 50; seed++) {
       RowTable rows = new RowTable(new Budget(MB, MB), seed, true);
-      assertThat(rows.nameOf(0, negated)).isNotEqualTo(rows.nameOf(0, new byte[16]));
+      assertThat(rows.nameOf(new Key(0, negated)))
+          .isNotEqualTo(rows.nameOf(new Key(0, new byte[16])));
     }
   }
 
