@@ -69,7 +69,7 @@ public final class Invocation {
     this.keyspace = keyspace;
     this.consistency = consistency;
     this.target = target;
-    this.startedNanos = dispatcher.nanoTime();
+    this.startedNanos = session.stopwatch().start(dispatcher.nanoClock());
     this.otherAttempt = session.otherAttempt();
     this.turn = mayWait() && spec().changesData() && spec().hasKeys() ? session.nextTurn() : null;
   }
@@ -226,7 +226,7 @@ public final class Invocation {
       return;
     }
     replyBytes += out.buffer().readableBytes() - before;
-    dispatcher.completed(this, dispatcher.nanoTime() - startedNanos, null);
+    dispatcher.completed(this, elapsedNanos(), null);
   }
 
   /** Writes an encoded part of a long reply. */
@@ -239,7 +239,11 @@ public final class Invocation {
 
   private void writeError(String error, ReplyWriter out) {
     out.error(Bytes.of(error));
-    dispatcher.completed(this, dispatcher.nanoTime() - startedNanos, error);
+    dispatcher.completed(this, elapsedNanos(), error);
+  }
+
+  private long elapsedNanos() {
+    return session.stopwatch().end(dispatcher.nanoClock()) - startedNanos;
   }
 
   /** Reads a key with its contents and replies; the entry is null if the key is missing. */

@@ -192,9 +192,11 @@ final class ConnectionInput implements RequestSink {
 
   /** Starts the decoded requests, until one must wait. */
   private void startDecoded() {
+    session.stopwatch().series(true);
     for (Command next = decoded.peek(); next != null && mayStart(next); next = decoded.peek()) {
       start(next);
     }
+    session.stopwatch().series(false);
     if (violation != null && decoded.isEmpty() && !session.closing()) {
       refuse(violation);
     }
@@ -243,6 +245,7 @@ final class ConnectionInput implements RequestSink {
     decoded.poll();
     if (!reply.delivered) {
       reserve(reply, command);
+      session.stopwatch().series(true); // this command has left no end
     }
     decoder.authenticated(!session.access().mustAuthenticate());
   }

@@ -29,6 +29,7 @@ public final class Session {
   private final long id;
   private final ClientConnection connection;
   private final Activity activity;
+  private final Stopwatch stopwatch = new Stopwatch();
   private final Access access;
   private final Multi multi;
   private final ChosenLevels levels = new ChosenLevels();
@@ -81,6 +82,10 @@ public final class Session {
 
   public Activity activity() {
     return activity;
+  }
+
+  public Stopwatch stopwatch() {
+    return stopwatch;
   }
 
   public Access access() {

@@ -199,9 +199,9 @@ public final class Dispatcher {
     return observer;
   }
 
-  /** A reading of the clock that durations are measured with, in nanoseconds. */
-  public long nanoTime() {
-    return nanoClock.getAsLong();
+  /** The clock that durations are measured with, in nanoseconds. */
+  public LongSupplier nanoClock() {
+    return nanoClock;
   }
 
   /** Dispatches a request that specifies no consistency. */
