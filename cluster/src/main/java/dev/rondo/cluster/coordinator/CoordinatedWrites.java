@@ -241,13 +241,16 @@ public final class CoordinatedWrites {
                   return;
                 }
                 open.applied(written.clock());
+                WriteRecord record =
+                    WriteRecord.of(replication.rowOf(key, written, applied.delta()));
                 replication.replicate(
-                    WriteOperation.Part.all(
-                        WriteRecord.of(replication.rowOf(key, written, applied.delta()))),
-                    request,
-                    lease,
-                    open,
-                    Completions.map(done, reached -> applied.result()));
+                    new AppliedWrite<>(
+                        AppliedWrite.Part.all(record),
+                        request,
+                        lease,
+                        open,
+                        applied.result(),
+                        done));
                 end(update.turn());
               }
 
@@ -303,14 +306,15 @@ public final class CoordinatedWrites {
       AppliedTransaction<T> applied,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       Completion<T> done) {
-    List<WriteOperation.Part> parts = replication.partsOf(applied);
+    List<AppliedWrite.Part> parts = replication.partsOf(applied);
     AllOf<T> all = new AllOf<>(parts.size() + 1, applied.result(), done);
-    for (WriteOperation.Part part : parts) {
+    for (AppliedWrite.Part part : parts) {
       List<UnconfirmedKeys.OpenWrite> ofRows =
           part.rows().stream()
               .map(row -> open.getOrDefault(row.key(), UnconfirmedKeys.UNTRACKED))
               .toList();
-      replication.replicate(part, request, lease, UnconfirmedKeys.together(ofRows), all);
+      replication.replicate(
+          new AppliedWrite<>(part, request, lease, UnconfirmedKeys.together(ofRows), true, all));
     }
     List<Key> onlyRead = new ArrayList<>(request.keys());
     onlyRead.removeIf(applied.written()::containsKey);

@@ -27,6 +27,11 @@ final class PendingWrites {
       count.incrementAndGet();
     }
 
+    /** Begins a further write in the same epoch, while this one is open. */
+    PendingWrite another() {
+      return new PendingWrite(count);
+    }
+
     void end() {
       count.decrementAndGet();
     }

@@ -1,26 +1,24 @@
 package dev.rondo.cluster.coordinator;
 
-import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
-import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replication.Batches;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.KeyedRow;
-import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +30,16 @@ import org.jspecify.annotations.Nullable;
  * has a write that this node has undone because its disk failed. Thread-safe.
  */
 public final class Replication {
-  // What the operations use.
+  // What the groups use.
   final ClusterState state;
   final Requests requests;
   final ReplicaClient client;
   final Hints hints;
   final SlotLeases leases;
+  final boolean isSloppy;
 
   private final Iterations iterations;
-  private final boolean sloppy;
+
   private final ReplicaAvailability availability;
   private final PendingWrites deliveries = new PendingWrites();
 
@@ -61,7 +60,7 @@ public final class Replication {
     this.iterations = iterations;
     this.client = client;
     this.hints = hints;
-    this.sloppy = sloppy;
+    this.isSloppy = sloppy;
     this.availability = availability;
     this.leases = leases;
     this.outboxes = new Outbox[iterations.loops()];
@@ -80,17 +79,17 @@ public final class Replication {
    * The record of a transaction for each placement of its rows. There are several only while slots
    * that are kept together move apart, or if no frame takes all rows.
    */
-  List<WriteOperation.Part> partsOf(AppliedTransaction<?> applied) {
+  List<AppliedWrite.Part> partsOf(AppliedTransaction<?> applied) {
     List<KeyedRow> rows = new ArrayList<>(applied.written().size());
     applied
         .written()
         .forEach((key, entry) -> rows.add(rowOf(key, entry, applied.deltas().get(key))));
     WriteRecord record = new WriteRecord(applied.flushed(), rows);
     if (rows.isEmpty()) {
-      return record.flushed().isEmpty() ? List.of() : List.of(WriteOperation.Part.all(record));
+      return record.flushed().isEmpty() ? List.of() : List.of(AppliedWrite.Part.all(record));
     }
     if (record.flushed().isEmpty() && record.size() > WriteRecord.MAX_BYTES) {
-      return rows.stream().map(WriteRecord::of).map(WriteOperation.Part::all).toList();
+      return rows.stream().map(WriteRecord::of).map(AppliedWrite.Part::all).toList();
     }
     Map<Placement, List<KeyedRow>> byPlacement = new LinkedHashMap<>();
     for (KeyedRow row : rows) {
@@ -98,62 +97,54 @@ public final class Replication {
           .computeIfAbsent(state.placement(row.key().slot()), first -> new ArrayList<>())
           .add(row);
     }
-    return byPlacement.values().stream().map(own -> new WriteOperation.Part(record, own)).toList();
+    return byPlacement.values().stream().map(own -> new AppliedWrite.Part(record, own)).toList();
   }
 
-  /**
-   * Sends a record to the replicas of its keys; completes when it has reached the request's level.
-   * There are no hints for emptied databases, so every replica must confirm these.
-   */
-  void replicate(
-      WriteOperation.Part part,
-      Writes.Request request,
-      @Nullable Lease lease,
-      UnconfirmedKeys.OpenWrite open,
-      Completion<Boolean> done) {
-    PendingWrites.PendingWrite delivery = deliveries.begin(state.epoch());
-    int slot = part.rows().isEmpty() ? request.slot() : part.rows().get(0).key().slot();
-    Placement placement = state.placement(slot);
-    boolean flushes = !part.record().flushed().isEmpty();
-    Level level = flushes ? Level.Named.ALL : request.level();
-    WriteOperation.Request write =
-        new WriteOperation.Request(
-            part,
-            slot,
-            placement,
-            state.epoch(),
-            availability.requirement(level, placement),
-            lease,
-            !request.level().isLocal(),
-            sloppy && !flushes && !request.isStrict() && level != Level.Named.SERIAL,
-            request.deadlineNanos());
-    add(new WriteOperation(this, write, done, open, delivery));
-  }
-
-  private void add(WriteOperation operation) {
+  /** Sends a write to the replicas of its keys, and answers it when it has reached its level. */
+  void replicate(AppliedWrite<?> write) {
     int loop = iterations.currentLoop();
     if (loop == Iterations.NO_LOOP) {
-      iterations.execute(() -> add(operation));
+      iterations.execute(() -> replicate(write));
       return;
     }
     Outbox outbox = outboxes[loop];
     if (outbox != null) {
-      outbox.operations.add(operation);
+      outbox.add(write);
       return;
     }
     outbox = new Outbox(loop);
-    outbox.operations.add(operation);
+    outbox.add(write);
     outboxes[loop] = outbox;
     iterations.atEnd(outbox);
   }
 
   /** The writes of one iteration. */
   private final class Outbox implements Iterations.Departure {
-    final List<WriteOperation> operations = new ArrayList<>();
     private final int loop;
+    private final List<WriteGroup> groups = new ArrayList<>();
+
+    /** A write joins only the latest group of its placement, so a slot's records stay in order. */
+    private final Map<Placement, WriteGroup> latest = new HashMap<>();
 
     Outbox(int loop) {
       this.loop = loop;
+    }
+
+    void add(AppliedWrite<?> write) {
+      WriteGroup group = latest.get(state.placement(write.slot()));
+      if (group == null || !group.tryAdd(write, state.epoch())) {
+        beginGroup(write);
+      }
+    }
+
+    private void beginGroup(AppliedWrite<?> first) {
+      PendingWrites.PendingWrite delivery = deliveries.begin(state.epoch());
+      Placement placement = state.placement(first.slot());
+      Requirement requirement = availability.requirement(first.level(), placement);
+      WriteGroup group =
+          new WriteGroup(Replication.this, placement, state.epoch(), requirement, delivery, first);
+      groups.add(group);
+      latest.put(placement, group);
     }
 
     @Override
@@ -164,13 +155,13 @@ public final class Replication {
     @Override
     public void leave() {
       Batches batches = new Batches(state, requests, client);
-      operations.forEach(operation -> operation.start(batches));
+      groups.forEach(group -> group.start(batches));
       batches.send();
     }
 
     @Override
     public void drop() {
-      operations.forEach(WriteOperation::giveUp);
+      groups.forEach(WriteGroup::giveUp);
     }
   }
 

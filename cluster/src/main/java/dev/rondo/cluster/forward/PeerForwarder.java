@@ -1,222 +1,100 @@
 package dev.rondo.cluster.forward;
 
-import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/** Sends clients' commands to other nodes, and runs those of other nodes. Thread-safe. */
+/**
+ * Sends clients' commands to other nodes. Those of one iteration of an event loop leave together,
+ * as {@link CommandBatch}es. Thread-safe.
+ */
 public final class PeerForwarder implements Forwarder {
   /** An hour, because scripts have no time limit. */
   private static final int LONG_MILLIS = 60 * 60 * 1000;
 
   private final ClusterState state;
   private final Requests requests;
-  private final ForwardHandler handler;
+  private final Iterations iterations;
   private final int timeoutMillis;
 
-  /** The requests of other nodes that are not answered yet. */
-  private final AtomicInteger accepted = new AtomicInteger();
-
-  private volatile boolean isRefusing;
+  /** The open batches of each event loop, which alone uses them. */
+  private final List<List<CommandBatch>> outboxes;
 
   /**
-   * @param handler runs commands of other nodes here
    * @param timeoutMillis how long another node may take
    */
   public PeerForwarder(
-      ClusterState state, Requests requests, ForwardHandler handler, long timeoutMillis) {
+      ClusterState state, Requests requests, Iterations iterations, long timeoutMillis) {
     this.state = state;
     this.requests = requests;
-    this.handler = handler;
+    this.iterations = iterations;
     this.timeoutMillis = Math.toIntExact(timeoutMillis);
-  }
-
-  /** Runs a request of another node, and replies. */
-  public void run(NodeId from, Message.Forward forward, ReplyTo replyTo) {
-    accepted.incrementAndGet(); // before the flag is read, so that a stop waits or this refuses
-    Completion<byte[]> done = new Answer(from, forward, replyTo);
-    if (isRefusing) {
-      done.failure(ClusterException.unavailable("a node is stopping"));
-    } else {
-      handler.run(forward.command(), forward.timeoutMillis(), lateMillis(forward), done);
-    }
-  }
-
-  /** Prepares for the requests among some messages. */
-  public void prefetch(List<Message> messages) {
-    List<byte[]> commands = new ArrayList<>(messages.size());
-    for (Message message : messages) {
-      if (message instanceof Message.Forward forward) {
-        commands.add(forward.command());
-      }
-    }
-    if (commands.size() > 1) {
-      handler.prefetch(commands);
-    }
-  }
-
-  private long lateMillis(Message.Forward forward) {
-    return requests.monotonicMillis() - forward.sentMillis();
-  }
-
-  /** Refuses all later requests of other nodes as not run, before a planned stop. */
-  public void refuseNewRequests() {
-    isRefusing = true;
-  }
-
-  /** Whether all requests of other nodes are answered. */
-  public boolean isIdle() {
-    return accepted.get() == 0;
-  }
-
-  /** Sends the reply to another node's request. */
-  private final class Answer implements Completion<byte[]> {
-    private final NodeId to;
-    private final Message.Forward request;
-    private final ReplyTo replyTo;
-
-    Answer(NodeId to, Message.Forward request, ReplyTo replyTo) {
-      this.to = to;
-      this.request = request;
-      this.replyTo = replyTo;
-    }
-
-    @Override
-    public void success(byte[] reply) {
-      send(new Message.ForwardReply(request.id(), Status.OK, reply));
-    }
-
-    @Override
-    public void failure(Throwable cause) {
-      // a member that is not known yet may be sending a claim, which must not be passed on
-      int left =
-          state.isUpgraded(to) || state.addressOf(to) == null
-              ? 0
-              : PreviousRelease.millisToPassOn(request, lateMillis(request), timeoutMillis);
-      if (left > 0 && cause instanceof MovedException moved && state.isLive(moved.coordinator())) {
-        forward(
-            moved.coordinator(),
-            request.command(),
-            request.sentMillis(),
-            left,
-            null,
-            Completions.of(this::success, this::refuse));
-      } else {
-        refuse(cause);
-      }
-    }
-
-    private void refuse(Throwable cause) {
-      send(
-          Refusals.encode(
-              request.id(), state.isUpgraded(to) ? cause : PreviousRelease.asSent(cause)));
-    }
-
-    private void send(Message.ForwardReply reply) {
-      replyTo.send(reply);
-      accepted.decrementAndGet();
-    }
+    this.outboxes =
+        Stream.<List<CommandBatch>>generate(ArrayList::new).limit(iterations.loops()).toList();
   }
 
   @Override
   public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
-    forward(to, command, timeoutMillis, null, done);
+    add(to, timeoutMillis, new CommandBatch.Command(command, null, done));
   }
 
   @Override
   public void forwardLong(NodeId to, byte[] command, Completion<byte[]> done) {
-    if (state.isLive(to)) {
-      forward(to, command, Math.max(timeoutMillis, LONG_MILLIS), null, done);
-    } else {
-      // no later suspicion would end it
-      done.failure(ClusterException.unavailable("node " + to + " cannot be reached"));
-    }
+    add(to, Math.max(timeoutMillis, LONG_MILLIS), new CommandBatch.Command(command, null, done));
   }
 
   @Override
   public void forwardRead(NodeId to, byte[] command, Runnable slow, Completion<byte[]> done) {
-    forward(to, command, timeoutMillis, slow, done);
-  }
-
-  private void forward(
-      NodeId to,
-      byte[] command,
-      int timeoutMillis,
-      @Nullable Runnable slow,
-      Completion<byte[]> done) {
-    forward(to, command, requests.monotonicMillis(), timeoutMillis, slow, done);
+    add(to, timeoutMillis, new CommandBatch.Command(command, slow, done));
   }
 
   /**
-   * @param sentMillis when the client's node sent it, on this node's monotonic clock
-   * @param slow null for a command that may write
+   * Passes on a command of a third node.
+   *
+   * @param sentMillis when that node sent it, on this node's monotonic clock
    */
-  private void forward(
-      NodeId to,
-      byte[] command,
-      long sentMillis,
-      int timeoutMillis,
-      @Nullable Runnable slow,
-      Completion<byte[]> done) {
-    if (!requests.hasRoomFor(to)) {
-      done.failure(ClusterException.overloaded("too many requests wait for node " + to));
+  void passOn(NodeId to, byte[] command, long sentMillis, int leftMillis, Completion<byte[]> done) {
+    CommandBatch.Command only = new CommandBatch.Command(command, null, done);
+    new CommandBatch(state, requests, to, sentMillis, leftMillis, false, only).send();
+  }
+
+  /** Reads have no order, so they have batches of their own, and overtake other commands. */
+  private void add(NodeId to, int millis, CommandBatch.Command command) {
+    int loop = iterations.currentLoop();
+    if (loop == Iterations.NO_LOOP) {
+      begin(to, millis, command).send();
       return;
     }
-    boolean wasLive = state.isLive(to);
-    requests.send(
-        to,
-        state.addressOf(to),
-        ConnectionClass.DATA,
-        requests.deadlineIn(timeoutMillis),
-        id -> new Message.Forward(id, state.epoch(), sentMillis, timeoutMillis, command),
-        new Requests.Outcome() {
-          @Override
-          public void replied(Message.Reply reply) {
-            if (!(reply instanceof Message.ForwardReply forwarded)) {
-              done.failure(ClusterException.timeout("node " + to + " sent an unexpected reply"));
-            } else if (forwarded.status() == Status.OK) {
-              done.success(forwarded.reply());
-            } else {
-              done.failure(PreviousRelease.asReceived(Refusals.decode(to, forwarded)));
-            }
-          }
-
-          @Override
-          public void failed(Requests.Failure failure) {
-            done.failure(
-                switch (failure) {
-                  case UNSENT -> ClusterException.unavailable("node " + to + " cannot be reached");
-                  case OVERLOADED ->
-                      ClusterException.overloaded("too many requests wait for node " + to);
-                  case BROKEN, LATE -> ClusterException.timeout("node " + to + " did not answer");
-                });
-          }
-
-          @Override
-          public boolean isRead() {
-            return slow != null;
-          }
-
-          @Override
-          public void slow() {
-            if (slow != null) {
-              slow.run();
-            }
-          }
-        });
-    if (wasLive && !state.isLive(to)) {
-      requests.disconnected(to); // the suspicion ended its requests just before this one began
+    List<CommandBatch> outbox = outboxes.get(loop);
+    for (int i = outbox.size() - 1; i >= 0; i--) {
+      CommandBatch open = outbox.get(i);
+      if (open.isFor(to, command)) {
+        if (open.tryAdd(command, millis)) {
+          return;
+        }
+        break;
+      }
     }
+    outbox.add(begin(to, millis, command));
+    if (outbox.size() == 1) {
+      iterations.beforeCommit(() -> send(outbox));
+    }
+  }
+
+  private CommandBatch begin(NodeId to, int millis, CommandBatch.Command first) {
+    boolean isLong = millis >= LONG_MILLIS;
+    return new CommandBatch(state, requests, to, requests.monotonicMillis(), millis, isLong, first);
+  }
+
+  /** A batch that fails at once may lead to further commands. */
+  private static void send(List<CommandBatch> outbox) {
+    List<CommandBatch> batches = List.copyOf(outbox);
+    outbox.clear();
+    batches.forEach(CommandBatch::send);
   }
 }

@@ -40,7 +40,7 @@ public record BusLimits(
   }
 
   boolean allows(Frame frame, ConnectionClass connectionClass) {
-    return (long) frame.headBytes() + frame.tail().length <= maxFrameBytes(connectionClass);
+    return (long) frame.headBytes() + frame.tailBytes() <= maxFrameBytes(connectionClass);
   }
 
   int maxFrameBytes(ConnectionClass connectionClass) {

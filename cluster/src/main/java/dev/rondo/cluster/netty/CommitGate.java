@@ -108,7 +108,7 @@ public final class CommitGate implements Runnable {
     }
     List<Sender> leaving = entered;
     entered = new ArrayList<>(leaving.size());
-    leaving.forEach(Sender::seal);
+    forEach(leaving, Sender::seal);
     Group group = new Group();
     Store.Commit commit;
     try {

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class FrameReader {
   static final int HEADER_BYTES = 8;
 
-  /** Receives frames as head and tail; the arrays belong to the receiver. */
+  /** Receives frames, as {@link dev.rondo.cluster.transport.MessageCodec#read} takes them. */
   interface Sink {
-    void frame(byte[] head, byte[] tail);
+    void frame(byte[] head, ByteBuffer tail);
   }
 
   private final int maxFrameBytes;
@@ -56,8 +56,9 @@ final class FrameReader {
       return false;
     }
     byte[] headBytes = new byte[headLength];
-    byte[] tailBytes = new byte[tailLength];
-    in.skipBytes(HEADER_BYTES).readBytes(headBytes).readBytes(tailBytes);
+    in.skipBytes(HEADER_BYTES).readBytes(headBytes);
+    ByteBuffer tailBytes = in.nioBuffer(in.readerIndex(), tailLength);
+    in.skipBytes(tailLength);
     sink.frame(headBytes, tailBytes);
     return true;
   }
@@ -83,7 +84,7 @@ final class FrameReader {
       header = null;
       head = null;
       tail = null;
-      sink.frame(headBytes, tailBytes);
+      sink.frame(headBytes, ByteBuffer.wrap(tailBytes));
     }
   }
 

@@ -32,7 +32,7 @@ final class FrameWriter {
 
   /** The size of a frame as bytes. */
   static long sizeOf(Frame frame) {
-    return (long) FrameReader.HEADER_BYTES + frame.headBytes() + frame.tail().length;
+    return (long) FrameReader.HEADER_BYTES + frame.headBytes() + frame.tailBytes();
   }
 
   /** The number of waiting bytes. */
@@ -42,26 +42,21 @@ final class FrameWriter {
 
   /** Adds a frame at the end. */
   void append(Frame frame) {
-    long size = sizeOf(frame);
-    queuedBytes += size;
-    int headBytes = frame.headBytes();
-    byte[] tail = frame.tail();
-    if (size <= BUFFER_BYTES) {
-      ByteBuf out = room((int) size);
-      writeHead(frame, out);
-      out.writeBytes(tail);
-      return;
-    }
-    ByteBuf head = Unpooled.buffer(FrameReader.HEADER_BYTES + headBytes);
-    writeHead(frame, head);
-    open = null;
-    appendPieces(head.array(), head.readableBytes());
-    appendPieces(tail, tail.length);
+    queuedBytes += sizeOf(frame);
+    room(FrameReader.HEADER_BYTES).writeInt(frame.headBytes()).writeInt((int) frame.tailBytes());
+    append(frame.head());
+    frame.tail().forEach(this::append);
   }
 
-  private static void writeHead(Frame frame, ByteBuf out) {
-    byte[] head = frame.head();
-    out.writeInt(head.length).writeInt(frame.tail().length).writeBytes(head);
+  private void append(byte[] bytes) {
+    if (bytes.length <= BUFFER_BYTES) {
+      room(bytes.length).writeBytes(bytes);
+      return;
+    }
+    open = null;
+    for (int from = 0; from < bytes.length; from += PIECE_BYTES) {
+      pieces.add(Unpooled.wrappedBuffer(bytes, from, Math.min(PIECE_BYTES, bytes.length - from)));
+    }
   }
 
   private ByteBuf room(int bytes) {
@@ -72,12 +67,6 @@ final class FrameWriter {
       open = buffer;
     }
     return buffer;
-  }
-
-  private void appendPieces(byte[] bytes, int length) {
-    for (int from = 0; from < length; from += PIECE_BYTES) {
-      pieces.add(Unpooled.wrappedBuffer(bytes, from, Math.min(PIECE_BYTES, length - from)));
-    }
   }
 
   /**

@@ -108,10 +108,7 @@ public final class NettyTransport implements Transport, AutoCloseable {
     boolean allowed = context.limits().allows(frame, connectionClass);
     if (!allowed) {
       LOG.warn(
-          "a message of {} bytes to {} is too long for {}",
-          frame.tail().length,
-          to,
-          connectionClass);
+          "a message of {} bytes to {} is too long for {}", frame.tailBytes(), to, connectionClass);
     }
     return allowed;
   }

@@ -10,12 +10,11 @@ import dev.rondo.cluster.transport.Message.Request;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.Message.Timed;
 import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.transport.OpenParts;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.CorruptedFrameException;
-import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,22 +68,17 @@ final class ServedConnection implements Wire.Owner {
     } else if (message instanceof Timed timed) {
       received(timed);
     } else if (message instanceof Request request) {
-      inbox.receive(remote.node(), message, new Answer(request.id()));
+      inbox.receive(remote.node(), message, new Answer(request));
     } else {
       inbox.receive(remote.node(), message, ServedConnection::refuseReply);
     }
-  }
-
-  @Override
-  public void prefetch(List<Message> messages) {
-    inbox.prefetch(messages);
   }
 
   /** Refuses a command whose sender has timed out; see {@code PROTOCOL.md}. */
   private void received(Timed request) {
     long nowMillis = context.nanoClock().getAsLong() / NANOS_PER_MILLI;
     long lateMillis = lateness.of(request.sentMillis(), nowMillis);
-    Answer answer = new Answer(request.id());
+    Answer answer = new Answer(request);
     if (lateMillis >= request.timeoutMillis()) {
       LOG.debug("a command that node {} has given up is not run", remote.node());
       answer.send(
@@ -99,21 +93,22 @@ final class ServedConnection implements Wire.Owner {
     throw new IllegalStateException("a reply to a message that is no request: " + reply);
   }
 
-  /** The reply to one request. */
+  /** The replies to one request. */
   private final class Answer implements Inbox.ReplyTo {
     private final long id;
-    private final AtomicBoolean given = new AtomicBoolean();
+    private final OpenParts open;
     private final long failedCommits = gate.failures();
 
-    Answer(long id) {
-      this.id = id;
+    Answer(Request request) {
+      this.id = request.id();
+      this.open = new OpenParts(request);
     }
 
     @Override
     public void send(Reply reply) {
       if (reply.id() != id) {
         throw new IllegalStateException("request " + id + " is answered with " + reply.id());
-      } else if (!given.compareAndSet(false, true)) {
+      } else if (open.end(reply.parts()) == 0) {
         throw new IllegalStateException("request " + id + " is answered twice");
       }
       if (channel.eventLoop().inEventLoop()) {
@@ -173,7 +168,7 @@ final class ServedConnection implements Wire.Owner {
     }
     Frame frame = MessageCodec.frame(reply);
     if (!context.limits().allows(frame, remote.connectionClass())) {
-      LOG.error("a reply of {} bytes is too long and was dropped", frame.tail().length);
+      LOG.error("a reply of {} bytes is too long and was dropped", frame.tailBytes());
       context.traffic(remote.connectionClass()).droppedMessages.increment();
       return;
     }

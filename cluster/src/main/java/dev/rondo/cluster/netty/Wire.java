@@ -3,7 +3,6 @@ package dev.rondo.cluster.netty;
 import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.MessageCodec;
-import dev.rondo.storage.store.Store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -15,8 +14,7 @@ import io.netty.channel.SingleThreadEventLoop;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.TooLongFrameException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +28,6 @@ final class Wire extends ChannelInboundHandlerAdapter {
   /** Receives the events of a connection. */
   interface Owner {
     void received(Message message);
-
-    /** See {@link dev.rondo.cluster.transport.Inbox#prefetch}. */
-    default void prefetch(List<Message> messages) {}
 
     /** The socket accepted so many bytes. */
     void sent(long bytes);
@@ -48,9 +43,6 @@ final class Wire extends ChannelInboundHandlerAdapter {
   private final Owner owner;
   private final FrameReader reader;
   private final FrameWriter writer;
-
-  /** Decoded, and not passed on yet. */
-  private final List<Message> arrived = new ArrayList<>();
 
   private boolean flushing;
   private boolean closing;
@@ -127,11 +119,10 @@ final class Wire extends ChannelInboundHandlerAdapter {
       }
     } finally {
       bytes.release();
-      passOn();
     }
   }
 
-  private void frame(byte[] head, byte[] tail) {
+  private void frame(byte[] head, ByteBuffer tail) {
     if (!channel.isActive()) {
       return;
     }
@@ -142,23 +133,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
       throw new CorruptedFrameException(e.getMessage(), e);
     }
     traffic.receivedMessages.increment();
-    arrived.add(message);
-    if (arrived.size() == Store.PREFETCHED_KEYS) {
-      passOn();
-    }
-  }
-
-  private void passOn() {
-    try {
-      if (arrived.size() > 1) {
-        owner.prefetch(arrived);
-      }
-      for (int i = 0; i < arrived.size() && channel.isActive(); i++) {
-        owner.received(arrived.get(i));
-      }
-    } finally {
-      arrived.clear();
-    }
+    owner.received(message);
   }
 
   /** Stops reading, so that TCP slows the other side down, or continues. */

@@ -3,6 +3,7 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.claim.ClaimService;
 import dev.rondo.cluster.forward.ForwardHandler;
+import dev.rondo.cluster.forward.ForwardReceiver;
 import dev.rondo.cluster.forward.PeerForwarder;
 import dev.rondo.cluster.lease.CopyComparison;
 import dev.rondo.cluster.lease.Leases;
@@ -28,6 +29,7 @@ import java.util.List;
 final class DataPath {
 
   final PeerForwarder forwarder;
+  final ForwardReceiver forwarded;
   final Leases leases;
   final ReplicatedKeyspace keyspace;
   final HintDelivery hintDelivery;
@@ -49,7 +51,10 @@ final class DataPath {
     RequestSettings settings = node.settings().requests();
     long timeoutMillis = settings.requestTimeoutMillis();
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
-    this.forwarder = new PeerForwarder(state, requests, withClaims(forwards), timeoutMillis);
+    this.forwarder = new PeerForwarder(state, requests, world.iterations(), timeoutMillis);
+    this.forwarded =
+        new ForwardReceiver(
+            state, requests, world.iterations(), forwarder, withClaims(forwards), timeoutMillis);
     this.unconfirmed = new UnconfirmedKeys(local, SlotLeases.NONE);
     this.leases =
         new Leases(
@@ -120,7 +125,8 @@ final class DataPath {
         .on(
             Message.WriteAll.class,
             (from, write, replyTo) -> PreviousRecords.receive(writes, from, write, replyTo))
-        .on(Message.Forward.class, forwarder::run)
+        .on(Message.ForwardBatch.class, forwarded::run)
+        .on(Message.Forward.class, forwarded::run)
         .on(Message.LeaseRequest.class, leases::answer);
   }
 

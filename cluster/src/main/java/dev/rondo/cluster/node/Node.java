@@ -254,7 +254,7 @@ public final class Node implements Inbox {
     boolean isAlone = membership.view().live().size() <= 1;
     new PlannedStop(
             world.scheduler(),
-            data.forwarder,
+            data.forwarded,
             () -> data.keyspace.isDeliveredBefore(Long.MAX_VALUE),
             done)
         .begin(isAlone ? 0 : settings.spreadMillis(), settings.requests().requestTimeoutMillis());
@@ -322,11 +322,6 @@ public final class Node implements Inbox {
     } else {
       handlers.handle(from, message, replyTo);
     }
-  }
-
-  @Override
-  public void prefetch(List<Message> messages) {
-    data.forwarder.prefetch(messages);
   }
 
   private Handlers<Message, NodeId, ReplyTo> handlers() {

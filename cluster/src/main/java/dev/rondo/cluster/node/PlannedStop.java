@@ -1,7 +1,7 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.forward.PeerForwarder;
+import dev.rondo.cluster.forward.ForwardReceiver;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -14,7 +14,7 @@ final class PlannedStop {
   private static final int CHECK_MILLIS = 20;
 
   private final Scheduler scheduler;
-  private final PeerForwarder forwarder;
+  private final ForwardReceiver forwarded;
   private final BooleanSupplier areWritesDelivered;
   private final Runnable done;
 
@@ -24,11 +24,11 @@ final class PlannedStop {
    */
   PlannedStop(
       Scheduler scheduler,
-      PeerForwarder forwarder,
+      ForwardReceiver forwarded,
       BooleanSupplier areWritesDelivered,
       Runnable done) {
     this.scheduler = scheduler;
-    this.forwarder = forwarder;
+    this.forwarded = forwarded;
     this.areWritesDelivered = areWritesDelivered;
     this.done = done;
   }
@@ -42,14 +42,14 @@ final class PlannedStop {
         scheduler.schedule(
             heardByAllMillis,
             () -> {
-              forwarder.refuseNewRequests();
+              forwarded.refuseNewRequests();
               awaitIdle(limitMillis);
             });
   }
 
   /** The last pause lets the last replies pass the commit. */
   private void awaitIdle(long leftMillis) {
-    boolean isOver = leftMillis <= 0 || (forwarder.isIdle() && areWritesDelivered.getAsBoolean());
+    boolean isOver = leftMillis <= 0 || (forwarded.isIdle() && areWritesDelivered.getAsBoolean());
     var unused =
         scheduler.schedule(
             CHECK_MILLIS, isOver ? done : () -> awaitIdle(leftMillis - CHECK_MILLIS));

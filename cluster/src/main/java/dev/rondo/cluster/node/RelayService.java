@@ -60,8 +60,14 @@ final class RelayService {
         requests.deadlineIn(relay.timeoutMillis()),
         relay::withId,
         new Requests.Outcome() {
+          /** The reply to a part may meet a failure, which has answered all parts. */
+          private boolean hasFailed;
+
           @Override
-          public void replied(Message.Reply reply) {
+          public synchronized void replied(Message.Reply reply) {
+            if (hasFailed) {
+              return;
+            }
             if (reply instanceof RelayReply relayed) {
               replyTo.send(
                   new RelayReply(relay.id(), relay.to(), relayed.status(), relayed.reply()));
@@ -71,7 +77,8 @@ final class RelayService {
           }
 
           @Override
-          public void failed(Requests.Failure failure) {
+          public synchronized void failed(Requests.Failure failure) {
+            hasFailed = true;
             Status status =
                 switch (failure) {
                   case UNSENT, OVERLOADED -> Status.NOT_READY;

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.peer;
 
 import dev.rondo.cluster.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -20,5 +21,13 @@ public record Placement(List<NodeId> replicas, List<NodeId> others, boolean othe
   /** Whether a node must receive writes. */
   public boolean contains(NodeId node) {
     return replicas.contains(node) || others.contains(node);
+  }
+
+  /** The nodes that must receive writes, except one; the list belongs to the caller. */
+  public List<NodeId> without(NodeId node) {
+    List<NodeId> nodes = new ArrayList<>(replicas);
+    others.stream().filter(other -> !replicas.contains(other)).forEach(nodes::add);
+    nodes.remove(node);
+    return nodes;
   }
 }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.OpenParts;
 import dev.rondo.cluster.transport.Transport;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,8 +19,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Open requests to other nodes. Each ends exactly once: with its reply, when the connection to its
- * node breaks, or at its deadline, which {@link #tick} checks. Thread-safe.
+ * Open requests to other nodes. Each ends exactly once: with its last reply, when the connection to
+ * its node breaks, or at its deadline, which {@link #tick} checks. Thread-safe.
  */
 public final class Requests {
   /** The approximate size of a request without its key and value. */
@@ -43,7 +44,10 @@ public final class Requests {
     LATE
   }
 
-  /** Receives the end of a request, exactly once, on any thread. */
+  /**
+   * Receives the end of a request, exactly once, on any thread. Replies to some of its parts come
+   * before that, or meet a failure on another thread.
+   */
   public interface Outcome {
     void replied(Message.Reply reply);
 
@@ -78,6 +82,7 @@ public final class Requests {
     final long deadlineNanos;
     final Message.Request message;
     final Outcome outcome;
+    final OpenParts open;
 
     /** When {@link Outcome#slow} is to be called. */
     long slowNanos;
@@ -104,6 +109,7 @@ public final class Requests {
       this.deadlineNanos = deadlineNanos;
       this.message = message;
       this.outcome = outcome;
+      this.open = new OpenParts(message);
     }
 
     boolean isWrite() {
@@ -177,7 +183,7 @@ public final class Requests {
     Message.Request request = message.apply(id);
     long bytes = bytesOf(request);
     Peer peer = peer(node);
-    if (!enter(peer, countOf(request), bytes)) {
+    if (!enter(peer, request.parts(), bytes)) {
       outcome.failed(Failure.OVERLOADED);
       return;
     }
@@ -219,6 +225,7 @@ public final class Requests {
     return known != null ? known : peers.computeIfAbsent(node, id -> new Peer(limits));
   }
 
+  /** Each part counts as a request, because its command stays in memory. */
   private boolean enter(Peer peer, int count, long bytes) {
     if (!all.tryEnter(count, bytes)) {
       return false;
@@ -240,11 +247,6 @@ public final class Requests {
     return peer(node).inFlight.requests() > 0;
   }
 
-  /** Each record of a batch counts as a request, because its write stays in memory. */
-  private static int countOf(Message request) {
-    return request instanceof Message.Batch batch ? batch.count() : 1;
-  }
-
   private static long bytesOf(Message request) {
     if (request instanceof Message.Batch batch) {
       return OVERHEAD_BYTES * batch.count() + batch.records().length;
@@ -258,6 +260,13 @@ public final class Requests {
     if (request instanceof Message.RepairRow mergeLive) {
       return OVERHEAD_BYTES + mergeLive.key().bytes().length + mergeLive.row().length;
     }
+    if (request instanceof Message.ForwardBatch batch) {
+      long bytes = 0;
+      for (byte[] command : batch.commands()) {
+        bytes += OVERHEAD_BYTES + command.length;
+      }
+      return bytes;
+    }
     if (request instanceof Message.Forward forward) {
       return OVERHEAD_BYTES + forward.command().length;
     }
@@ -267,7 +276,7 @@ public final class Requests {
   /** Handles a reply; one whose request has ended is dropped. */
   public void replied(NodeId from, Message.Reply reply) {
     Pending request = pending.get(reply.id());
-    if (request != null && request.node.equals(from) && remove(reply.id(), request)) {
+    if (request != null && request.node.equals(from) && end(request, reply.parts())) {
       Peer peer = peer(from);
       if (peer.overdue) {
         peer.overdue = false;
@@ -372,19 +381,19 @@ public final class Requests {
 
   private void fail(long id, Failure failure) {
     Pending request = pending.get(id);
-    if (request != null && remove(id, request)) {
+    if (request != null && end(request, Message.Reply.ALL_PARTS)) {
       request.outcome.failed(failure);
     }
   }
 
-  private boolean remove(long id, Pending request) {
-    boolean removed = pending.remove(id, request);
-    if (removed) {
-      int count = countOf(request.message);
-      all.leave(count, request.bytes);
-      peer(request.node).inFlight.leave(count, request.bytes);
-    }
-    return removed;
+  /** Ends up to so many parts of a request; false if none was open. */
+  private boolean end(Pending request, int parts) {
+    int count = request.open.end(parts);
+    boolean isLast = request.open.isEmpty() && pending.remove(request.message.id(), request);
+    long bytes = isLast ? request.bytes : 0;
+    all.leave(count, bytes);
+    peer(request.node).inFlight.leave(count, bytes);
+    return count > 0;
   }
 
   /** Whether a request that stores an entry was sent longer ago and has not ended. */

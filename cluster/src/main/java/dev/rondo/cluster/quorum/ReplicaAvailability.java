@@ -59,6 +59,9 @@ public final class ReplicaAvailability {
   /** Why a write of a slot cannot begin; null when it can. Changes nothing. */
   public @Nullable ClusterException writers(int slot, Level level) {
     Placement placement = state.placement(slot);
+    if (placement.others().isEmpty() && areAllReady(level, placement.replicas())) {
+      return null;
+    }
     List<NodeId> all = state.replicasOfLevel(level, placement.replicas());
     List<NodeId> reachable = state.live(all);
     if (sloppy && reachable.size() < all.size()) {
@@ -70,6 +73,16 @@ public final class ReplicaAvailability {
       return refusal;
     }
     return enough(level, requirement(level, others), "write", others, state.live(others));
+  }
+
+  /** The usual case, in which nothing has to be counted. */
+  private boolean areAllReady(Level level, List<NodeId> replicas) {
+    boolean areReady =
+        !level.isLocal() && level.required(replicas.size()) <= replicas.size() && state.isReady();
+    for (int i = 0; areReady && i < replicas.size(); i++) {
+      areReady = state.isLive(replicas.get(i)) && !isFull(replicas.get(i));
+    }
+    return areReady;
   }
 
   /** Adds for each replica that is not live a fallback node of its data centre, if there is one. */

@@ -182,6 +182,6 @@ final class RepairClient {
 
   private static long bytesOf(Message message) {
     var frame = MessageCodec.frame(message);
-    return (long) FRAME_BYTES + frame.headBytes() + frame.tail().length;
+    return (long) FRAME_BYTES + frame.headBytes() + frame.tailBytes();
   }
 }

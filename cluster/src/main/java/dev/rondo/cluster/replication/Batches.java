@@ -7,6 +7,8 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,22 +18,12 @@ import java.util.Map;
  * them all. A record that would delay the others travels alone. Not thread-safe.
  */
 public final class Batches {
-  /** A replica takes about a millisecond for a full batch. */
-  static final int MAX_RECORDS = 512;
-
-  private static final long MAX_BYTES = 256 << 10;
-
-  /** A larger record travels alone. */
-  static final long MAX_RECORD_BYTES = 64 << 10;
-
-  /** A batch ends with its earliest deadline, which may cost another record so much time. */
-  private static final long MAX_SPREAD_NANOS = 20_000_000;
 
   private final ClusterState state;
   private final Requests requests;
   private final ReplicaClient client;
   private final Map<NodeId, Batch> open = new LinkedHashMap<>();
-  private List<Outgoing> lastWrites = List.of();
+  private List<Outgoing> lastGroups = List.of();
   private byte[] lastRecords = {};
 
   public Batches(ClusterState state, Requests requests, ReplicaClient client) {
@@ -40,24 +32,21 @@ public final class Batches {
     this.client = client;
   }
 
-  /** Adds a record for a replica; it leaves with {@link #send} at the latest. */
-  public void add(NodeId node, Outgoing write) {
-    long bytes = write.record().size();
+  /** Adds records for a replica; they leave with {@link #send} at the latest. */
+  public void add(NodeId node, Outgoing group) {
     Batch batch = open.get(node);
-    if (batch != null && !batch.takes(write, bytes)) {
-      open.remove(node);
-      batch.send();
-      batch = null;
-    }
-    if (batch == null && (bytes > MAX_RECORD_BYTES || !state.isUpgraded(node))) {
-      sendAlone(node, write);
+    if (batch != null && batch.tryAdd(group)) {
       return;
     }
-    if (batch == null) {
-      batch = new Batch(node, write.epoch(), write.deadlineNanos());
-      open.put(node, batch);
+    if (batch != null) {
+      open.remove(node);
+      batch.send();
     }
-    batch.add(write, bytes);
+    if (group.records().isLarge() || !state.isUpgraded(node)) {
+      group.apart().forEach(write -> sendAlone(node, write));
+    } else {
+      open.put(node, new Batch(node, group));
+    }
   }
 
   /** Sends all that was added. */
@@ -67,84 +56,88 @@ public final class Batches {
   }
 
   /** In a cluster of three, both replicas get the same bytes. */
-  private byte[] encode(List<Outgoing> writes) {
-    if (!writes.equals(lastWrites)) {
-      List<BatchCodec.Item> items = new ArrayList<>(writes.size());
-      for (Outgoing write : writes) {
-        items.add(new BatchCodec.Item(write.leaseNumber(), write.record()));
-      }
-      lastWrites = writes;
-      lastRecords = BatchCodec.encode(items);
+  private byte[] encode(List<Outgoing> groups, RecordRun records) {
+    if (!groups.equals(lastGroups)) {
+      lastGroups = groups;
+      lastRecords = BatchCodec.encode(records.items());
     }
     return lastRecords;
   }
 
   private void sendAlone(NodeId node, Outgoing write) {
-    client.write(destination(node, write), write.record(), result -> write.answered(node, result));
+    client.write(
+        destination(node, write), itemOf(write).record(), result -> write.answered(node, result));
   }
 
   private static Destination destination(NodeId node, Outgoing write) {
-    return new Destination(node, null, write.leaseNumber(), write.deadlineNanos());
+    return new Destination(node, null, itemOf(write).lease(), write.records().deadlineNanos());
+  }
+
+  private static BatchCodec.Item itemOf(Outgoing write) {
+    return write.records().items().get(0);
   }
 
   private final class Batch implements Requests.Outcome {
     private final NodeId node;
-    private final long epoch;
-    private final long firstDeadlineNanos;
-    private final List<Outgoing> writes = new ArrayList<>();
-    private long deadlineNanos;
-    private long bytes;
+    private final List<Outgoing> groups = new ArrayList<>();
+    private final RecordRun records;
 
-    Batch(NodeId node, long epoch, long deadlineNanos) {
-      this.epoch = epoch;
+    Batch(NodeId node, Outgoing first) {
       this.node = node;
-      this.firstDeadlineNanos = deadlineNanos;
-      this.deadlineNanos = deadlineNanos;
+      this.records = first.records().copy();
+      groups.add(first);
     }
 
-    boolean takes(Outgoing write, long recordBytes) {
-      return writes.size() < MAX_RECORDS
-          && bytes < MAX_BYTES
-          && recordBytes <= MAX_RECORD_BYTES
-          && Math.abs(write.deadlineNanos() - firstDeadlineNanos) <= MAX_SPREAD_NANOS / 2
-          && epoch == write.epoch();
-    }
-
-    void add(Outgoing write, long recordBytes) {
-      writes.add(write);
-      bytes += recordBytes;
-      deadlineNanos += Math.min(0, write.deadlineNanos() - deadlineNanos);
+    boolean tryAdd(Outgoing group) {
+      return records.tryAdd(group.records()) && groups.add(group);
     }
 
     void send() {
-      byte[] records = encode(writes);
+      byte[] bytes = encode(groups, records);
       requests.send(
           node,
           state.addressOf(node),
           ConnectionClass.DATA,
-          deadlineNanos,
-          id -> new Message.Batch(id, epoch, writes.size(), records),
+          records.deadlineNanos(),
+          id -> new Message.Batch(id, records.epoch(), records.items().size(), bytes),
           this);
     }
 
     @Override
     public void replied(Message.Reply reply) {
-      Status[] statuses = ReplicaClient.statusesIn(reply, writes.size());
-      for (int i = 0; i < statuses.length; i++) {
+      List<Status> statuses =
+          Arrays.asList(ReplicaClient.statusesIn(reply, records.items().size()));
+      int from = 0;
+      for (Outgoing group : groups) {
+        int to = from + group.records().items().size();
+        answer(group, statuses.subList(from, to));
+        from = to;
+      }
+    }
+
+    private void answer(Outgoing group, List<Status> statuses) {
+      if (Collections.frequency(statuses, Status.OK) == statuses.size()) {
+        group.answered(node, Written.YES);
+        return;
+      }
+      List<? extends Outgoing> writes = group.apart();
+      for (int i = 0; i < writes.size(); i++) {
         Outgoing write = writes.get(i);
-        switch (statuses[i]) {
+        switch (statuses.get(i)) {
           case SLOW -> sendAlone(node, write);
           case NEEDS_ENTRY ->
               client.writePresent(
-                  destination(node, write), write.record(), result -> write.answered(node, result));
-          default -> write.answered(node, Written.of(statuses[i]));
+                  destination(node, write),
+                  itemOf(write).record(),
+                  result -> write.answered(node, result));
+          default -> write.answered(node, Written.of(statuses.get(i)));
         }
       }
     }
 
     @Override
     public void failed(Requests.Failure failure) {
-      writes.forEach(write -> write.answered(node, Written.FAILED));
+      groups.forEach(group -> group.answered(node, Written.FAILED));
     }
 
     /** A slot has few replicas, so each is needed while it counts as live. */

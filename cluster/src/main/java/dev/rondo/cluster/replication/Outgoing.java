@@ -1,19 +1,15 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.NodeId;
+import java.util.List;
 
-/** The record of a coordinated write, on its way to other nodes. */
+/** The records of coordinated writes, on their way to other nodes. */
 public interface Outgoing {
-  WriteRecord record();
+  RecordRun records();
 
-  /** As in {@link dev.rondo.cluster.transport.Message.Write}. */
-  long leaseNumber();
-
-  /** Of the ring from which its replicas were taken. */
-  long epoch();
-
-  long deadlineNanos();
-
-  /** Receives one result each time that the record was sent. */
+  /** Receives one result for all records each time that they were sent. */
   void answered(NodeId node, Written result);
+
+  /** One for each record, in their order, to receive results that differ. */
+  List<? extends Outgoing> apart();
 }

@@ -8,7 +8,11 @@ import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.HybridClock;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reads the fields of one message. Each but the key and the tail is a varint. A value that is out
@@ -21,9 +25,9 @@ final class Fields {
 
   private final byte[] head;
   private int at;
-  private byte[] tail;
+  private final ByteBuffer tail;
 
-  Fields(byte[] head, byte[] tail) {
+  Fields(byte[] head, ByteBuffer tail) {
     this.head = head;
     this.tail = tail;
   }
@@ -106,15 +110,41 @@ final class Fields {
     return new Key(database, bytes);
   }
 
-  /** Takes the tail, without copying it. */
+  /** Reads a count of at least one, and so many items. */
+  <T> List<T> list(Supplier<T> item) {
+    int count = below(head.length - at);
+    if (count == 0) {
+      throw new IllegalArgumentException("an empty batch");
+    }
+    List<T> items = new ArrayList<>(count);
+    while (items.size() < count) {
+      items.add(item.get());
+    }
+    return items;
+  }
+
+  /** Takes the rest of the tail. */
   byte[] tail() {
-    byte[] taken = tail;
-    tail = MessageType.NO_TAIL;
-    return taken;
+    return take(tail.remaining());
+  }
+
+  /** Reads a length, and takes so many bytes of the tail. */
+  byte[] part() {
+    return take(below(tail.remaining() + 1L));
+  }
+
+  private byte[] take(int length) {
+    if (tail.hasArray() && length == tail.array().length) {
+      tail.position(length);
+      return tail.array();
+    }
+    byte[] bytes = new byte[length];
+    tail.get(bytes);
+    return bytes;
   }
 
   /** Whether a part of the head or the tail has not been read. */
   boolean hasMore() {
-    return at < head.length || tail.length > 0;
+    return at < head.length || tail.hasRemaining();
   }
 }

@@ -4,22 +4,23 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message ready to be sent: a small head, and a tail that is the message's own byte array. The
- * head is a version byte, a type byte, some numbers as {@link Varint}s, and for some types a key.
- * {@link MessageCodec} creates it.
+ * A message ready to be sent: a small head, and a tail of the message's own byte arrays. The head
+ * is a version byte, a type byte, some numbers as {@link Varint}s, and for some types a key. {@link
+ * MessageCodec} creates it.
  */
 public final class Frame {
   private final int type;
   private final long[] numbers;
   private final @Nullable Key key;
-  private final byte[] tail;
+  private final List<byte[]> tail;
   private final int headBytes;
 
-  Frame(int type, long[] numbers, @Nullable Key key, byte[] tail) {
+  Frame(int type, long[] numbers, @Nullable Key key, List<byte[]> tail) {
     this.type = type;
     this.numbers = numbers;
     this.key = key;
@@ -66,8 +67,17 @@ public final class Frame {
     return into.array();
   }
 
-  /** The tail, often empty; must not be changed. */
-  public byte[] tail() {
+  /** The arrays of the tail, which are sent one after another; must not be changed. */
+  public List<byte[]> tail() {
     return tail;
+  }
+
+  /** How many bytes the {@link #tail} has. */
+  public long tailBytes() {
+    long bytes = 0;
+    for (int i = 0; i < tail.size(); i++) {
+      bytes += tail.get(i).length;
+    }
+    return bytes;
   }
 }

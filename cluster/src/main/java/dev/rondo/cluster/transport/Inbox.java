@@ -1,7 +1,6 @@
 package dev.rondo.cluster.transport;
 
 import dev.rondo.cluster.NodeId;
-import java.util.List;
 
 /**
  * Receives messages from other nodes. Called on several threads of the transport; must not block.
@@ -13,11 +12,8 @@ public interface Inbox {
     void send(Message.Reply reply);
   }
 
-  /** Receives a message; a request must be answered exactly once. */
+  /** Receives a message; each part of a request must be answered exactly once. */
   void receive(NodeId from, Message message, ReplyTo replyTo);
-
-  /** Several messages have arrived together, and are received next. */
-  default void prefetch(List<Message> messages) {}
 
   /** A connection that this node opened to another is broken; that process may have ended. */
   void disconnected(NodeId node, NodeAddress address);

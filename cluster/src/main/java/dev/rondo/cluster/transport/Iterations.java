@@ -32,4 +32,21 @@ public interface Iterations {
 
   /** Adds to the present iteration; on an event loop. */
   void atEnd(Departure departure);
+
+  /** Runs a task that needs no commit when the present iteration ends; on an event loop. */
+  default void beforeCommit(Runnable task) {
+    atEnd(
+        new Departure() {
+          @Override
+          public void seal() {
+            task.run();
+          }
+
+          @Override
+          public void leave() {}
+
+          @Override
+          public void drop() {}
+        });
+  }
 }

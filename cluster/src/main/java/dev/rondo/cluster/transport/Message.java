@@ -7,6 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.SlotLeaves;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,11 @@ public sealed interface Message {
   /** A message that needs a {@link Reply} with the same id. */
   sealed interface Request extends Message {
     long id();
+
+    /** How many commands or records it carries; at least one. */
+    default int parts() {
+      return 1;
+    }
   }
 
   /** A request that is refused if it arrives after its sender has stopped waiting. */
@@ -41,7 +49,15 @@ public sealed interface Message {
 
   /** The reply to a {@link Request}. */
   sealed interface Reply extends Message {
+    /** The {@link #parts} of a reply that ends its request. */
+    int ALL_PARTS = Integer.MAX_VALUE;
+
     long id();
+
+    /** How many parts of the request it answers. Other replies answer the rest, in any order. */
+    default int parts() {
+      return ALL_PARTS;
+    }
   }
 
   /** A packet of the membership, which alone interprets it. */
@@ -238,6 +254,11 @@ public sealed interface Message {
             16,
             (m, type) -> type.frame(m.records, m.id, m.epoch, m.count),
             in -> new Batch(in.number(), in.number(), in.integer(), in.tail()));
+
+    @Override
+    public int parts() {
+      return Math.max(1, count);
+    }
   }
 
   /**
@@ -271,7 +292,76 @@ public sealed interface Message {
   }
 
   /**
-   * Runs a client's command on another node.
+   * Runs clients' commands on another node; they start in their order.
+   *
+   * @param commands as the server module encodes them
+   */
+  record ForwardBatch(long id, long sentMillis, int timeoutMillis, List<byte[]> commands)
+      implements Timed {
+    static final MessageType<ForwardBatch> TYPE =
+        new MessageType<>(
+            18,
+            ForwardBatch::write,
+            in -> new ForwardBatch(in.number(), in.number(), in.integer(), in.list(in::part)));
+
+    private Frame write(MessageType<ForwardBatch> type) {
+      long[] fields = {id, sentMillis, timeoutMillis, commands.size()};
+      long[] numbers = Arrays.copyOf(fields, fields.length + commands.size());
+      for (int i = 0; i < commands.size(); i++) {
+        numbers[fields.length + i] = commands.get(i).length;
+      }
+      return type.frame(commands, numbers);
+    }
+
+    @Override
+    public int parts() {
+      return commands.size();
+    }
+
+    @Override
+    public ForwardBatch sentAt(long millis) {
+      return new ForwardBatch(id, millis, timeoutMillis, commands);
+    }
+  }
+
+  /**
+   * Answers some commands of a {@link ForwardBatch}.
+   *
+   * @param replies the id of each is the index of its command
+   */
+  record ForwardBatchReply(long id, List<ForwardReply> replies) implements Reply {
+    static final MessageType<ForwardBatchReply> TYPE =
+        new MessageType<>(
+            19,
+            ForwardBatchReply::write,
+            in ->
+                new ForwardBatchReply(
+                    in.number(),
+                    in.list(() -> new ForwardReply(in.integer(), in.status(), in.part()))));
+
+    private Frame write(MessageType<ForwardBatchReply> type) {
+      List<byte[]> tail = new ArrayList<>(replies.size());
+      long[] numbers = new long[2 + 3 * replies.size()];
+      int at = 0;
+      numbers[at++] = id;
+      numbers[at++] = replies.size();
+      for (ForwardReply each : replies) {
+        numbers[at++] = each.id;
+        numbers[at++] = numberOf(each.status);
+        numbers[at++] = each.reply.length;
+        tail.add(each.reply);
+      }
+      return type.frame(tail, numbers);
+    }
+
+    @Override
+    public int parts() {
+      return replies.size();
+    }
+  }
+
+  /**
+   * A single command, to or from a node of the previous release.
    *
    * @param epoch the sender's ring
    * @param command the command, as the server module encodes it
@@ -297,7 +387,7 @@ public sealed interface Message {
   }
 
   /**
-   * The reply to a {@link Forward}.
+   * The reply to one forwarded command; as a message, to all commands of its request.
    *
    * @param status OK, or why the command was not run
    * @param reply the reply, as the server module encodes it; unless it is OK, the reason in UTF-8,
@@ -374,6 +464,11 @@ public sealed interface Message {
       return new Relay(id, from, to, connectionClass, millis, timeoutMillis, message);
     }
 
+    @Override
+    public int parts() {
+      return message instanceof Request request ? request.parts() : 1;
+    }
+
     /** The same message for the second hop. */
     public Relay withId(long newId) {
       return new Relay(newId, from, to, connectionClass, sentMillis, timeoutMillis, message);
@@ -403,6 +498,11 @@ public sealed interface Message {
                     in.node(),
                     in.status(),
                     in.hasMore() ? (Reply) MessageCodec.readRelayed(in, true) : null));
+
+    @Override
+    public int parts() {
+      return reply == null ? ALL_PARTS : reply.parts();
+    }
   }
 
   /**

@@ -1,10 +1,11 @@
 package dev.rondo.cluster.transport;
 
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
  * Converts messages to bytes and back, each with its {@link MessageType}. A message is sent as a
- * head and a tail. The tail is the message's one large array, so it is not copied.
+ * head and a tail. The tail has the message's large arrays, which are not copied for that.
  */
 public final class MessageCodec {
   /** The version of the encoding, the first byte of every head. */
@@ -31,10 +32,10 @@ public final class MessageCodec {
   /**
    * Decodes a message.
    *
-   * @param tail becomes part of the message
+   * @param tail if it is a whole array, that may become part of the message; otherwise it is copied
    * @throws IllegalArgumentException if the bytes cannot be decoded
    */
-  public static Message read(byte[] head, byte[] tail) {
+  public static Message read(byte[] head, ByteBuffer tail) {
     Fields in = new Fields(head, tail);
     long version = in.number();
     if (version != VERSION) {

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.transport;
 
 import dev.rondo.storage.key.Key;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -16,11 +17,15 @@ record MessageType<M extends Message>(
   static final byte[] NO_TAIL = {};
 
   Frame frame(byte[] tail, long... numbers) {
+    return frame(List.of(tail), numbers);
+  }
+
+  Frame frame(List<byte[]> tail, long... numbers) {
     return new Frame(number, numbers, null, tail);
   }
 
   Frame frame(Key key, byte[] tail, long... numbers) {
-    return new Frame(number, numbers, key, tail);
+    return new Frame(number, numbers, key, List.of(tail));
   }
 
   @SuppressWarnings("EnumOrdinal") // a test holds the order fixed

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.TooLongFrameException;
 import java.util.ArrayList;
@@ -17,7 +18,10 @@ final class FrameReaderTest {
       new FrameReader(
           100,
           (head, tail) ->
-              frames.add(HexFormat.of().formatHex(head) + "/" + HexFormat.of().formatHex(tail)));
+              frames.add(
+                  HexFormat.of().formatHex(head)
+                      + "/"
+                      + ByteBufUtil.hexDump(Unpooled.wrappedBuffer(tail))));
 
   private static ByteBuf bytes(String hex) {
     return Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex.replace(" ", "")));

@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.Handshake.Agreed;
 import dev.rondo.cluster.netty.Handshake.Answer;
 import dev.rondo.cluster.netty.Handshake.Step;
+import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Frame;
 import dev.rondo.cluster.transport.Message;
@@ -17,6 +18,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The other end of one connection as a blocking socket, which can violate the protocol. */
@@ -105,9 +107,9 @@ final class RawPeer implements AutoCloseable {
     Frame frame = MessageCodec.frame(message);
     byte[] head = frame.head();
     out.writeInt(head.length);
-    out.writeInt(frame.tail().length);
+    out.writeInt((int) frame.tailBytes());
     out.write(head);
-    out.write(frame.tail());
+    out.write(Frames.tailOf(frame));
     out.flush();
   }
 
@@ -120,7 +122,7 @@ final class RawPeer implements AutoCloseable {
     int headLength = in.readInt();
     int tailLength = in.readInt();
     byte[] head = in.readNBytes(headLength);
-    return MessageCodec.read(head, in.readNBytes(tailLength));
+    return MessageCodec.read(head, ByteBuffer.wrap(in.readNBytes(tailLength)));
   }
 
   /** Waits until the other side closes; answers what it sent before, null when it reset. */

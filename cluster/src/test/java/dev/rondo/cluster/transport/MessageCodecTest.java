@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.transport.Message.Clock;
 import dev.rondo.cluster.transport.Message.ClockReply;
 import dev.rondo.cluster.transport.Message.FetchRows;
@@ -34,6 +35,7 @@ import dev.rondo.cluster.transport.Message.WriteAll;
 import dev.rondo.cluster.transport.Message.WriteReply;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.RecordComponent;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -166,11 +168,11 @@ final class MessageCodecTest {
   void numbersHaveOneEncoding() {
     String clock = "0109";
     String nine = "ff".repeat(9);
-    assertThat(MessageCodec.read(HexFormat.of().parseHex(clock + nine + "01"), new byte[0]))
+    assertThat(read(HexFormat.of().parseHex(clock + nine + "01"), new byte[0]))
         .isEqualTo(new Message.Clock(-1));
     for (String id : List.of("8000", nine + "00", nine + "02", nine + "03", nine + "8101", "80")) {
       byte[] head = HexFormat.of().parseHex(clock + id);
-      assertThatThrownBy(() -> MessageCodec.read(head, new byte[0]))
+      assertThatThrownBy(() -> read(head, new byte[0]))
           .as(id)
           .isInstanceOf(IllegalArgumentException.class);
     }
@@ -182,7 +184,7 @@ final class MessageCodecTest {
     for (int i = 0; i < 20_000; i++) {
       Message message = randomMessage(random);
       Frame frame = MessageCodec.frame(message);
-      assertSame(MessageCodec.read(frame.head(), frame.tail()), message);
+      assertSame(read(frame.head(), Frames.tailOf(frame)), message);
     }
   }
 
@@ -191,7 +193,7 @@ final class MessageCodecTest {
     byte[] row = ascii("row");
     Frame frame = MessageCodec.frame(new ReadReply(1, Status.OK, row));
     assertThat(frame.tail()).isSameAs(row);
-    ReadReply read = (ReadReply) MessageCodec.read(frame.head(), row);
+    ReadReply read = (ReadReply) read(frame.head(), row);
     assertThat(read.row()).isSameAs(row);
   }
 
@@ -203,9 +205,9 @@ final class MessageCodecTest {
     for (int i = 0; i < 50_000; i++) {
       Frame frame = MessageCodec.frame(randomMessage(random));
       byte[] head = spoil(frame.head(), random);
-      byte[] tail = random.nextBoolean() ? frame.tail() : bytes(random, 4);
+      byte[] tail = random.nextBoolean() ? Frames.tailOf(frame) : bytes(random, 4);
       try {
-        MessageCodec.read(head, tail);
+        read(head, tail);
       } catch (IllegalArgumentException e) {
         refused++;
       }
@@ -326,13 +328,13 @@ final class MessageCodecTest {
   private static String hex(Message message) {
     Frame frame = MessageCodec.frame(message);
     HexFormat hex = HexFormat.of();
-    return hex.formatHex(frame.head()) + "/" + hex.formatHex(frame.tail());
+    return hex.formatHex(frame.head()) + "/" + hex.formatHex(Frames.tailOf(frame));
   }
 
   private static Message read(String bytes) {
     String[] parts = bytes.split("/", -1);
     HexFormat hex = HexFormat.of();
-    return MessageCodec.read(hex.parseHex(parts[0]), hex.parseHex(parts[1]));
+    return read(hex.parseHex(parts[0]), hex.parseHex(parts[1]));
   }
 
   private static byte[] ascii(String text) {
@@ -350,5 +352,9 @@ final class MessageCodecTest {
         assertThat(value).as("%s", field).isEqualTo(wanted);
       }
     }
+  }
+
+  private static Message read(byte[] head, byte[] tail) {
+    return MessageCodec.read(head, ByteBuffer.wrap(tail));
   }
 }

@@ -127,7 +127,7 @@ final class ClaimSimulationTest {
           String key = s.cluster.keyOf(s.b, "k");
           String line = "MSET " + key + " 1 " + s.cluster.keyOf(s.c, "other") + " 1";
           for (int millis = 500; millis <= 600; millis += 50) {
-            s.afterNext(s.b, Message.ForwardReply.class, s.a::pause);
+            s.afterNext(s.b, Message.ForwardBatchReply.class, s.a::pause);
             CompletableFuture<Answer> first = s.begin(s.a, line);
             s.pass(10);
             CompletableFuture<Answer> second = s.begin(s.b, "SET " + key + " 2");
@@ -150,7 +150,7 @@ final class ClaimSimulationTest {
         s -> {
           String key = s.cluster.keyOf(s.b, "k");
           s.done(s.a, "SET " + key + " old");
-          s.afterNext(s.b, Message.ForwardReply.class, s.a::pause);
+          s.afterNext(s.b, Message.ForwardBatchReply.class, s.a::pause);
           CompletableFuture<Answer> late =
               s.begin(s.a, "DEL " + key + " " + s.cluster.keyOf(s.a, "other"));
           s.pass(10);
@@ -169,7 +169,7 @@ final class ClaimSimulationTest {
           String queue = s.cluster.keyOf(s.a, "queue");
           String working = s.cluster.keyOf(s.b, "working");
           s.done(s.a, "RPUSH " + queue + " first second");
-          s.afterNext(s.b, Message.ForwardReply.class, s.a::crash);
+          s.afterNext(s.b, Message.ForwardBatchReply.class, s.a::crash);
           Answer moved = s.await(s.begin(s.c, "RPOPLPUSH " + queue + " " + working));
           assertThat(moved.outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
           s.cluster.heal();

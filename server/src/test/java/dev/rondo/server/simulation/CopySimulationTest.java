@@ -60,7 +60,7 @@ final class CopySimulationTest {
                 || message instanceof Message.Batch
                 || message instanceof Message.ReadReply
                 || message instanceof Message.RangesReply) {
-              int bytes = MessageCodec.frame(message).tail().length;
+              int bytes = (int) MessageCodec.frame(message).tailBytes();
               assertThat(bytes).as("%s", message).isLessThan(ITEMS * ITEM_BYTES / 4);
               sentBytes += bytes;
             }

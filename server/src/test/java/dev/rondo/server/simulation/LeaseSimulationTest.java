@@ -507,7 +507,7 @@ final class LeaseSimulationTest {
           List<Message> attempts = new ArrayList<>();
           s.cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.Forward) {
+                if (message instanceof Message.ForwardBatch) {
                   attempts.add(message);
                 }
               });

@@ -74,7 +74,7 @@ final class RangeSimulationTest {
                 || message instanceof Message.FetchRowsReply
                 || message instanceof Message.ReadRanges
                 || message instanceof Message.RangesReply) {
-              int bytes = MessageCodec.frame(message).tail().length;
+              int bytes = (int) MessageCodec.frame(message).tailBytes();
               assertThat(bytes).as("%s", message).isLessThan(WHOLE_BYTES / 20);
               sentBytes += bytes;
             }

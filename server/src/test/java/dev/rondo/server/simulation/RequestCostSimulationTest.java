@@ -48,7 +48,7 @@ final class RequestCostSimulationTest {
           AtomicInteger sent = new AtomicInteger();
           cluster.network.addTap(
               (from, to, connectionClass, message) -> {
-                if (message instanceof Message.Forward
+                if (message instanceof Message.ForwardBatch
                     || message instanceof Message.Read
                     || message instanceof Message.Batch) {
                   sent.incrementAndGet();

@@ -11,12 +11,10 @@ import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.Frame;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
@@ -103,19 +101,13 @@ final class SimCluster {
     this.centres = centres;
     this.seeds = seeds;
     this.simulation = simulation;
-    this.network = new SimNetwork(simulation, SimCluster::passed);
+    this.network = new SimNetwork(simulation, Frames::passed);
     this.history = new History(simulation);
     this.sloppy = sloppy;
     this.slowPercent = slowPercent;
     for (int i = 0; i < size; i++) {
       add();
     }
-  }
-
-  /** What arrives when a message is sent as bytes. */
-  private static Message passed(Message message) {
-    Frame frame = MessageCodec.frame(message);
-    return MessageCodec.read(frame.head(), frame.tail().clone());
   }
 
   /** Adds a node that is yet to be started. */

@@ -52,7 +52,7 @@ final class SimIterations implements Iterations {
             .schedule(
                 random.nextInt(ONE_LONG_IN) == 0 ? 1 : 0,
                 () -> {
-                  departure.seal();
+                  machine.onLoop(loop, departure::seal);
                   store.afterCommit(leave);
                 });
   }

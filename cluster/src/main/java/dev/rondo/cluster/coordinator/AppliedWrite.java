@@ -1,0 +1,76 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.replication.WriteRecord;
+import dev.rondo.cluster.transport.KeyedRow;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.EntryDeltaCodec;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write that this node has applied, and whose reply waits for the replicas.
+ *
+ * @param lease under which it was made; null without one
+ * @param open is notified when a majority of the replicas has the version
+ * @param done receives the result when the request's level is met, else a failure of kind TIMEOUT
+ */
+record AppliedWrite<T extends @Nullable Object>(
+    Part part,
+    Writes.Request request,
+    @Nullable Lease lease,
+    UnconfirmedKeys.OpenWrite open,
+    T result,
+    Completion<T> done) {
+  /**
+   * A record, and those of its rows that have one placement. Each replica receives the whole
+   * record; fallback nodes and hints take the rows one by one.
+   */
+  record Part(WriteRecord record, List<KeyedRow> rows) {
+    static Part all(WriteRecord record) {
+      return new Part(record, record.rows());
+    }
+
+    boolean hasDelta() {
+      return rows.stream().anyMatch(row -> EntryDeltaCodec.isDelta(row.bytes()));
+    }
+  }
+
+  /** One of the slots of its rows. */
+  int slot() {
+    return part.rows().isEmpty() ? request.slot() : part.rows().get(0).key().slot();
+  }
+
+  /** There are no hints for emptied databases, so every replica must confirm these. */
+  Level level() {
+    return flushes() ? Level.Named.ALL : request.level();
+  }
+
+  boolean allowsFallbacks() {
+    return !flushes() && !request.isStrict() && request.level() != Level.Named.SERIAL;
+  }
+
+  private boolean flushes() {
+    return !part.record().flushed().isEmpty();
+  }
+
+  /** As in {@link Message.Write}; no lease concerns a write at a LOCAL level. */
+  long leaseNumber() {
+    if (lease != null) {
+      return lease.number();
+    }
+    return request.level().isLocal() ? Message.Write.NO_CLIENT : Message.Write.WITHOUT_LEASE;
+  }
+
+  void succeed() {
+    done.success(result);
+  }
+
+  void fail(String message) {
+    done.failure(ClusterException.timeout(message));
+  }
+}

@@ -1,0 +1,196 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ForwardReply;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands that go to another node as one request, with one deadline. Each ends once: with its own
+ * reply, or with the failure of the request. Filled and sent by one thread; it ends on any.
+ */
+final class CommandBatch implements Requests.Outcome {
+  /** The receiver starts when it has all of a batch. */
+  private static final int MAX_BYTES = 12 << 10;
+
+  private static final int MAX_COMMANDS = 128;
+
+  /**
+   * A command that waits for its reply.
+   *
+   * @param slow see {@link Forwarder#forwardRead}; null for a command that may write
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Command(byte[] bytes, @Nullable Runnable slow, Completion<byte[]> done) {}
+
+  private final ClusterState state;
+  private final Requests requests;
+  private final NodeId node;
+  private final long sentMillis;
+  private final int timeoutMillis;
+  private final long deadlineNanos;
+  private final boolean isRead;
+  private final boolean isUpgraded;
+
+  /** Whether a suspicion of the node ends it. A long one has no deadline to rely on instead. */
+  private final boolean needsLiveNode;
+
+  private final List<byte[]> commands = new ArrayList<>();
+  private long bytes;
+
+  /** Null in the place of each that has ended. Guarded by this, once the batch is sent. */
+  private final List<@Nullable Command> open = new ArrayList<>();
+
+  /**
+   * @param sentMillis when the first command was sent, on this node's monotonic clock
+   */
+  CommandBatch(
+      ClusterState state,
+      Requests requests,
+      NodeId node,
+      long sentMillis,
+      int timeoutMillis,
+      boolean isLong,
+      Command first) {
+    this.state = state;
+    this.requests = requests;
+    this.node = node;
+    this.sentMillis = sentMillis;
+    this.timeoutMillis = timeoutMillis;
+    this.deadlineNanos = requests.deadlineIn(timeoutMillis);
+    this.isRead = first.slow() != null;
+    this.isUpgraded = state.isUpgraded(node);
+    this.needsLiveNode = isLong || state.isLive(node);
+    add(first);
+  }
+
+  /** Whether it has commands of the same kind for a node. */
+  boolean isFor(NodeId to, Command command) {
+    return node.equals(to) && isRead == (command.slow() != null);
+  }
+
+  /** Adds a command, unless that needs another batch. */
+  boolean tryAdd(Command command, int millis) {
+    boolean fits =
+        isUpgraded
+            && millis == timeoutMillis
+            && commands.size() < MAX_COMMANDS
+            && bytes + command.bytes().length <= MAX_BYTES;
+    if (fits) {
+      add(command);
+    }
+    return fits;
+  }
+
+  private void add(Command command) {
+    commands.add(command.bytes());
+    open.add(command);
+    bytes += command.bytes().length;
+  }
+
+  void send() {
+    if (needsLiveNode && !state.isLive(node)) {
+      failed(Requests.Failure.UNSENT);
+    } else if (!requests.hasRoomFor(node)) {
+      failed(Requests.Failure.OVERLOADED);
+    } else {
+      requests.send(
+          node, state.addressOf(node), ConnectionClass.DATA, deadlineNanos, this::message, this);
+      if (needsLiveNode && !state.isLive(node)) {
+        requests.disconnected(node); // the suspicion ended its requests just before this one began
+      }
+    }
+  }
+
+  private Message.Request message(long id) {
+    Message.ForwardBatch batch = new Message.ForwardBatch(id, sentMillis, timeoutMillis, commands);
+    return isUpgraded ? batch : PreviousRelease.asSent(batch, state.epoch());
+  }
+
+  @Override
+  public void replied(Message.Reply reply) {
+    if (reply instanceof Message.ForwardBatchReply some) {
+      some.replies().forEach(this::answerOne);
+    } else if (reply instanceof ForwardReply toAll) {
+      takeAll().forEach(command -> answer(command, toAll));
+    } else {
+      failUnexpectedly();
+    }
+  }
+
+  private void answerOne(ForwardReply reply) {
+    Command command = take(reply.id());
+    if (command == null) {
+      failUnexpectedly(); // the request counts this reply, so another command would never get one
+    } else {
+      answer(command, reply);
+    }
+  }
+
+  private void answer(Command command, ForwardReply reply) {
+    if (reply.status() == Status.OK) {
+      command.done().success(reply.reply());
+    } else {
+      command.done().failure(PreviousRelease.asReceived(Refusals.decode(node, reply)));
+    }
+  }
+
+  private void failUnexpectedly() {
+    fail(ClusterException.timeout("node " + node + " sent an unexpected reply"));
+  }
+
+  @Override
+  public void failed(Requests.Failure failure) {
+    fail(
+        switch (failure) {
+          case UNSENT -> ClusterException.unavailable("node " + node + " cannot be reached");
+          case OVERLOADED -> ClusterException.overloaded("too many requests wait for node " + node);
+          case BROKEN, LATE -> ClusterException.timeout("node " + node + " did not answer");
+        });
+  }
+
+  private void fail(ClusterException cause) {
+    takeAll().forEach(command -> command.done().failure(cause));
+  }
+
+  @Override
+  public boolean isRead() {
+    return isRead;
+  }
+
+  @Override
+  public void slow() {
+    for (Command command : stillOpen()) {
+      Objects.requireNonNull(command.slow()).run();
+    }
+  }
+
+  private synchronized @Nullable Command take(long index) {
+    return index < open.size() ? open.set((int) index, null) : null;
+  }
+
+  private synchronized List<Command> takeAll() {
+    List<Command> taken = stillOpen();
+    open.clear();
+    return taken;
+  }
+
+  private synchronized List<Command> stillOpen() {
+    List<Command> all = new ArrayList<>();
+    for (Command command : open) {
+      if (command != null) {
+        all.add(command);
+      }
+    }
+    return all;
+  }
+}

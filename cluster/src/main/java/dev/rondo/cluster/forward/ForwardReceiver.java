@@ -1,0 +1,117 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ForwardReply;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.store.Store;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** Runs the commands that other nodes forward to this one, and replies. Thread-safe. */
+public final class ForwardReceiver {
+  private final ClusterState state;
+  private final Requests requests;
+  private final Iterations iterations;
+  private final PeerForwarder forwarder;
+  private final ForwardHandler handler;
+  private final int timeoutMillis;
+
+  /** The commands that are not answered yet. */
+  private final AtomicInteger accepted = new AtomicInteger();
+
+  private volatile boolean isRefusing;
+
+  /**
+   * @param forwarder passes on the commands of the previous release
+   * @param timeoutMillis the usual timeout of requests
+   */
+  public ForwardReceiver(
+      ClusterState state,
+      Requests requests,
+      Iterations iterations,
+      PeerForwarder forwarder,
+      ForwardHandler handler,
+      long timeoutMillis) {
+    this.state = state;
+    this.requests = requests;
+    this.iterations = iterations;
+    this.forwarder = forwarder;
+    this.handler = handler;
+    this.timeoutMillis = Math.toIntExact(timeoutMillis);
+  }
+
+  /** Starts the commands of a batch, in their order. */
+  public void run(NodeId from, Message.ForwardBatch batch, ReplyTo replyTo) {
+    List<byte[]> commands = batch.commands();
+    accepted.addAndGet(commands.size());
+    ReplyBatches replies =
+        new ReplyBatches(batch, iterations, reply -> send(reply, reply.parts(), replyTo));
+    for (int i = 0; i < commands.size(); i++) {
+      if (i % Store.PREFETCHED_KEYS == 0 && i + 1 < commands.size()) {
+        handler.prefetch(commands.subList(i, Math.min(commands.size(), i + Store.PREFETCHED_KEYS)));
+      }
+      run(batch, commands.get(i), new Answer(i, replies));
+    }
+    replies.send();
+  }
+
+  /** Runs a command of a node that is of the previous release, or takes this one for that. */
+  public void run(NodeId from, Message.Forward forward, ReplyTo replyTo) {
+    accepted.incrementAndGet();
+    Answer answer = new Answer(forward.id(), reply -> send(reply, 1, replyTo));
+    run(
+        forward,
+        forward.command(),
+        new PreviousRelease(state, forwarder, timeoutMillis)
+            .answering(from, forward, () -> lateMillis(forward), answer));
+  }
+
+  /** The command is counted before the flag is read, so that a stop waits or this refuses. */
+  private void run(Message.Timed request, byte[] command, Completion<byte[]> done) {
+    if (isRefusing) {
+      done.failure(ClusterException.unavailable("a node is stopping"));
+    } else {
+      handler.run(command, request.timeoutMillis(), lateMillis(request), done);
+    }
+  }
+
+  private long lateMillis(Message.Timed request) {
+    return requests.monotonicMillis() - request.sentMillis();
+  }
+
+  private void send(Message.Reply reply, int commands, ReplyTo replyTo) {
+    replyTo.send(reply);
+    accepted.addAndGet(-commands);
+  }
+
+  /** Refuses all later commands as not run, before a planned stop. */
+  public void refuseNewRequests() {
+    isRefusing = true;
+  }
+
+  /** Whether all commands are answered. */
+  public boolean isIdle() {
+    return accepted.get() == 0;
+  }
+
+  /** Turns the end of a command into its reply. */
+  private record Answer(long id, Consumer<ForwardReply> replies) implements Completion<byte[]> {
+    @Override
+    public void success(byte[] reply) {
+      replies.accept(new ForwardReply(id, Status.OK, reply));
+    }
+
+    @Override
+    public void failure(Throwable cause) {
+      replies.accept(Refusals.encode(id, cause));
+    }
+  }
+}

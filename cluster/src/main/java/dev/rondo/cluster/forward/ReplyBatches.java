@@ -1,0 +1,82 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ForwardReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Collects the replies to the commands of a {@link Message.ForwardBatch}. Those of one iteration of
+ * an event loop leave together, so a slow command delays no other. Thread-safe.
+ */
+final class ReplyBatches implements Consumer<ForwardReply> {
+  /** A frame that the other node gets in two pieces is copied once more. */
+  private static final int MAX_BYTES = 8 << 10;
+
+  private final long id;
+  private final Iterations iterations;
+  private final Consumer<Message.Reply> out;
+
+  // Guarded by this.
+  private List<ForwardReply> ready = new ArrayList<>();
+  private long bytes;
+  private int unanswered;
+
+  /**
+   * Whether {@link #send} is about to be called: at first by the thread that starts the commands.
+   */
+  private boolean isScheduled = true;
+
+  ReplyBatches(Message.ForwardBatch batch, Iterations iterations, Consumer<Message.Reply> out) {
+    this.id = batch.id();
+    this.unanswered = batch.parts();
+    this.iterations = iterations;
+    this.out = out;
+  }
+
+  @Override
+  public void accept(ForwardReply reply) {
+    List<ForwardReply> full;
+    boolean isLast;
+    boolean isFirst;
+    synchronized (this) {
+      full = bytes + reply.reply().length > MAX_BYTES ? take() : List.of();
+      ready.add(reply);
+      bytes += reply.reply().length;
+      isLast = --unanswered == 0;
+      isFirst = !isScheduled;
+      isScheduled = true;
+    }
+    send(full);
+    if (isLast || (isFirst && iterations.currentLoop() == Iterations.NO_LOOP)) {
+      send();
+    } else if (isFirst) {
+      iterations.beforeCommit(this::send);
+    }
+  }
+
+  /** Sends the replies that are ready. */
+  void send() {
+    List<ForwardReply> replies;
+    synchronized (this) {
+      isScheduled = false;
+      replies = take();
+    }
+    send(replies);
+  }
+
+  private List<ForwardReply> take() {
+    List<ForwardReply> taken = ready;
+    ready = new ArrayList<>(0);
+    bytes = 0;
+    return taken;
+  }
+
+  private void send(List<ForwardReply> replies) {
+    if (!replies.isEmpty()) {
+      out.accept(new Message.ForwardBatchReply(id, replies));
+    }
+  }
+}
