@@ -104,7 +104,13 @@ public final class Replication {
   void replicate(AppliedWrite<?> write) {
     int loop = iterations.currentLoop();
     if (loop == Iterations.NO_LOOP) {
-      iterations.execute(() -> replicate(write));
+      // a planned stop must see the write before it has a group
+      PendingWrites.PendingWrite handOver = deliveries.begin(state.epoch());
+      iterations.execute(
+          () -> {
+            replicate(write);
+            handOver.end();
+          });
       return;
     }
     Outbox outbox = outboxes[loop];

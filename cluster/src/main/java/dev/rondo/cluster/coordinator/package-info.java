@@ -6,7 +6,7 @@
  *                     -> CoordinatorTakeover  merges what an earlier coordinator wrote
  *                     -> LocalWrites          makes the new version in this node's copy
  *                     -> Replication          collects the writes of an iteration until its commit
- *                     -> WriteOperation       sends it until W replicas have it; hints for the rest
+ *                     -> WriteGroup           sends them until W replicas confirm; keeps hints
  * </pre>
  *
  * <p>In this module it may use {@code forward}, {@code keyspace}, {@code peer}, {@code quorum},

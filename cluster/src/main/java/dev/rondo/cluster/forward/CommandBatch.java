@@ -12,13 +12,18 @@ import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Commands that go to another node as one request, with one deadline. Each ends once: with its own
  * reply, or with the failure of the request. Filled and sent by one thread; it ends on any.
  */
 final class CommandBatch implements Requests.Outcome {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandBatch.class);
+
   /** The receiver starts when it has all of a batch. */
   private static final int MAX_BYTES = 12 << 10;
 
@@ -35,9 +40,7 @@ final class CommandBatch implements Requests.Outcome {
   private final ClusterState state;
   private final Requests requests;
   private final NodeId node;
-  private final long sentMillis;
   private final int timeoutMillis;
-  private final long deadlineNanos;
   private final boolean isRead;
   private final boolean isUpgraded;
 
@@ -50,23 +53,17 @@ final class CommandBatch implements Requests.Outcome {
   /** Null in the place of each that has ended. Guarded by this, once the batch is sent. */
   private final List<@Nullable Command> open = new ArrayList<>();
 
-  /**
-   * @param sentMillis when the first command was sent, on this node's monotonic clock
-   */
   CommandBatch(
       ClusterState state,
       Requests requests,
       NodeId node,
-      long sentMillis,
       int timeoutMillis,
       boolean isLong,
       Command first) {
     this.state = state;
     this.requests = requests;
     this.node = node;
-    this.sentMillis = sentMillis;
     this.timeoutMillis = timeoutMillis;
-    this.deadlineNanos = requests.deadlineIn(timeoutMillis);
     this.isRead = first.slow() != null;
     this.isUpgraded = state.isUpgraded(node);
     this.needsLiveNode = isLong || state.isLive(node);
@@ -97,21 +94,34 @@ final class CommandBatch implements Requests.Outcome {
     bytes += command.bytes().length;
   }
 
+  /** The timeout begins now, so no command inherits the age of an earlier one. */
   void send() {
+    send(requests.monotonicMillis());
+  }
+
+  /**
+   * @param sentMillis when the client's node sent the commands, on this node's monotonic clock
+   */
+  void send(long sentMillis) {
     if (needsLiveNode && !state.isLive(node)) {
       failed(Requests.Failure.UNSENT);
     } else if (!requests.hasRoomFor(node)) {
       failed(Requests.Failure.OVERLOADED);
     } else {
       requests.send(
-          node, state.addressOf(node), ConnectionClass.DATA, deadlineNanos, this::message, this);
+          node,
+          state.addressOf(node),
+          ConnectionClass.DATA,
+          requests.deadlineIn(timeoutMillis),
+          id -> message(id, sentMillis),
+          this);
       if (needsLiveNode && !state.isLive(node)) {
         requests.disconnected(node); // the suspicion ended its requests just before this one began
       }
     }
   }
 
-  private Message.Request message(long id) {
+  private Message.Request message(long id, long sentMillis) {
     Message.ForwardBatch batch = new Message.ForwardBatch(id, sentMillis, timeoutMillis, commands);
     return isUpgraded ? batch : PreviousRelease.asSent(batch, state.epoch());
   }
@@ -119,9 +129,9 @@ final class CommandBatch implements Requests.Outcome {
   @Override
   public void replied(Message.Reply reply) {
     if (reply instanceof Message.ForwardBatchReply some) {
-      some.replies().forEach(this::answerOne);
+      endEach(some.replies(), this::answerOne);
     } else if (reply instanceof ForwardReply toAll) {
-      takeAll().forEach(command -> answer(command, toAll));
+      endEach(takeAll(), command -> answer(command, toAll));
     } else {
       failUnexpectedly();
     }
@@ -159,7 +169,18 @@ final class CommandBatch implements Requests.Outcome {
   }
 
   private void fail(ClusterException cause) {
-    takeAll().forEach(command -> command.done().failure(cause));
+    endEach(takeAll(), command -> command.done().failure(cause));
+  }
+
+  /** No deadline covers these commands any more, so an exception must not skip the others. */
+  private static <T> void endEach(List<T> ended, Consumer<T> end) {
+    for (T each : ended) {
+      try {
+        end.accept(each);
+      } catch (RuntimeException e) {
+        LOG.error("the result of a forwarded command could not be delivered", e);
+      }
+    }
   }
 
   @Override

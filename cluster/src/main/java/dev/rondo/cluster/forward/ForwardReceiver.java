@@ -48,17 +48,25 @@ public final class ForwardReceiver {
     this.timeoutMillis = Math.toIntExact(timeoutMillis);
   }
 
-  /** Starts the commands of a batch, in their order. */
+  /** Starts the commands of a batch, in their order, while its sender may still wait. */
   public void run(NodeId from, Message.ForwardBatch batch, ReplyTo replyTo) {
     List<byte[]> commands = batch.commands();
     accepted.addAndGet(commands.size());
     ReplyBatches replies =
         new ReplyBatches(batch, iterations, reply -> send(reply, reply.parts(), replyTo));
+    // not from sentMillis, which is too early for the first batches of a connection
+    long endMillis = requests.monotonicMillis() + batch.timeoutMillis();
     for (int i = 0; i < commands.size(); i++) {
       if (i % Store.PREFETCHED_KEYS == 0 && i + 1 < commands.size()) {
         handler.prefetch(commands.subList(i, Math.min(commands.size(), i + Store.PREFETCHED_KEYS)));
       }
-      run(batch, commands.get(i), new Answer(i, replies));
+      Answer answer = new Answer(i, replies);
+      long nowMillis = requests.monotonicMillis();
+      if (nowMillis < endMillis) {
+        run(batch, commands.get(i), nowMillis - batch.sentMillis(), answer);
+      } else {
+        answer.failure(ClusterException.unavailable("the command came too late"));
+      }
     }
     replies.send();
   }
@@ -70,16 +78,18 @@ public final class ForwardReceiver {
     run(
         forward,
         forward.command(),
+        lateMillis(forward),
         new PreviousRelease(state, forwarder, timeoutMillis)
             .answering(from, forward, () -> lateMillis(forward), answer));
   }
 
   /** The command is counted before the flag is read, so that a stop waits or this refuses. */
-  private void run(Message.Timed request, byte[] command, Completion<byte[]> done) {
+  private void run(
+      Message.Timed request, byte[] command, long lateMillis, Completion<byte[]> done) {
     if (isRefusing) {
       done.failure(ClusterException.unavailable("a node is stopping"));
     } else {
-      handler.run(command, request.timeoutMillis(), lateMillis(request), done);
+      handler.run(command, request.timeoutMillis(), lateMillis, done);
     }
   }
 

@@ -60,7 +60,7 @@ public final class PeerForwarder implements Forwarder {
    */
   void passOn(NodeId to, byte[] command, long sentMillis, int leftMillis, Completion<byte[]> done) {
     CommandBatch.Command only = new CommandBatch.Command(command, null, done);
-    new CommandBatch(state, requests, to, sentMillis, leftMillis, false, only).send();
+    new CommandBatch(state, requests, to, leftMillis, false, only).send(sentMillis);
   }
 
   /** Reads have no order, so they have batches of their own, and overtake other commands. */
@@ -88,7 +88,7 @@ public final class PeerForwarder implements Forwarder {
 
   private CommandBatch begin(NodeId to, int millis, CommandBatch.Command first) {
     boolean isLong = millis >= LONG_MILLIS;
-    return new CommandBatch(state, requests, to, requests.monotonicMillis(), millis, isLong, first);
+    return new CommandBatch(state, requests, to, millis, isLong, first);
   }
 
   /** A batch that fails at once may lead to further commands. */

@@ -2,6 +2,11 @@
  * Carries requests between the front ends of nodes, as bytes that this module does not read. A
  * failure says whether the request may have run; the sender decides whether to repeat it.
  *
+ * <pre>
+ *   PeerForwarder   -> CommandBatch  sends the commands of an iteration, and ends each of them
+ *   ForwardReceiver -> ReplyBatches  runs them, and sends the replies that are ready
+ * </pre>
+ *
  * <p>In this module it may use {@code keyspace}, {@code peer} and {@code transport}.
  */
 @NullMarked

@@ -75,6 +75,10 @@ final class ReplicationTest {
     return peers.takeSent();
   }
 
+  private boolean isDelivered() {
+    return coordinator.isDeliveredBefore(peers.epoch() + 1);
+  }
+
   private static List<Sent> to(NodeId node, List<Sent> sent) {
     return sent.stream().filter(each -> each.to().equals(node)).toList();
   }
@@ -147,6 +151,86 @@ final class ReplicationTest {
     assertThat(answers).containsExactly("one", "quorum");
     confirm(sent.get(1));
     assertThat(answers).containsExactly("one", "quorum", "all");
+  }
+
+  @Test
+  void writesOfMixedLevelsKeepTheirOrder() {
+    set("a", "b");
+    set("all", 10, Level.Named.ALL);
+    set("c");
+
+    List<Sent> sent = commit();
+
+    assertThat(sent).map(ReplicationTest::shown).containsOnly("[a, b, all, c]");
+    confirmExcept(sent.get(0), 3, Status.NOT_READY);
+    assertThat(answers).containsExactly("a", "b");
+    confirm(sent.get(1));
+    assertThat(answers).containsExactly("a", "b", "all", "c");
+  }
+
+  @Test
+  void confirmationAfterARefusalCountsForEachWriteOfTheGroup() {
+    set("a", "b", "c");
+    List<Sent> sent = commit();
+    confirmExcept(sent.get(0), 1, Status.NOT_READY);
+    assertThat(isDelivered()).isFalse();
+
+    confirm(sent.get(1));
+
+    assertThat(answers).containsExactly("a", "c", "b");
+    assertThat(isDelivered()).isTrue();
+  }
+
+  @Test
+  void groupThatSplitsKeepsItsEarlierConfirmation() {
+    set("a", 10, Level.Named.ALL);
+    set("b", 10, Level.Named.ALL);
+    List<Sent> sent = commit();
+    confirm(sent.get(0));
+
+    confirmExcept(sent.get(1), 0, Status.NOT_READY);
+
+    assertThat(answers).containsExactly("a failed", "b");
+    assertThat(peers.hints).containsExactly(C + " " + TestPeers.key("a"));
+    assertThat(isDelivered()).isTrue();
+  }
+
+  @Test
+  void groupThatSplitsAfterItsQuorumAnswersNoWriteTwice() {
+    set("a", "b");
+    List<Sent> sent = commit();
+    confirm(sent.get(0));
+
+    confirmExcept(sent.get(1), 1, Status.SLOW);
+    assertThat(isDelivered()).isFalse();
+    peers.answerWrite(peers.takeSent().get(0), Status.OK);
+
+    assertThat(answers).containsExactly("a", "b");
+    assertThat(isDelivered()).isTrue();
+  }
+
+  @Test
+  void writeCountsAsUndeliveredWhileItChangesThreads() {
+    loop.onOtherThread(() -> set("a"));
+
+    assertThat(isDelivered()).isFalse();
+    commit().forEach(this::confirm);
+    assertThat(answers).containsExactly("a");
+    assertThat(isDelivered()).isTrue();
+  }
+
+  @Test
+  void unconfirmedBatchDelaysPurgesAndChangesOfTheRing() {
+    set("a", "b");
+    List<Sent> sent = commit();
+    confirm(sent.get(0));
+    peers.pass(100);
+
+    assertThat(peers.requests.hasWriteOlderThan(50)).isTrue();
+    assertThat(isDelivered()).isFalse();
+    confirm(sent.get(1));
+    assertThat(peers.requests.hasWriteOlderThan(50)).isFalse();
+    assertThat(isDelivered()).isTrue();
   }
 
   @Test

@@ -11,6 +11,8 @@ import dev.rondo.cluster.transport.Message.ClockReply;
 import dev.rondo.cluster.transport.Message.FetchRows;
 import dev.rondo.cluster.transport.Message.FetchRowsReply;
 import dev.rondo.cluster.transport.Message.Forward;
+import dev.rondo.cluster.transport.Message.ForwardBatch;
+import dev.rondo.cluster.transport.Message.ForwardBatchReply;
 import dev.rondo.cluster.transport.Message.ForwardReply;
 import dev.rondo.cluster.transport.Message.Gossip;
 import dev.rondo.cluster.transport.Message.Hashes;
@@ -41,6 +43,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,14 @@ final class MessageCodecTest {
 
   static List<Golden> golden() {
     Key key = new Key(2, ascii("k1"));
+    ForwardBatch commands =
+        new ForwardBatch(1, 3, 1000, List.of(ascii("ab"), ascii(""), ascii("c")));
+    ForwardBatchReply replies =
+        new ForwardBatchReply(
+            1,
+            List.of(
+                new ForwardReply(2, Status.OK, ascii("r")),
+                new ForwardReply(0, Status.NOT_READY, ascii("no"))));
     return List.of(
         new Golden(new Gossip(ascii("abc")), "0101/616263"),
         new Golden(new Read(300, 7, key, ReadKind.FULL), "0102ac020700026b31/"),
@@ -86,6 +97,15 @@ final class MessageCodecTest {
         new Golden(new WriteReply(1, Status.NOT_READY), "01050103/"),
         new Golden(new Forward(1, 2, 3, 1000, ascii("cmd")), "0106010203e807/636d64"),
         new Golden(new ForwardReply(1, Status.FAILED, ascii("")), "01070104/"),
+        new Golden(commands, "01120103e80703020001/616263"),
+        new Golden(replies, "01130102020001000302/726e6f"),
+        new Golden(
+            new Message.Relay(
+                1, new NodeId(2), new NodeId(3), ConnectionClass.DATA, 4, 5, commands),
+            "0150010203000405" + "120103e80703020001/616263"),
+        new Golden(
+            new Message.RelayReply(1, new NodeId(3), Status.OK, replies),
+            "0151010300" + "130102020001000302/726e6f"),
         new Golden(new HintsDelivered(6), "010806/"),
         new Golden(
             new Message.Relay(
@@ -192,7 +212,7 @@ final class MessageCodecTest {
   void tailIsNotCopied() {
     byte[] row = ascii("row");
     Frame frame = MessageCodec.frame(new ReadReply(1, Status.OK, row));
-    assertThat(frame.tail()).isSameAs(row);
+    assertThat(frame.tail()).singleElement().isSameAs(row);
     ReadReply read = (ReadReply) read(frame.head(), row);
     assertThat(read.row()).isSameAs(row);
   }
@@ -246,6 +266,12 @@ final class MessageCodecTest {
         "0103010002/", // neither found nor not
         "0103010000/61", // not found, and yet a row
         "010601028080808008/", // a timeout of 2^31
+        "011201030500/", // a batch without commands
+        "01120103050201/61", // fewer lengths than commands
+        "01120103050102/61", // a command that is longer than the tail
+        "01120103050101/6162", // a tail that is longer than the commands
+        "01130100/", // a batch without replies
+        "01130101" + "8080808008" + "0000/", // an index of 2^31
       })
   void malformedMessagesAreRefused(String bytes) {
     assertThatThrownBy(() -> read(bytes)).isInstanceOf(IllegalArgumentException.class);
@@ -274,7 +300,14 @@ final class MessageCodecTest {
     Key key = new Key(random.nextInt(256), bytes(random, 50));
     Status status = anyOf(Status.values(), random);
     byte[] tail = bytes(random, 300);
-    return switch (random.nextInt(20)) {
+    return switch (random.nextInt(22)) {
+      case 20 ->
+          new ForwardBatch(
+              id,
+              random.nextLong(),
+              random.nextInt(Integer.MAX_VALUE),
+              several(random, () -> bytes(random, 200)));
+      case 21 -> new ForwardBatchReply(id, several(random, () -> randomReply(random)));
       case 18 -> new LeaseRequest(id, number(random), number(random), number(random), tail);
       case 19 -> new LeaseReply(id, number(random), number(random), tail);
       case 16 -> new Clock(id);
@@ -309,6 +342,15 @@ final class MessageCodecTest {
       case 6 -> new ForwardReply(id, status, tail);
       default -> new HintsDelivered(id);
     };
+  }
+
+  private static ForwardReply randomReply(Random random) {
+    return new ForwardReply(
+        random.nextInt(200), anyOf(Status.values(), random), bytes(random, 200));
+  }
+
+  private static <T> List<T> several(Random random, Supplier<T> item) {
+    return Stream.generate(item).limit(random.nextInt(1, 6)).toList();
   }
 
   private static <T> T anyOf(T[] values, Random random) {
@@ -348,6 +390,8 @@ final class MessageCodecTest {
       Object wanted = ReflectionSupport.invokeMethod(field.getAccessor(), expected);
       if (value instanceof Message inner && wanted instanceof Message wantedInner) {
         assertSame(inner, wantedInner);
+      } else if (value instanceof List<?>) {
+        assertThat(value).as("%s", field).usingRecursiveComparison().isEqualTo(wanted);
       } else {
         assertThat(value).as("%s", field).isEqualTo(wanted);
       }

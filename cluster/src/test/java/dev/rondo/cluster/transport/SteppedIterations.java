@@ -7,6 +7,8 @@ import java.util.function.Consumer;
 /** One event loop, whose iterations the test ends. */
 public final class SteppedIterations implements Iterations {
   private final List<Departure> departures = new ArrayList<>();
+  private final List<Runnable> handedOver = new ArrayList<>();
+  private boolean isOnLoop = true;
 
   @Override
   public int loops() {
@@ -15,17 +17,28 @@ public final class SteppedIterations implements Iterations {
 
   @Override
   public int currentLoop() {
-    return 0;
+    return isOnLoop ? 0 : NO_LOOP;
   }
 
   @Override
   public void execute(Runnable task) {
-    task.run();
+    if (isOnLoop) {
+      task.run();
+    } else {
+      handedOver.add(task);
+    }
   }
 
   @Override
   public void atEnd(Departure departure) {
     departures.add(departure);
+  }
+
+  /** Runs code as if on another thread. Its tasks for the loop run when the iteration ends. */
+  public void onOtherThread(Runnable code) {
+    isOnLoop = false;
+    code.run();
+    isOnLoop = true;
   }
 
   /** Ends the iteration with a commit. */
@@ -39,6 +52,8 @@ public final class SteppedIterations implements Iterations {
   }
 
   private void end(Consumer<Departure> outcome) {
+    handedOver.forEach(Runnable::run);
+    handedOver.clear();
     List<Departure> ended = List.copyOf(departures);
     departures.clear();
     ended.forEach(Departure::seal);

@@ -81,6 +81,46 @@ final class BatchSimulationTest {
         });
   }
 
+  /** Rows come from the disk, so some batches are answered in parts. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void forwardedCommandsAndTheirRepliesShareBatches(boolean isRelayed) {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          if (isRelayed) {
+            cluster.network.cut(cluster.member(0).machine, cluster.member(1).machine);
+            simulation.runFor(Duration.ofSeconds(3));
+          }
+          IntSummaryStatistics commands = new IntSummaryStatistics();
+          IntSummaryStatistics replies = new IntSummaryStatistics();
+          cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                Message counted = isRelayed ? relayedIn(message) : message;
+                if (counted instanceof Message.ForwardBatch batch) {
+                  commands.accept(batch.parts());
+                } else if (counted instanceof Message.ForwardBatchReply batch) {
+                  replies.accept(batch.parts());
+                }
+              });
+
+          assertThat(run(cluster, "INCR %s")).containsOnly("1");
+          assertThat(run(cluster, "GET %s")).containsOnly("1");
+
+          assertThat(commands.getMax()).isGreaterThan(1);
+          assertThat(replies.getMax()).isGreaterThan(1);
+          assertThat(replies.getCount()).isGreaterThan(commands.getCount());
+        });
+  }
+
+  private static @Nullable Message relayedIn(Message message) {
+    if (message instanceof Message.Relay relay) {
+      return relay.message();
+    }
+    return message instanceof Message.RelayReply relayed ? relayed.reply() : null;
+  }
+
   /** Replicas merge such a field into the head of its row. */
   @Test
   void fieldThatChangesWithEachRequestSurvivesACrashOfAllNodes() {

@@ -57,11 +57,12 @@ final class SentWrites {
     }
   }
 
-  void received(Message.Reply reply) {
-    Sent sent = unanswered.remove(reply.id());
+  void received(Message.Reply arrived) {
+    Sent sent = unanswered.remove(arrived.id());
     if (sent == null) {
       return;
     }
+    Message.Reply reply = arrived instanceof Message.RelayReply relayed ? relayed.reply() : arrived;
     for (int i = 0; i < sent.records().size(); i++) {
       boolean isRefused =
           reply instanceof Message.BatchReply batch

@@ -46,18 +46,29 @@ final class SimIterations implements Iterations {
           open--;
           machine.onLoop(loop, departure::leave);
         };
+    end(departure::seal, leave);
+  }
+
+  /** Such a task carries no write, so it must not excuse one that a crash loses. */
+  @Override
+  public void beforeCommit(Runnable task) {
+    end(task, () -> {});
+  }
+
+  private void end(Runnable beforeCommit, Runnable afterCommit) {
+    int loop = machine.loop();
     var unused =
         machine
             .scheduler()
             .schedule(
                 random.nextInt(ONE_LONG_IN) == 0 ? 1 : 0,
                 () -> {
-                  machine.onLoop(loop, departure::seal);
-                  store.afterCommit(leave);
+                  machine.onLoop(loop, beforeCommit);
+                  store.afterCommit(afterCommit);
                 });
   }
 
-  /** Whether something waits to leave. */
+  /** Whether writes wait to leave. */
   boolean isOpen() {
     return open > 0;
   }

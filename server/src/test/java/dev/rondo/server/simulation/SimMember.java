@@ -19,15 +19,17 @@ import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.transport.OpenParts;
 import dev.rondo.cluster.transport.Transport;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -70,7 +72,7 @@ final class SimMember implements Inbox {
   private final SentWrites writes;
 
   /** The open requests that have no deadline to speak of. */
-  private final Set<Long> awaited = new HashSet<>();
+  private final Map<Long, OpenParts> awaited = new HashMap<>();
 
   private NodeAddress announced;
   private @Nullable Node node;
@@ -295,11 +297,14 @@ final class SimMember implements Inbox {
       @Override
       public boolean send(NodeAddress to, ConnectionClass connectionClass, Message message) {
         opened.afterCommit(() -> {});
-        writes.sent(message);
+        writes.sent(
+            message instanceof Message.Relay relay && relay.from().equals(id())
+                ? relay.message()
+                : message);
         if (message instanceof Message.Timed timed && timed.timeoutMillis() > SILENCE_MILLIS) {
           var unused =
               machine.scheduler().schedule(SILENCE_MILLIS, () -> breakIfUnanswered(timed, to));
-          awaited.add(timed.id());
+          awaited.put(timed.id(), new OpenParts(timed));
         }
         return network.send(to, connectionClass, message);
       }
@@ -325,7 +330,7 @@ final class SimMember implements Inbox {
    * The simulated network loses single messages, where TCP delivers them or breaks its connection.
    */
   private void breakIfUnanswered(Message.Timed request, NodeAddress to) {
-    if (awaited.remove(request.id())) {
+    if (awaited.remove(request.id()) != null) {
       node().members().members().stream()
           .filter(member -> member.busAddress().equals(to))
           .forEach(member -> disconnected(member.id(), member.busAddress()));
@@ -392,7 +397,10 @@ final class SimMember implements Inbox {
   @Override
   public void receive(NodeId from, Message message, ReplyTo replyTo) {
     if (message instanceof Message.Reply reply) {
-      awaited.remove(reply.id());
+      OpenParts open = awaited.get(reply.id());
+      if (open != null && open.end(reply.parts()) > 0 && open.isEmpty()) {
+        awaited.remove(reply.id());
+      }
       writes.received(reply);
     }
     node().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));

@@ -1,0 +1,172 @@
+package dev.rondo.cluster.forward;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.coordinator.TestPeers.Sent;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ForwardBatch;
+import dev.rondo.cluster.transport.Message.ForwardBatchReply;
+import dev.rondo.cluster.transport.Message.ForwardReply;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.SteppedIterations;
+import dev.rondo.storage.Completion;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a node runs the commands of a batch, and when their replies leave. */
+final class ForwardReceiverTest {
+  private static final int TIMEOUT_MILLIS = 2000;
+  private static final long ID = 77;
+  private static final NodeId SENDER = new NodeId(1);
+  private static final NodeId HOLDER = new NodeId(2);
+  private static final byte[] REPLY = {1};
+
+  private final SteppedIterations loop = new SteppedIterations();
+  private final List<String> started = new ArrayList<>();
+  private final List<Completion<byte[]>> waiting = new ArrayList<>();
+  private final List<String> replies = new ArrayList<>();
+  private TestPeers peers;
+  private ForwardReceiver receiver;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    receiver =
+        new ForwardReceiver(
+            peers,
+            peers.requests,
+            loop,
+            new PeerForwarder(peers, peers.requests, loop, TIMEOUT_MILLIS),
+            (command, timeoutMillis, lateMillis, done) -> run(new String(command, US_ASCII), done),
+            TIMEOUT_MILLIS);
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  private void run(String command, Completion<byte[]> done) {
+    started.add(command);
+    switch (command) {
+      case "slow" -> waiting.add(done);
+      case "moved" -> done.failure(new MovedException(HOLDER));
+      case "large" -> done.success(new byte[20_000]);
+      case "pause" -> {
+        peers.pass(TIMEOUT_MILLIS);
+        done.success(REPLY);
+      }
+      default -> done.success(REPLY);
+    }
+  }
+
+  private void receive(String... commands) {
+    List<byte[]> bytes = Stream.of(commands).map(each -> each.getBytes(US_ASCII)).toList();
+    receiver.run(SENDER, new ForwardBatch(ID, 0, TIMEOUT_MILLIS, bytes), this::sent);
+  }
+
+  private void sent(Message.Reply reply) {
+    assertThat(reply.id()).isEqualTo(ID);
+    replies.add(
+        reply instanceof ForwardBatchReply batch
+            ? batch.replies().stream().map(one -> one.id() + " " + one.status()).toList().toString()
+            : ((ForwardReply) reply).status().name());
+  }
+
+  @Test
+  void commandsStartInOrderAndEachHasItsOwnStatus() {
+    receive("a", "moved", "c");
+
+    assertThat(started).containsExactly("a", "moved", "c");
+    assertThat(replies).containsExactly("[0 OK, 1 NOT_MINE, 2 OK]");
+  }
+
+  @Test
+  void slowCommandDelaysNoOtherReply() {
+    receive("slow", "slow", "slow", "d");
+    assertThat(replies).containsExactly("[3 OK]");
+
+    waiting.get(2).success(REPLY);
+    waiting.get(1).success(REPLY);
+    loop.commit();
+    assertThat(replies).containsExactly("[3 OK]", "[2 OK, 1 OK]");
+
+    waiting.get(0).success(REPLY);
+    assertThat(replies).containsExactly("[3 OK]", "[2 OK, 1 OK]", "[0 OK]");
+  }
+
+  @Test
+  void replyOfAnotherThreadWaitsForNoIteration() {
+    receive("slow", "slow");
+
+    loop.onOtherThread(() -> waiting.get(1).success(REPLY));
+
+    assertThat(replies).containsExactly("[1 OK]");
+  }
+
+  @Test
+  void largeReplyTravelsAlone() {
+    receive("a", "b", "large", "d");
+
+    assertThat(replies).containsExactly("[0 OK, 1 OK]", "[2 OK]", "[3 OK]");
+  }
+
+  @Test
+  void restOfABatchIsNotRunAfterItsSenderHasTimedOut() {
+    receive("a", "pause", "c");
+
+    assertThat(started).containsExactly("a", "pause");
+    assertThat(replies).containsExactly("[0 OK, 1 OK, 2 NOT_READY]");
+  }
+
+  /** It counts as sent when the connection was opened. */
+  @Test
+  void firstBatchOfAnOldConnectionIsRun() {
+    peers.pass(10L * TIMEOUT_MILLIS);
+
+    receive("a", "b");
+
+    assertThat(replies).containsExactly("[0 OK, 1 OK]");
+  }
+
+  @Test
+  void plannedStopRefusesNewCommandsAndWaitsForTheLastReply() {
+    receive("a", "slow");
+
+    receiver.refuseNewRequests();
+    receive("c", "d");
+
+    assertThat(replies).containsExactly("[0 OK]", "[0 NOT_READY, 1 NOT_READY]");
+    assertThat(receiver.isIdle()).isFalse();
+    waiting.get(0).success(REPLY);
+    assertThat(receiver.isIdle()).isTrue();
+  }
+
+  @Test
+  void commandOfThePreviousReleaseIsPassedOnWithItsTime() {
+    peers.previous = Set.of(SENDER);
+    peers.pass(10);
+
+    byte[] command = "moved".getBytes(US_ASCII);
+    receiver.run(SENDER, new Message.Forward(ID, 1, 3, TIMEOUT_MILLIS, command), this::sent);
+
+    assertThat(peers.sent).map(Sent::to).containsExactly(HOLDER);
+    ForwardBatch passed = (ForwardBatch) peers.sent.get(0).message();
+    assertThat(passed.sentMillis()).isEqualTo(3);
+    peers.requests.replied(
+        HOLDER, new ForwardBatchReply(passed.id(), List.of(new ForwardReply(0, Status.OK, REPLY))));
+    assertThat(replies).containsExactly("OK");
+    assertThat(receiver.isIdle()).isTrue();
+  }
+}

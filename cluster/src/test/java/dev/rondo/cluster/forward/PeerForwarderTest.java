@@ -1,0 +1,258 @@
+package dev.rondo.cluster.forward;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.coordinator.TestPeers.Sent;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ForwardBatch;
+import dev.rondo.cluster.transport.Message.ForwardBatchReply;
+import dev.rondo.cluster.transport.Message.ForwardReply;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.SteppedIterations;
+import dev.rondo.storage.Completion;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a node sends commands in batches, and how each of them ends. */
+final class PeerForwarderTest {
+  private static final InFlightLimits LIMITS = new InFlightLimits(256, 1 << 24, 4000, 1 << 25);
+  private static final int TIMEOUT_MILLIS = 2000;
+  private static final NodeId B = new NodeId(1);
+  private static final NodeId C = new NodeId(2);
+
+  private final SteppedIterations loop = new SteppedIterations();
+  private final List<String> answers = new ArrayList<>();
+  private TestPeers peers;
+  private PeerForwarder forwarder;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    peers = new TestPeers(directory, LIMITS);
+    forwarder = new PeerForwarder(peers, peers.requests, loop, TIMEOUT_MILLIS);
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  private void forward(NodeId to, String... commands) {
+    for (String command : commands) {
+      forwarder.forward(to, ascii(command), answerTo(command));
+    }
+  }
+
+  private Completion<byte[]> answerTo(String command) {
+    return Completions.of(
+        reply -> answers.add(command + " " + text(reply)),
+        cause -> answers.add(command + " " + ((ClusterException) cause).kind()));
+  }
+
+  private List<Sent> commit() {
+    loop.commit();
+    return peers.takeSent();
+  }
+
+  /** Answers some commands of a batch, each with its index. */
+  private void reply(Sent batch, int... indexes) {
+    List<ForwardReply> replies =
+        IntStream.of(indexes)
+            .mapToObj(i -> new ForwardReply(i, Status.OK, ascii(Integer.toString(i))))
+            .toList();
+    peers.requests.replied(batch.to(), new ForwardBatchReply(request(batch).id(), replies));
+  }
+
+  private static Message.Timed request(Sent sent) {
+    return (Message.Timed) sent.message();
+  }
+
+  /** The commands of a batch in brackets, or a single command. */
+  private static String shown(Sent sent) {
+    return sent.message() instanceof ForwardBatch batch
+        ? batch.commands().stream().map(PeerForwarderTest::text).toList().toString()
+        : text(((Message.Forward) sent.message()).command());
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(US_ASCII);
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, US_ASCII);
+  }
+
+  @Test
+  void commandsOfAnIterationLeaveInOneBatchForEachNode() {
+    forward(B, "a");
+    forward(C, "b");
+    forward(B, "c");
+    assertThat(peers.sent).isEmpty();
+
+    List<Sent> sent = commit();
+
+    assertThat(sent).map(Sent::to).containsExactly(B, C);
+    assertThat(sent).map(PeerForwarderTest::shown).containsExactly("[a, c]", "[b]");
+  }
+
+  @Test
+  void commandOfAnotherThreadLeavesAtOnce() {
+    loop.onOtherThread(() -> forward(B, "a"));
+
+    assertThat(peers.sent).map(PeerForwarderTest::shown).containsExactly("[a]");
+  }
+
+  @Test
+  void repliesComeInPartsAndInAnyOrder() {
+    forward(B, "a", "b", "c");
+    Sent batch = commit().get(0);
+
+    reply(batch, 2, 0);
+    assertThat(answers).containsExactly("c 2", "a 0");
+    assertThat(peers.requests.inFlight()).isOne();
+
+    reply(batch, 1);
+    assertThat(answers).containsExactly("c 2", "a 0", "b 1");
+    assertThat(peers.requests.inFlight()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failureEndsOnlyTheCommandsWithoutAReply(boolean isLate) {
+    forward(B, "a", "b", "c");
+    Sent batch = commit().get(0);
+    reply(batch, 1);
+
+    if (isLate) {
+      peers.pass(TIMEOUT_MILLIS);
+    } else {
+      peers.requests.disconnected(B);
+    }
+    reply(batch, 0);
+
+    assertThat(answers).containsExactly("b 1", "a TIMEOUT", "c TIMEOUT");
+    assertThat(peers.requests.inFlight()).isZero();
+  }
+
+  @Test
+  void refusalOfABatchEndsAllItsCommandsAsNotRun() {
+    forward(B, "a", "b");
+    long id = request(commit().get(0)).id();
+
+    peers.requests.replied(B, ForwardReply.refusal(id, Status.NOT_READY, "too late"));
+
+    assertThat(answers).containsExactly("a UNAVAILABLE", "b UNAVAILABLE");
+    assertThat(peers.requests.inFlight()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void replyToNoOpenCommandLeavesNoneWaiting(int index) {
+    forward(B, "a", "b");
+
+    reply(commit().get(0), 0, index);
+
+    assertThat(answers).containsExactly("a 0", "b TIMEOUT");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void completionThatThrowsLeavesNoOtherCommandWaiting(boolean isAnswered) {
+    Runnable bug =
+        () -> {
+          throw new IllegalStateException("thrown by the test");
+        };
+    forwarder.forward(B, ascii("a"), Completions.of(reply -> bug.run(), cause -> bug.run()));
+    forward(B, "b");
+    Sent batch = commit().get(0);
+
+    if (isAnswered) {
+      reply(batch, 0, 1);
+    } else {
+      peers.requests.disconnected(B);
+    }
+
+    assertThat(answers).containsExactly(isAnswered ? "b 1" : "b TIMEOUT");
+  }
+
+  /** Otherwise b would fail and be repeated, and the next batch of its client would overtake it. */
+  @Test
+  void timeoutBeginsWhenTheBatchLeaves() {
+    forward(B, "a");
+    peers.pass(TIMEOUT_MILLIS);
+    forward(B, "b");
+
+    List<Sent> sent = commit();
+
+    assertThat(sent).map(each -> request(each).sentMillis()).containsExactly(peers.nowMillis);
+    peers.pass(TIMEOUT_MILLIS - 1);
+    assertThat(answers).isEmpty();
+  }
+
+  @Test
+  void scriptKeepsItsPlaceAndItsOwnTimeout() {
+    forward(B, "a");
+    forwarder.forwardLong(B, ascii("script"), answerTo("script"));
+    forward(B, "c");
+
+    assertThat(commit()).map(PeerForwarderTest::shown).containsExactly("[a]", "[script]", "[c]");
+    peers.pass(TIMEOUT_MILLIS);
+    assertThat(answers).containsExactlyInAnyOrder("a TIMEOUT", "c TIMEOUT");
+  }
+
+  @Test
+  void onlyReadsWithoutAReplyAreReportedAsSlow() {
+    for (String read : List.of("a", "b")) {
+      forwarder.forwardRead(B, ascii(read), () -> answers.add(read + " slow"), answerTo(read));
+      forward(B, "set");
+    }
+    List<Sent> sent = commit();
+    assertThat(sent).map(PeerForwarderTest::shown).containsExactly("[a, b]", "[set, set]");
+
+    reply(sent.get(0), 0);
+    peers.pass(TIMEOUT_MILLIS - 1);
+
+    assertThat(answers).containsExactly("a 0", "b slow");
+  }
+
+  @Test
+  void largeCommandTravelsAloneAndKeepsItsPlace() {
+    forward(B, "a", "b", "x".repeat(20_000), "c", "d", "e");
+
+    assertThat(commit()).map(each -> request(each).parts()).containsExactly(2, 1, 3);
+  }
+
+  @Test
+  void batchesAreBoundedAndEachCommandCountsAsARequest() {
+    IntStream.rangeClosed(0, LIMITS.requestsPerNode()).forEach(i -> forward(B, "k" + i));
+
+    assertThat(commit()).map(each -> request(each).parts()).containsExactly(128, 128);
+    assertThat(answers).containsExactly("k256 OVERLOADED");
+  }
+
+  @Test
+  void nodeOfThePreviousReleaseGetsSingleCommands() {
+    peers.previous = Set.of(B);
+    forward(B, "a", "b");
+
+    List<Sent> sent = commit();
+
+    assertThat(sent).map(PeerForwarderTest::shown).containsExactly("a", "b");
+    peers.requests.replied(B, new ForwardReply(request(sent.get(1)).id(), Status.OK, ascii("OK")));
+    assertThat(answers).containsExactly("b OK");
+  }
+}
