@@ -26,7 +26,7 @@ public record Placement(List<NodeId> replicas, List<NodeId> others, boolean othe
   /** The nodes that must receive writes, except one; the list belongs to the caller. */
   public List<NodeId> without(NodeId node) {
     List<NodeId> nodes = new ArrayList<>(replicas);
-    others.stream().filter(other -> !replicas.contains(other)).forEach(nodes::add);
+    for (NodeId other : others) { if (!replicas.contains(other)) { nodes.add(other); } }
     nodes.remove(node);
     return nodes;
   }

@@ -47,8 +47,13 @@ public final class PipelineOrder {
         && session.multi().transaction() == null
         && command.hasArity()
         && writesBefore(command.spec()) == 0
-        && Collections.disjoint(keys, command.keys(session.database()));
-  }
+        && !isAnyOpen(command.keys(session.database()));
+}
+
+private boolean isAnyOpen(List<Key> named) {
+ for (int i = 0; i < named.size(); i++) { if (keys.contains(named.get(i))) { return true; } }
+ return false;
+}
 
   /** Whether a command overlaps with no other. */
   static boolean isBarrier(CommandSpec spec) {
@@ -83,14 +88,14 @@ public final class PipelineOrder {
                 false,
                 spec.changesData(),
                 spec.transactionRunner() != null);
-    keys.addAll(open.keys());
+    for (int i = 0; i < open.keys().size(); i++) { keys.add(open.keys().get(i)); }
     count(open, 1);
     return open;
   }
 
   /** A command is answered. */
   public void end(Open command) {
-    command.keys().forEach(keys::remove);
+    for (int i = 0; i < command.keys().size(); i++) { keys.remove(command.keys().get(i)); }
     count(command, -1);
   }
 

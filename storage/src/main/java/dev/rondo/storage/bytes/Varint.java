@@ -63,7 +63,9 @@ public final class Varint {
     long word = from.remaining() < Long.BYTES - 1 ? -1 : Long.reverseBytes(from.getLong(at));
     long ends = ~word & CONTINUE_BITS;
     if (ends == 0) {
-      return readRest(first & 0x7F, from);
+      return from.remaining() < Long.BYTES - 1
+          ? readRest(first & 0x7F, 1, from)
+          : readRest(valueOf(word), Long.BYTES, from.position(at + Long.BYTES));
     }
     // no branch depends on the length, which the processor cannot predict
     int lastByte = Long.numberOfTrailingZeros(ends) / Byte.SIZE;
@@ -72,14 +74,17 @@ public final class Varint {
       throw malformed();
     }
     from.skip(lastByte);
-    bits = (bits & 0x007F007F007F007FL) | (bits & 0x7F007F007F007F00L) >>> 1;
+    return valueOf(bits);
+  }
+
+  /** Joins the seven low bits of each of eight bytes. */
+  private static long valueOf(long word) {
+    long bits = (word & 0x007F007F007F007FL) | (word & 0x7F007F007F007F00L) >>> 1;
     bits = (bits & 0x00003FFF00003FFFL) | (bits & 0x3FFF00003FFF0000L) >>> 2;
     return (bits & 0x000000000FFFFFFFL) | (bits & 0x0FFFFFFF00000000L) >>> 4;
   }
 
-  private static long readRest(long lowestBits, ByteCursor from) {
-    long value = lowestBits;
-    for (int i = 1; i < MAX_BYTES; i++) {
+  private static long readRest(long lowestBits, int bytesRead, ByteCursor from) { long value = lowestBits; for (int i = bytesRead; i < MAX_BYTES; i++) {
       byte next = from.get();
       value |= (next & 0x7FL) << (7 * i);
       if (next >= 0) {

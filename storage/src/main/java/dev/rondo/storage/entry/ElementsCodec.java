@@ -19,7 +19,7 @@ final class ElementsCodec {
   /** Shorter values are copied, because handlers compare them, which would copy them each time. */
   private static final int MIN_BORROWED_BYTES = 64;
 
-  private static final byte[] NO_KEY = {};
+  
 
   private ElementsCodec() {}
 
@@ -27,23 +27,23 @@ final class ElementsCodec {
     if (elements instanceof ArrayElements map) {
       long size = Varint.sizeOf(map.size());
       for (int i = 0; i < map.size(); i++) {
-        size += sizeOfElement(map.key(i), map.element(i), clock, latest);
+        int keyBytes = map.key(i).length;
+ size += Varint.sizeOf(keyBytes) + keyBytes + sizeOfElement(map.element(i), clock, latest);
       }
       return size;
     }
-    return 1 + sizeOfElement(NO_KEY, single(elements), clock, latest);
+    return 2 + sizeOfElement(single(elements), clock, latest);
   }
 
   private static long sizeOfElement(
-      byte[] key, SingleElement element, VectorClock clock, long latest) {
-    long size = (long) Varint.sizeOf(key.length) + key.length + Varint.sizeOf(element.siblings());
-    for (int i = 0; i < element.siblings(); i++) {
-      Dot dot = element.dot(i);
+      SingleElement element, VectorClock clock, long latest) {
+    long size =  Varint.sizeOf(element.siblings());
+    for (SingleElement each = element; each != null; each = each.earlier()) { Dot dot = each.dot(0);
       int actor = clock.indexOf(dot.actor());
       size += actor >= 0 ? Varint.sizeOf(actor) : Varint.sizeOf(clock.size()) + 8;
       size += Varint.sizeOf(dot.counter());
       size += Varint.sizeOf(latest - dot.hybridTime());
-      size += Varint.sizeOf(element.value(i).length) + element.value(i).length;
+      size += Varint.sizeOf(each.length()) + each.length();
     }
     return size;
   }
@@ -52,21 +52,20 @@ final class ElementsCodec {
     if (elements instanceof ArrayElements map) {
       Varint.write(map.size(), into);
       for (int i = 0; i < map.size(); i++) {
-        encodeElement(map.key(i), map.element(i), clock, latest, into);
+        Varint.write(map.key(i).length, into);
+encodeElement(map.element(i), clock, latest, into.put(map.key(i)));
       }
     } else {
-      into.put((byte) 1);
-      encodeElement(NO_KEY, single(elements), clock, latest, into);
+      into.put((byte) 1).put((byte) 0); // one element, with an empty key
+encodeElement( single(elements), clock, latest, into);
     }
   }
 
   private static void encodeElement(
-      byte[] key, SingleElement element, VectorClock clock, long latest, ByteCursor into) {
-    Varint.write(key.length, into);
-    into.put(key);
+      SingleElement element, VectorClock clock, long latest, ByteCursor into) {
+    
     Varint.write(element.siblings(), into);
-    for (int i = 0; i < element.siblings(); i++) {
-      Dot dot = element.dot(i);
+    for (SingleElement each = element; each != null; each = each.earlier()) { Dot dot = each.dot(0);
       int actor = clock.indexOf(dot.actor());
       Varint.write(actor >= 0 ? actor : clock.size(), into);
       if (actor < 0) {
@@ -74,8 +73,8 @@ final class ElementsCodec {
       }
       Varint.write(dot.counter(), into);
       Varint.write(latest - dot.hybridTime(), into);
-      Varint.write(element.value(i).length, into);
-      into.put(element.value(i));
+      Varint.write(each.length(), into);
+      into.put(each.array(), each.offset(), each.length());
     }
   }
 

@@ -145,7 +145,10 @@ public final class SingleElement implements Elements {
     return valueLength;
   }
 
-  private SingleElement sibling(int i) {
+  /** The element without its latest sibling; null if it has no other. */
+@Nullable SingleElement earlier() { return earlier; }
+
+private SingleElement sibling(int i) {
     SingleElement sibling = this;
     for (int left = Objects.checkIndex(i, siblings); left > 0; left--) {
       sibling = Objects.requireNonNull(sibling.earlier);
@@ -165,10 +168,8 @@ public final class SingleElement implements Elements {
 
   @Override
   public long weightBytes() {
-    long bytes = BYTES;
-    for (SingleElement each = isEmpty() ? null : this; each != null; each = each.earlier) {
-      bytes += SIBLING_BYTES + each.valueLength;
-    }
+    long bytes = BYTES + siblings * SIBLING_BYTES + valueLength;
+for (SingleElement each = earlier; each != null; each = each.earlier) { bytes += each.valueLength; }
     return bytes;
   }
 

@@ -127,7 +127,10 @@ public final class VectorClock {
 
   /** The index of an actor, or a negative number. */
   public int indexOf(long actor) {
-    int i = 0;
+ return actor == firstActor && firstCounter != 0 ? 0 : search(actor);
+}
+
+private int search(long actor) { int i = 0;
     while (i < size() && actor(i) < actor) {
       i++;
     }
