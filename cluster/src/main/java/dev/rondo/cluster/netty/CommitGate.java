@@ -106,9 +106,10 @@ public final class CommitGate implements Runnable {
     if (entered.isEmpty()) {
       return;
     }
-    List<Sender> leaving = entered;
-    entered = new ArrayList<>(leaving.size());
-    forEach(leaving, Sender::seal);
+    List<Sender> leaving = sealEntered();
+    while (!entered.isEmpty()) {
+      leaving.addAll(sealEntered()); // a reply that enters meanwhile depends on this commit, too
+    }
     Group group = new Group();
     Store.Commit commit;
     try {
@@ -128,6 +129,13 @@ public final class CommitGate implements Runnable {
     if (commit == Store.Commit.DONE) {
       decide(group, group.failure);
     }
+  }
+
+  private List<Sender> sealEntered() {
+    List<Sender> sealed = entered;
+    entered = new ArrayList<>(sealed.size());
+    forEach(sealed, Sender::seal);
+    return sealed;
   }
 
   private void decide(Group group, @Nullable StoreException failure) {

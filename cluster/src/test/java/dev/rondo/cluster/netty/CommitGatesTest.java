@@ -81,6 +81,15 @@ final class CommitGatesTest {
   }
 
   @Test
+  void failedCommitDropsAReplyThatEntersJustBeforeIt() throws InterruptedException {
+    EventLoop loop = loops.next();
+
+    loop.execute(() -> gates.beforeCommit(() -> gates.of(loop).enter(new Reply())));
+
+    assertThat(events.take()).isEqualTo("dropped");
+  }
+
+  @Test
   void onlyTheLoopsForClientsHaveNumbers() {
     Callable<Integer> number = gates::currentLoop;
 
