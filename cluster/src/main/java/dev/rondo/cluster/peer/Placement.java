@@ -26,7 +26,11 @@ public record Placement(List<NodeId> replicas, List<NodeId> others, boolean othe
   /** The nodes that must receive writes, except one; the list belongs to the caller. */
   public List<NodeId> without(NodeId node) {
     List<NodeId> nodes = new ArrayList<>(replicas);
-    for (NodeId other : others) { if (!replicas.contains(other)) { nodes.add(other); } }
+    for (NodeId other : others) {
+      if (!replicas.contains(other)) {
+        nodes.add(other);
+      }
+    }
     nodes.remove(node);
     return nodes;
   }

@@ -134,7 +134,7 @@ final class Fields {
   }
 
   private byte[] take(int length) {
-    if (tail.hasArray() && length == tail.array().length) {
+    if (tail.hasArray() && tail.arrayOffset() == 0 && length == tail.array().length) {
       tail.position(length);
       return tail.array();
     }

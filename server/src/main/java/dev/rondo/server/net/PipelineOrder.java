@@ -5,7 +5,6 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,12 +47,16 @@ public final class PipelineOrder {
         && command.hasArity()
         && writesBefore(command.spec()) == 0
         && !isAnyOpen(command.keys(session.database()));
-}
+  }
 
-private boolean isAnyOpen(List<Key> named) {
- for (int i = 0; i < named.size(); i++) { if (keys.contains(named.get(i))) { return true; } }
- return false;
-}
+  private boolean isAnyOpen(List<Key> named) {
+    for (int i = 0; i < named.size(); i++) {
+      if (keys.contains(named.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** Whether a command overlaps with no other. */
   static boolean isBarrier(CommandSpec spec) {
@@ -88,14 +91,18 @@ private boolean isAnyOpen(List<Key> named) {
                 false,
                 spec.changesData(),
                 spec.transactionRunner() != null);
-    for (int i = 0; i < open.keys().size(); i++) { keys.add(open.keys().get(i)); }
+    for (int i = 0; i < open.keys().size(); i++) {
+      keys.add(open.keys().get(i));
+    }
     count(open, 1);
     return open;
   }
 
   /** A command is answered. */
   public void end(Open command) {
-    for (int i = 0; i < command.keys().size(); i++) { keys.remove(command.keys().get(i)); }
+    for (int i = 0; i < command.keys().size(); i++) {
+      keys.remove(command.keys().get(i));
+    }
     count(command, -1);
   }
 

@@ -84,7 +84,9 @@ public final class Varint {
     return (bits & 0x000000000FFFFFFFL) | (bits & 0x0FFFFFFF00000000L) >>> 4;
   }
 
-  private static long readRest(long lowestBits, int bytesRead, ByteCursor from) { long value = lowestBits; for (int i = bytesRead; i < MAX_BYTES; i++) {
+  private static long readRest(long lowestBits, int bytesRead, ByteCursor from) {
+    long value = lowestBits;
+    for (int i = bytesRead; i < MAX_BYTES; i++) {
       byte next = from.get();
       value |= (next & 0x7FL) << (7 * i);
       if (next >= 0) {

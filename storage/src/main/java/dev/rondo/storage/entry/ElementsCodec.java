@@ -19,8 +19,6 @@ final class ElementsCodec {
   /** Shorter values are copied, because handlers compare them, which would copy them each time. */
   private static final int MIN_BORROWED_BYTES = 64;
 
-  
-
   private ElementsCodec() {}
 
   static long sizeOf(Elements elements, VectorClock clock, long latest) {
@@ -28,17 +26,17 @@ final class ElementsCodec {
       long size = Varint.sizeOf(map.size());
       for (int i = 0; i < map.size(); i++) {
         int keyBytes = map.key(i).length;
- size += Varint.sizeOf(keyBytes) + keyBytes + sizeOfElement(map.element(i), clock, latest);
+        size += Varint.sizeOf(keyBytes) + keyBytes + sizeOfElement(map.element(i), clock, latest);
       }
       return size;
     }
     return 2 + sizeOfElement(single(elements), clock, latest);
   }
 
-  private static long sizeOfElement(
-      SingleElement element, VectorClock clock, long latest) {
-    long size =  Varint.sizeOf(element.siblings());
-    for (SingleElement each = element; each != null; each = each.earlier()) { Dot dot = each.dot(0);
+  private static long sizeOfElement(SingleElement element, VectorClock clock, long latest) {
+    long size = Varint.sizeOf(element.siblings());
+    for (SingleElement each = element; each != null; each = each.earlier()) {
+      Dot dot = each.dot(0);
       int actor = clock.indexOf(dot.actor());
       size += actor >= 0 ? Varint.sizeOf(actor) : Varint.sizeOf(clock.size()) + 8;
       size += Varint.sizeOf(dot.counter());
@@ -53,19 +51,20 @@ final class ElementsCodec {
       Varint.write(map.size(), into);
       for (int i = 0; i < map.size(); i++) {
         Varint.write(map.key(i).length, into);
-encodeElement(map.element(i), clock, latest, into.put(map.key(i)));
+        encodeElement(map.element(i), clock, latest, into.put(map.key(i)));
       }
     } else {
       into.put((byte) 1).put((byte) 0); // one element, with an empty key
-encodeElement( single(elements), clock, latest, into);
+      encodeElement(single(elements), clock, latest, into);
     }
   }
 
   private static void encodeElement(
       SingleElement element, VectorClock clock, long latest, ByteCursor into) {
-    
+
     Varint.write(element.siblings(), into);
-    for (SingleElement each = element; each != null; each = each.earlier()) { Dot dot = each.dot(0);
+    for (SingleElement each = element; each != null; each = each.earlier()) {
+      Dot dot = each.dot(0);
       int actor = clock.indexOf(dot.actor());
       Varint.write(actor >= 0 ? actor : clock.size(), into);
       if (actor < 0) {

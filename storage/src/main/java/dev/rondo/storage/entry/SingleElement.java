@@ -146,9 +146,11 @@ public final class SingleElement implements Elements {
   }
 
   /** The element without its latest sibling; null if it has no other. */
-@Nullable SingleElement earlier() { return earlier; }
+  @Nullable SingleElement earlier() {
+    return earlier;
+  }
 
-private SingleElement sibling(int i) {
+  private SingleElement sibling(int i) {
     SingleElement sibling = this;
     for (int left = Objects.checkIndex(i, siblings); left > 0; left--) {
       sibling = Objects.requireNonNull(sibling.earlier);
@@ -169,7 +171,9 @@ private SingleElement sibling(int i) {
   @Override
   public long weightBytes() {
     long bytes = BYTES + siblings * SIBLING_BYTES + valueLength;
-for (SingleElement each = earlier; each != null; each = each.earlier) { bytes += each.valueLength; }
+    for (SingleElement each = earlier; each != null; each = each.earlier) {
+      bytes += each.valueLength;
+    }
     return bytes;
   }
 

@@ -127,10 +127,11 @@ public final class VectorClock {
 
   /** The index of an actor, or a negative number. */
   public int indexOf(long actor) {
- return actor == firstActor && firstCounter != 0 ? 0 : search(actor);
-}
+    return actor == firstActor && firstCounter != 0 ? 0 : search(actor);
+  }
 
-private int search(long actor) { int i = 0;
+  private int search(long actor) {
+    int i = 0;
     while (i < size() && actor(i) < actor) {
       i++;
     }

@@ -203,6 +203,7 @@ class EntryCodecTest {
     assertThat(read.entry())
         .usingRecursiveComparison()
         .withStrictTypeChecking()
+        .ignoringFieldsMatchingRegexes(".*byValue") // a cache that other tests may have filled
         .isEqualTo(golden.row().entry());
   }
 
