@@ -162,7 +162,7 @@ public final class RequestDecoder implements AutoCloseable {
         Math.min(UNRESERVED_BYTES - 1, Math.min(current.maxBulkBytes(), current.maxRequestBytes()));
     return WholeRequests.read(
         in,
-        (int) Math.min(MAX_UNAUTHENTICATED_ARGUMENTS, current.maxArguments()),
+        Math.min(MAX_UNAUTHENTICATED_ARGUMENTS, current.maxArguments()),
         maxBytes - MAX_UNAUTHENTICATED_ARGUMENTS * ARGUMENT_OVERHEAD_BYTES);
   }
 
