@@ -21,7 +21,7 @@ public final class LoadMeter {
   static final int MEMORY_SECONDS = 60;
 
   /** The approximate number of samples a second before fewer commands are sampled. */
-  private static final double SAMPLES_PER_SECOND = 2_000;
+  private static final double SAMPLES_PER_SECOND = 500;
 
   private static final int KEYS_COUNTED = 128;
   private static final int MAX_KEYS_OF_COMMAND = 16;
