@@ -105,8 +105,8 @@ scenario_pauses() {
 
 scenario_half() {
   local depth round rate
-  warm_up session
   for depth in 1 16; do
+    warm_up session "$depth"
     rate=$(($(requests="" requests_of rondo session "$depth" 1) / 2))
     for ((round = 1; round <= rounds; round++)); do
       session_load "$rondo_port" "$depth" $((rate * seconds)) "$rate"
