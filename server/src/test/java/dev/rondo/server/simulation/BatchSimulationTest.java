@@ -172,6 +172,7 @@ final class BatchSimulationTest {
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           assertThat(run(cluster, "SET %s old")).containsOnly("OK");
+          simulation.runFor(Duration.ofMillis(10)); // beyond the margin for clocks in OtherAttempt
 
           List<Answer> answers = send(cluster, "SET %s new");
           simulation.runFor(Duration.ofMillis(simulation.seed() % 4));
