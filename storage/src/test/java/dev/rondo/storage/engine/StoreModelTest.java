@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class StoreModelTest {
   }
 
   private final Map<Key, Held> model = new HashMap<>();
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("rondo.seed", System.nanoTime());
   private final Random random = new Random(seed);
   private StoreSettings settings;
   private TestStore store;
@@ -175,28 +175,32 @@ class StoreModelTest {
 
   private void compareEverything() {
     for (int database = 0; database < DATABASES; database++) {
-      assertThat(store.store.size(database)).isEqualTo(count(database, Held::live));
-      assertThat(store.store.sizeWithExpiry(database)).isEqualTo(count(database, Held::expires));
-      TreeSet<String> scanned = new TreeSet<>();
-      for (ScanPage.Row row : store.scan(database, 1 + random.nextInt(50))) {
-        assertThat(scanned.add(row.key().toString())).isTrue();
-      }
-      TreeSet<String> expected = new TreeSet<>();
-      for (Key key : model.keySet()) {
-        if (key.database() == database) {
-          expected.add(key.toString());
-        }
-      }
-      assertThat(scanned).isEqualTo(expected);
+      assertThat(store.store.size(database)).isEqualTo(keys(database, Held::live).size());
+      assertThat(store.store.sizeWithExpiry(database))
+          .isEqualTo(keys(database, Held::expires).size());
+      int maxRows = 1 + random.nextInt(50);
+      // the scan of a database skips slots that have only tombstones
+      assertThat(keysOf(store.scan(database, maxRows), database, entry -> !entry.isTombstone()))
+          .containsExactlyInAnyOrderElementsOf(keys(database, Held::live));
+      assertThat(keysOf(store.scanSlots(0, Slots.COUNT - 1, maxRows), database, entry -> true))
+          .containsExactlyInAnyOrderElementsOf(keys(database, held -> true));
       for (int i = 0; i < KEYS; i++) {
         compare(key(database, "k" + i));
       }
     }
   }
 
-  private long count(int database, Predicate<Held> what) {
+  private static List<Key> keysOf(List<ScanPage.Row> rows, int database, Predicate<Entry> what) {
+    return rows.stream()
+        .filter(row -> row.key().database() == database && what.test(row.entry()))
+        .map(ScanPage.Row::key)
+        .toList();
+  }
+
+  private List<Key> keys(int database, Predicate<Held> what) {
     return model.entrySet().stream()
         .filter(held -> held.getKey().database() == database && what.test(held.getValue()))
-        .count();
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }
