@@ -32,6 +32,11 @@ final class StripeLock extends AbstractQueuedSynchronizer {
     return version;
   }
 
+  /** Reads both ends of this object, which may be in two lines of the processor's cache. */
+  long touch() {
+    return getState() + version;
+  }
+
   /** Only for the holder. A row's latch publishes the version with the change. */
   void advanceVersion() {
     VERSION.lazySet(this, version + 1);

@@ -20,6 +20,10 @@ public final class StripedLocks {
 
   private volatile boolean exclusive;
 
+  /** The compiler would remove reads whose result is never used, even volatile ones. */
+  @SuppressWarnings("UnusedVariable")
+  private long checksum;
+
   public StripedLocks() {
     for (int i = 0; i < STRIPES; i++) {
       locks[i] = new StripeLock();
@@ -54,10 +58,14 @@ public final class StripedLocks {
     return all;
   }
 
-  /** Brings the locks of some keys into the processor's cache, by volatile reads that overlap. */
+  /** Brings the locks of some keys into the processor's cache, by reads that overlap. */
   public void prefetch(List<Key> keys) {
+    long sum = 0;
     for (int i = 0; i < keys.size(); i++) {
-      var unused = locks[stripeOf(keys.get(i))].version();
+      sum += locks[stripeOf(keys.get(i))].touch();
+    }
+    if (sum < 0) {
+      checksum = sum;
     }
   }
 

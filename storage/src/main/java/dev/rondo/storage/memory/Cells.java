@@ -243,6 +243,9 @@ final class Cells {
       found[i] = guessArray(addresses[i]);
     }
     int sum = 0;
+    for (byte[] bytes : found) {
+      sum += bytes == null ? 0 : bytes.length; // far from the cell, and needed to read it
+    }
     for (int i = 0; i < found.length; i++) {
       byte[] bytes = found[i];
       int at = offset(addresses[i]);

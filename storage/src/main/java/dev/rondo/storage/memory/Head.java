@@ -259,8 +259,20 @@ final class Head {
   boolean isOf(Key key) {
     int name = at + KEY + RowKey.PREFIX_BYTES;
     byte[] wanted = key.bytes();
-    return bytes[name - 1] == (byte) key.database()
-        && Arrays.equals(bytes, name, at + KEY + keyLength(), wanted, 0, wanted.length);
+    if (keyLength() != RowKey.PREFIX_BYTES + wanted.length
+        || bytes[name - 1] != (byte) key.database()) {
+      return false;
+    }
+    int last = wanted.length - Long.BYTES;
+    if (last < 0) {
+      return Arrays.equals(bytes, name, name + wanted.length, wanted, 0, wanted.length);
+    }
+    // For a short key, that method takes longer to start than to compare.
+    long difference = (long) LONG.get(bytes, name + last) ^ (long) LONG.get(wanted, last);
+    for (int i = 0; i < last; i += Long.BYTES) {
+      difference |= (long) LONG.get(bytes, name + i) ^ (long) LONG.get(wanted, i);
+    }
+    return difference == 0;
   }
 
   boolean isOf(byte[] rowKey) {
