@@ -180,6 +180,21 @@ public final class ByteCursor {
     return this;
   }
 
+  /**
+   * Writes the first bytes of a number. The rest of its eight may follow them, within the limit.
+   */
+  ByteCursor putFirstBytes(long value, int length) {
+    int at = reserve(length);
+    if (limit - at >= Long.BYTES) {
+      LONG.set(bytes, at, value);
+    } else {
+      for (int i = 0; i < length; i++) {
+        bytes[at + i] = (byte) (value >>> (Long.SIZE - (i + 1) * Byte.SIZE));
+      }
+    }
+    return this;
+  }
+
   public ByteCursor put(byte[] source) {
     return put(source, 0, source.length);
   }

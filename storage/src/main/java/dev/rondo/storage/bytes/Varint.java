@@ -9,8 +9,8 @@ import dev.rondo.storage.StoreException;
 public final class Varint {
   private static final int MAX_BYTES = 10;
 
-  // Times and positions are long numbers, so four bytes are written and eight read at once.
-  private static final int WORD_BITS = 7 * Integer.BYTES;
+  // Times and positions are long numbers, so eight bytes are written and read at once.
+  private static final int LONG_BITS = 7 * Long.BYTES;
   private static final long CONTINUE_BITS = 0x8080808080808080L;
 
   private Varint() {}
@@ -20,7 +20,7 @@ public final class Varint {
     return value == 0 ? 1 : (70 - Long.numberOfLeadingZeros(value)) / 7;
   }
 
-  /** Writes a number, taken as unsigned. */
+  /** Writes a number, taken as unsigned. It may overwrite what follows, up to the limit. */
   public static void write(long value, ByteCursor into) {
     if ((value & ~0x7FL) == 0) {
       into.put((byte) value);
@@ -31,20 +31,20 @@ public final class Varint {
 
   private static void writeSeveral(long value, ByteCursor into) {
     long rest = value;
-    for (; rest >>> WORD_BITS != 0; rest >>>= WORD_BITS) {
-      int low = (int) rest;
-      into.putInt(
-          low << 24
-              | (low << 9 & 0x7F0000)
-              | (low >> 6 & 0x7F00)
-              | (low >> 21 & 0x7F)
-              | (int) CONTINUE_BITS);
+    if (rest >>> LONG_BITS != 0) {
+      into.putLong(Long.reverseBytes(spread(rest) | CONTINUE_BITS));
+      rest >>>= LONG_BITS;
     }
-    while ((rest & ~0x7FL) != 0) {
-      into.put((byte) (rest | 0x80));
-      rest >>>= 7;
-    }
-    into.put((byte) rest);
+    int length = sizeOf(rest);
+    long continued = CONTINUE_BITS & ((1L << ((length - 1) * Byte.SIZE)) - 1);
+    into.putFirstBytes(Long.reverseBytes(spread(rest) | continued), length);
+  }
+
+  /** Gives each of eight bytes seven of the lowest bits: the reverse of {@link #valueOf}. */
+  private static long spread(long value) {
+    long bits = (value & 0x000000000FFFFFFFL) | (value & 0x00FFFFFFF0000000L) << 4;
+    bits = (bits & 0x00003FFF00003FFFL) | (bits & 0x0FFFC0000FFFC000L) << 2;
+    return (bits & 0x007F007F007F007FL) | (bits & 0x3F803F803F803F80L) << 1;
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
 import java.nio.BufferUnderflowException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,29 @@ class VarintTest {
       assertThat(whole.hasRemaining()).isFalse();
       assertThatThrownBy(() -> Varint.read(ByteCursor.wrap(into.array(), 1, size - 1)))
           .isInstanceOf(BufferUnderflowException.class);
+    }
+  }
+
+  @Test
+  void writesSevenBitsInEachByteAndNothingBeyondTheLimit() {
+    for (int bits = 1; bits <= Long.SIZE; bits++) {
+      for (long value : new long[] {1L << (bits - 1), -1L >>> (Long.SIZE - bits)}) {
+        int length = Varint.sizeOf(value);
+        for (int room = length; room <= length + Long.BYTES; room++) {
+          byte[] bytes = new byte[1 + room + Long.BYTES];
+          Arrays.fill(bytes, (byte) 42);
+          ByteCursor into = ByteCursor.wrap(bytes, 1, room);
+          Varint.write(value, into);
+
+          assertThat(into.position()).isEqualTo(1 + length);
+          for (int i = 0; i < length; i++) {
+            long expected = (value >>> (7 * i) & 0x7F) | (i < length - 1 ? 0x80 : 0);
+            assertThat(bytes[1 + i]).isEqualTo((byte) expected);
+          }
+          assertThat(bytes[0]).isEqualTo((byte) 42);
+          assertThat(Arrays.copyOfRange(bytes, 1 + room, bytes.length)).containsOnly(42);
+        }
+      }
     }
   }
 }
