@@ -162,14 +162,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private @Nullable Entry written(
       @Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
     if (effect instanceof Change.PutString put) {
-      // the latest string wins by its time, and earlier ones stay visible as siblings
-      return newContents(
-          stored,
-          current,
-          Entry.clockOf(stored),
-          put.expireAtMillis(),
-          DataType.STRING,
-          dot -> SingleElement.of(dot, put.value()));
+      return newString(stored, current, put);
     }
     if (effect instanceof Change.Edit edit) {
       return edited(stored, current, edit);
@@ -233,6 +226,18 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
         Elements.NONE);
   }
 
+  /** The latest string wins by its time, and earlier ones stay visible as siblings. */
+  private @Nullable Entry newString(
+      @Nullable Entry stored, @Nullable Entry current, Change.PutString put) {
+    if (nowMillis > put.expireAtMillis()) {
+      return null;
+    }
+    long time = timeAfter(stored);
+    VectorClock next = versioning.advance(Entry.clockOf(stored), time, nowMillis);
+    Elements value = SingleElement.of(dotOf(next, time), put.value());
+    return replacing(stored, current, DataType.STRING, next, time, put.expireAtMillis(), value);
+  }
+
   /** A new version with other contents and another expiry; null when it is empty or has expired. */
   private @Nullable Entry newContents(
       @Nullable Entry stored,
@@ -254,6 +259,17 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (elements instanceof MapElements collection) {
       collection.requireFitsFrame(); // it is in memory as a whole
     }
+    return replacing(stored, current, type, next, time, expireAtMillis, elements);
+  }
+
+  private static Entry replacing(
+      @Nullable Entry stored,
+      @Nullable Entry current,
+      DataType type,
+      VectorClock next,
+      long time,
+      long expireAtMillis,
+      Elements elements) {
     boolean expirySet =
         expireAtMillis != Entry.NO_EXPIRY || (stored != null && stored.expiryHybridTime() != 0);
     long created = current == null ? HybridClock.millisOf(time) : current.createdMillis();

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,12 +135,13 @@ public final class EditedElements extends MapElements {
     Contents present = present();
     int newSize = size;
     long newWeight = weightBytes;
-    for (Map.Entry<byte[], Optional<byte[]>> edit : newEdits.ascending()) {
-      Key key = new Key(0, edit.getKey());
-      Optional<byte[]> edited = present.edits.put(key, edit.getValue());
+    for (ElementEdits.Edit edit : newEdits.ascending()) {
+      Key key = new Key(0, edit.key());
+      Optional<byte[]> value = Optional.ofNullable(edit.value());
+      Optional<byte[]> edited = present.edits.put(key, value);
       SingleElement before =
           edited != null ? element(edited) : present.ordered.elementOf(key.bytes());
-      SingleElement after = element(edit.getValue());
+      SingleElement after = element(value);
       newSize += (after.isEmpty() ? 0 : 1) - (before.isEmpty() ? 0 : 1);
       newWeight += weightOf(key, after) - weightOf(key, before);
     }
@@ -155,7 +157,7 @@ public final class EditedElements extends MapElements {
     return type == DataType.HASH
         && (fieldExpiries.firstMillis() != Entry.NO_EXPIRY
             || newEdits.ascending().stream()
-                .flatMap(edit -> edit.getValue().stream())
+                .flatMap(edit -> Stream.ofNullable(edit.value()))
                 .anyMatch(value -> HashFields.expireAtMillis(value) != Entry.NO_EXPIRY));
   }
 

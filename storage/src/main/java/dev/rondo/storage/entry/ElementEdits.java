@@ -2,24 +2,35 @@ package dev.rondo.storage.entry;
 
 import dev.rondo.storage.StoreException;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Collection;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The elements that one write adds and removes in a collection. A later edit of an element replaces
  * an earlier one. Not thread-safe.
  */
 public final class ElementEdits {
-  private static final Optional<byte[]> NO_VALUE = Optional.of(new byte[0]);
+  private static final byte[] NO_VALUE = {};
 
   /** About what an edit takes in memory besides its key and value. */
   private static final int EDIT_BYTES = 100;
 
-  private final TreeMap<byte[], Optional<byte[]>> edits = new TreeMap<>(Arrays::compareUnsigned);
+  /** The only edit, as most commands have; null once there are {@link #several}. */
+  private @Nullable Edit only;
+
+  private @Nullable TreeMap<byte[], Edit> several;
   private long bytes;
+
+  /**
+   * The edit of one element.
+   *
+   * @param value null for a removal
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Edit(byte[] key, byte @Nullable [] value) {}
 
   /**
    * Edits that add all visible elements of a collection.
@@ -42,8 +53,28 @@ public final class ElementEdits {
    */
   public ElementEdits put(byte[] key, byte[] value) {
     grow(key);
-    edits.put(key, Optional.of(value));
+    return with(new Edit(key, value));
+  }
+
+  private ElementEdits with(Edit edit) {
+    if (several == null && only != null) {
+      several = new TreeMap<>(Arrays::compareUnsigned);
+      several.put(only.key(), only);
+      only = null;
+    }
+    if (several == null) {
+      only = edit;
+    } else {
+      several.put(edit.key(), edit);
+    }
     return this;
+  }
+
+  private @Nullable Edit of(byte[] key) {
+    if (several != null) {
+      return several.get(key);
+    }
+    return only != null && Arrays.equals(only.key(), key) ? only : null;
   }
 
   /** Values do not count: a client has just sent them, or they were checked when they were read. */
@@ -57,9 +88,7 @@ public final class ElementEdits {
 
   /** Adds an element without a value. The caller must not use the array any more. */
   public ElementEdits add(byte[] key) {
-    grow(key);
-    edits.put(key, NO_VALUE);
-    return this;
+    return put(key, NO_VALUE);
   }
 
   /**
@@ -69,50 +98,54 @@ public final class ElementEdits {
    */
   public ElementEdits remove(byte[] key) {
     grow(key);
-    edits.put(key, Optional.empty());
-    return this;
+    return with(new Edit(key, null));
   }
 
   /** Whether an element is added, so that it exists afterwards. */
   public boolean puts(byte[] key) {
-    Optional<byte[]> edit = edits.get(key);
-    return edit != null && edit.isPresent();
+    Edit edit = of(key);
+    return edit != null && edit.value() != null;
   }
 
   /** Whether an element is removed. */
   public boolean removes(byte[] key) {
-    Optional<byte[]> edit = edits.get(key);
-    return edit != null && edit.isEmpty();
+    Edit edit = of(key);
+    return edit != null && edit.value() == null;
   }
 
   /** Adds later edits. */
   public ElementEdits and(ElementEdits later) {
-    edits.putAll(later.edits);
+    later.ascending().forEach(this::with);
     return this;
   }
 
   /** Passes the key and value of each added element. */
   public void forEachPut(BiConsumer<byte[], byte[]> element) {
-    edits.forEach((key, value) -> value.ifPresent(put -> element.accept(key, put)));
+    for (Edit edit : ascending()) {
+      byte[] value = edit.value();
+      if (value != null) {
+        element.accept(edit.key(), value);
+      }
+    }
   }
 
   /** How many elements are put or removed. */
   public int size() {
-    return edits.size();
+    return several != null ? several.size() : only != null ? 1 : 0;
   }
 
   /** Whether nothing is to be done. */
   public boolean isEmpty() {
-    return edits.isEmpty();
+    return size() == 0;
   }
 
   /** The added and removed elements, in ascending order; must not be changed. */
-  public Set<byte[]> keys() {
-    return edits.keySet();
+  public List<byte[]> keys() {
+    return ascending().stream().map(Edit::key).toList();
   }
 
-  /** The edits in ascending order of the element keys; a removal has no value. */
-  Set<Map.Entry<byte[], Optional<byte[]>>> ascending() {
-    return edits.entrySet();
+  /** The edits in ascending order of the element keys. */
+  Collection<Edit> ascending() {
+    return several != null ? several.values() : only != null ? List.of(only) : List.of();
   }
 }

@@ -71,6 +71,9 @@ public record EntryDelta(
    */
   public long latestHybridTime() {
     long latest = expiryHybridTime;
+    if (changed.isEmpty()) {
+      return latest; // a touch needs no iterator
+    }
     for (SingleElement element : changed.values()) {
       latest = Math.max(latest, element.latestHybridTime());
     }

@@ -101,8 +101,10 @@ public final class EntryDeltaCodec {
       VectorClock clock = EntryCodec.decodeClock(from);
       long expireAtMillis = from.getLong();
       long expiryHybridTime = from.getLong();
-      SortedMap<byte[], SingleElement> changed = new TreeMap<>(Arrays::compareUnsigned);
-      for (int i = Varint.readCount(from, MIN_ELEMENT_BYTES); i > 0; i--) {
+      int count = Varint.readCount(from, MIN_ELEMENT_BYTES);
+      SortedMap<byte[], SingleElement> changed =
+          count == 0 ? MapElements.NO_CHANGES : new TreeMap<>(Arrays::compareUnsigned);
+      for (int i = 0; i < count; i++) {
         decodeElement(from, changed);
       }
       if (from.hasRemaining()) {
@@ -116,7 +118,7 @@ public final class EntryDeltaCodec {
 
   private static void decodeElement(ByteCursor from, SortedMap<byte[], SingleElement> into) {
     byte[] key = Varint.readBytes(from);
-    byte[] element = Varint.readBytes(from);
-    into.put(key, element.length == 0 ? SingleElement.NOTHING : StoredElement.decode(element));
+    ByteCursor element = from.part(Varint.readCount(from, 1));
+    into.put(key, element.hasRemaining() ? StoredElement.decode(element) : SingleElement.NOTHING);
   }
 }

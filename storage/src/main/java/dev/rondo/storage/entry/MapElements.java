@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -241,12 +240,12 @@ public abstract sealed class MapElements implements Elements
   static List<Map.Entry<byte[], SingleElement>> edited(ElementEdits edits, Dot dot) {
     List<Map.Entry<byte[], SingleElement>> edited = new ArrayList<>(edits.size());
     SingleElement last = SingleElement.NOTHING;
-    for (Map.Entry<byte[], Optional<byte[]>> edit : edits.ascending()) {
-      byte[] value = edit.getValue().orElse(null);
+    for (ElementEdits.Edit edit : edits.ascending()) {
+      byte[] value = edit.value();
       if (value != null && (last.isEmpty() || last.value(0) != value)) {
         last = SingleElement.of(dot, value);
       }
-      edited.add(Map.entry(edit.getKey(), value == null ? SingleElement.NOTHING : last));
+      edited.add(Map.entry(edit.key(), value == null ? SingleElement.NOTHING : last));
     }
     return edited;
   }

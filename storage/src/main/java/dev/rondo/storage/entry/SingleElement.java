@@ -151,6 +151,10 @@ public final class SingleElement implements Elements {
   }
 
   private SingleElement sibling(int i) {
+    return i == 0 && siblings > 0 ? this : earlier(i);
+  }
+
+  private SingleElement earlier(int i) {
     SingleElement sibling = this;
     for (int left = Objects.checkIndex(i, siblings); left > 0; left--) {
       sibling = Objects.requireNonNull(sibling.earlier);

@@ -46,11 +46,11 @@ final class StoredElement {
 
   static int sizeOf(SingleElement element) {
     int size = Varint.sizeOf(element.siblings());
-    for (int i = 0; i < element.siblings(); i++) {
-      Dot dot = element.dot(i);
+    for (SingleElement each = element; each != null && !each.isEmpty(); each = each.earlier()) {
+      Dot dot = each.dot(0);
       size += Long.BYTES + Varint.sizeOf(dot.counter());
       size += Varint.sizeOf(dot.counter() ^ dot.hybridTime());
-      size += Varint.sizeOf(element.value(i).length) + element.value(i).length;
+      size += Varint.sizeOf(each.length()) + each.length();
     }
     return size;
   }
@@ -64,14 +64,14 @@ final class StoredElement {
   /** Writes an element; the buffer must have {@link #sizeOf} bytes left. */
   static void encode(SingleElement element, ByteCursor into) {
     Varint.write(element.siblings(), into);
-    for (int i = 0; i < element.siblings(); i++) {
-      Dot dot = element.dot(i);
+    for (SingleElement each = element; each != null && !each.isEmpty(); each = each.earlier()) {
+      Dot dot = each.dot(0);
       into.putLong(dot.actor());
       Varint.write(dot.counter(), into);
       // in a cluster they are one number
       Varint.write(dot.counter() ^ dot.hybridTime(), into);
-      Varint.write(element.value(i).length, into);
-      into.put(element.value(i));
+      Varint.write(each.length(), into);
+      into.put(each.array(), each.offset(), each.length());
     }
   }
 

@@ -3,8 +3,6 @@ package dev.rondo.storage.entry;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -26,13 +24,13 @@ final class ValueOrder {
   static int[] after(ElementEdits edits, ArrayElements before, int[] order, ArrayElements after) {
     BitSet gone = new BitSet(before.size());
     BitSet put = new BitSet(after.size());
-    for (Map.Entry<byte[], Optional<byte[]>> edit : edits.ascending()) {
-      int old = before.indexOf(edit.getKey());
+    for (ElementEdits.Edit edit : edits.ascending()) {
+      int old = before.indexOf(edit.key());
       if (old >= 0) {
         gone.set(old);
       }
-      if (edit.getValue().isPresent()) {
-        put.set(after.indexOf(edit.getKey()));
+      if (edit.value() != null) {
+        put.set(after.indexOf(edit.key()));
       }
     }
     int[] newPlaces = newPlaces(before.size(), gone, put);
