@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * <p>Thread-safe. A command outside of the sample costs one counter of its thread.
  */
 public final class LoadMeter {
-  static final int MAX_PERIOD = 256;
+  static final int MAX_PERIOD = 1024;
   static final int MEMORY_SECONDS = 60;
 
   /** The approximate number of samples a second before fewer commands are sampled. */

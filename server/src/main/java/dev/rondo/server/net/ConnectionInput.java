@@ -14,7 +14,6 @@ import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -149,8 +148,8 @@ final class ConnectionInput implements RequestSink {
     }
     Command command = context.dispatcher().table().command(arguments);
     decoded.add(command);
-    List<Key> keys = mayBeDeferred(command) ? command.keys(session.database()) : List.of();
-    if (keys.isEmpty() || !lookahead.add(this, keys.get(0), command)) {
+    Key key = mayBeDeferred(command) ? command.firstKey(session.database()) : null;
+    if (key == null || !lookahead.add(this, key, command)) {
       lookahead.run();
       startDecoded();
     }

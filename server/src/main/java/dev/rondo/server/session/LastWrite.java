@@ -19,7 +19,10 @@ public record LastWrite(List<Key> keys, Level level) {
   private static final int MAX_KEY_BYTES = 64 << 10;
 
   /** A write; of its keys at most 1,000 and 64 KB, but at least one, are remembered. */
-  public static LastWrite of(Iterable<Key> written, Level level) {
+  public static LastWrite of(List<Key> written, Level level) {
+    if (written.size() == 1) {
+      return new LastWrite(List.copyOf(written), level);
+    }
     List<Key> kept = new ArrayList<>(1);
     int bytes = 0;
     for (Key key : written) {

@@ -25,7 +25,10 @@ public final class Command {
   private final CommandSpec spec;
   private final byte[][] arguments;
 
-  /** Threads that race compute the same immutable value. */
+  private final long sizeBytes;
+
+  // Threads that race compute equal immutable values.
+  private @Nullable Key firstKey;
   private @Nullable List<Key> keys;
 
   /**
@@ -34,6 +37,11 @@ public final class Command {
   public Command(@Nullable CommandSpec spec, byte[][] arguments) {
     this.spec = spec == null ? UNKNOWN : spec;
     this.arguments = arguments;
+    long bytes = 0;
+    for (byte[] argument : arguments) {
+      bytes += argument.length;
+    }
+    this.sizeBytes = bytes;
   }
 
   /** Whether the table has such a command. */
@@ -52,11 +60,7 @@ public final class Command {
 
   /** How many bytes the arguments have. */
   public long sizeBytes() {
-    long bytes = 0;
-    for (byte[] argument : arguments) {
-      bytes += argument.length;
-    }
-    return bytes;
+    return sizeBytes;
   }
 
   public boolean is(CommandFlag flag) {
@@ -82,19 +86,29 @@ public final class Command {
   public List<Key> keys(int database) {
     List<Key> known = keys;
     if (known == null || (!known.isEmpty() && known.get(0).database() != database)) {
-      known = keysAt(database, spec.keyPositions(arguments));
+      known = spec.onlyKey() > 0 ? List.of(key(database, spec.onlyKey())) : findKeys(database);
+      firstKey = known.isEmpty() ? null : known.get(0);
       keys = known;
     }
     return known;
   }
 
-  private List<Key> keysAt(int database, List<Integer> positions) {
-    if (positions.size() == 1) {
-      return List.of(new Key(database, arguments[positions.get(0)]));
-    }
+  private List<Key> findKeys(int database) {
+    List<Integer> positions = spec.keyPositions(arguments);
     Key[] named = new Key[positions.size()];
     Arrays.setAll(named, i -> new Key(database, arguments[positions.get(i)]));
     return List.of(named);
+  }
+
+  /** The first of the {@link #keys}; null if there is none. Most commands need no list. */
+  public @Nullable Key firstKey(int database) {
+    if (spec.onlyKey() == 0) {
+      List<Key> all = keys(database);
+      return all.isEmpty() ? null : all.get(0);
+    }
+    Key key = key(database, spec.onlyKey());
+    firstKey = key;
+    return key;
   }
 
   /** As {@link #keys}, each also in the second database of a COPY or MOVE. */
@@ -107,9 +121,9 @@ public final class Command {
 
   /** An argument as a key. */
   public Key key(int database, int position) {
-    List<Key> known = keys;
-    return known != null && !known.isEmpty() && known.get(0).bytes() == arguments[position]
-        ? known.get(0).inDatabase(database)
+    Key known = firstKey;
+    return known != null && known.bytes() == arguments[position]
+        ? known.inDatabase(database)
         : new Key(database, arguments[position]);
   }
 }

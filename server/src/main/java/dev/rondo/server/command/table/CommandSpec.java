@@ -58,12 +58,17 @@ public final class CommandSpec {
   private boolean isOfRedis8;
   private String summary = "";
   private String complexity = "O(1)";
-  private final EnumSet<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
+
+  /** A bit for each {@link CommandFlag}; a request tests some twenty. */
+  private long flags;
+
   private boolean hasGroupCategory = true;
   private final Set<String> extraCategories = new TreeSet<>();
   private List<KeySpec> keys = List.of();
+  private boolean hasKeys;
   private @Nullable List<KeyUse> sameInEachCall;
   private List<Integer> samePositions = List.of();
+  private int onlyKey;
   private List<String> tips = List.of();
   private @Nullable Function<byte[][], List<KeyUse>> movableKeys;
   private @Nullable Function<byte[][], KeySpec> actualKeys;
@@ -117,19 +122,24 @@ public final class CommandSpec {
     return this;
   }
 
+  @SuppressWarnings("EnumOrdinal") // the bits never leave this object
   public CommandSpec flags(CommandFlag... more) {
-    flags.addAll(List.of(more));
+    for (CommandFlag flag : more) {
+      flags |= 1L << flag.ordinal();
+    }
     return this;
   }
 
   public CommandSpec keys(KeySpec... specs) {
     keys = List.of(specs);
+    hasKeys |= specs.length > 0;
     sameInEachCall = sameInEachCall(keys, Math.abs(arity));
     if (sameInEachCall != null) {
       samePositions = sameInEachCall.stream().map(KeyUse::position).toList();
+      onlyKey = samePositions.size() == 1 ? samePositions.get(0) : 0;
     }
     if (!KeyRange.of(keys).isComplete()) {
-      flags.add(CommandFlag.MOVABLEKEYS);
+      flags(CommandFlag.MOVABLEKEYS);
     }
     return this;
   }
@@ -166,7 +176,8 @@ public final class CommandSpec {
   /** For a command whose keys no {@link KeySpec} can describe: they follow from the arguments. */
   public CommandSpec movableKeys(Function<byte[][], List<KeyUse>> uses) {
     movableKeys = uses;
-    flags.add(CommandFlag.MOVABLEKEYS);
+    hasKeys = true;
+    flags(CommandFlag.MOVABLEKEYS);
     return this;
   }
 
@@ -234,7 +245,7 @@ public final class CommandSpec {
   /** As {@link #waitsFor}, for a command that has its own syntax for timeout and keys. */
   public CommandSpec waits(Waiting how) {
     waiting = how;
-    flags.add(CommandFlag.BLOCKING);
+    flags(CommandFlag.BLOCKING);
     return this;
   }
 
@@ -335,7 +346,9 @@ public final class CommandSpec {
   }
 
   public Set<CommandFlag> flags() {
-    return flags;
+    Set<CommandFlag> all = EnumSet.allOf(CommandFlag.class);
+    all.removeIf(flag -> !is(flag));
+    return all;
   }
 
   public List<KeySpec> keys() {
@@ -374,8 +387,9 @@ public final class CommandSpec {
     return subcommands;
   }
 
+  @SuppressWarnings("EnumOrdinal")
   public boolean is(CommandFlag flag) {
-    return flags.contains(flag);
+    return (flags & (1L << flag.ordinal())) != 0;
   }
 
   public boolean isContainer() {
@@ -407,6 +421,11 @@ public final class CommandSpec {
       }
     }
     return positions;
+  }
+
+  /** The position of the key if each call has exactly one, and always there; otherwise 0. */
+  int onlyKey() {
+    return movableKeys == null ? onlyKey : 0;
   }
 
   /** See {@link #alsoInDatabase}. */
@@ -501,7 +520,7 @@ public final class CommandSpec {
 
   /** Whether the command can have key arguments. */
   public boolean hasKeys() {
-    return movableKeys != null || !keys.isEmpty();
+    return hasKeys;
   }
 
   /**
