@@ -32,14 +32,21 @@ final class Prefetcher {
       cells[i] = rows.indexOf(names[i]).guessAddress(names[i]);
     }
     sum += rows.heads.touch(cells);
-    if (withBodies) {
-      for (int i = 0; i < cells.length; i++) {
-        cells[i] = Contents.addressOf(Head.guessContents(rows.heads, cells[i]));
-      }
+    if (withBodies && findBodies(cells)) {
       sum += rows.contents.cached.touch(cells);
     }
     if (sum == Integer.MIN_VALUE) {
       checksum = sum;
     }
+  }
+
+  /** Replaces the addresses of heads by those of their bodies; returns whether there are any. */
+  private boolean findBodies(long[] cells) {
+    long any = Cells.NONE;
+    for (int i = 0; i < cells.length; i++) {
+      cells[i] = Contents.addressOf(Head.guessContents(rows.heads, cells[i]));
+      any |= cells[i];
+    }
+    return any != Cells.NONE;
   }
 }
