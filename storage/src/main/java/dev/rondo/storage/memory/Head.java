@@ -165,6 +165,11 @@ final class Head {
     }
   }
 
+  /** Replaces the value by one of the same length. */
+  void overwrite(byte[] value) {
+    System.arraycopy(value, 0, bytes, at + KEY + keyLength(), value.length);
+  }
+
   /** Whether the cell has room for a head, without wasting most of it. */
   boolean fits(int headBytes) {
     int capacity = capacity();
@@ -288,8 +293,12 @@ final class Head {
     return Arrays.copyOfRange(bytes, at + KEY, at + KEY + keyLength());
   }
 
+  int valueLength() {
+    return (char) CHAR.get(bytes, at + VALUE_LENGTH);
+  }
+
   private int valueEnd() {
-    return at + KEY + keyLength() + (char) CHAR.get(bytes, at + VALUE_LENGTH);
+    return at + KEY + keyLength() + valueLength();
   }
 
   ByteCursor value() {

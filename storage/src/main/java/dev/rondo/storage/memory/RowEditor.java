@@ -26,49 +26,83 @@ final class RowEditor {
    */
   void apply(RowChange change, Generation generation, boolean knowsTable, int nowSecond) {
     RowTable rows = generation.rows;
-    Key key = change.key();
-    int name = rows.nameOf(key);
+    int name = rows.nameOf(change.key());
     RowIndex index = rows.indexOf(name);
-    boolean keepsBody = change.keepsBody();
-    StoredRow after = withBodyId(change.after(), generation.number);
-    Head.Value value = change.hasValue() ? Head.Value.of(change) : valueOf(after);
-    boolean isFirst;
-    int slot;
-    synchronized (index) {
-      Head old = rows.find(index, name, key);
-      long contents = old == null ? Contents.NONE : old.contents();
-      change.shown(generation.number, old == null || written.has(old.generation()));
-
-      isFirst = old == null || old.generation() != generation.number;
-      ReplacedRow replaced;
-      long weightBefore = 0;
-      boolean keepsOld = false;
-      if (old != null && !isFirst) {
-        replaced = old.replaced(change.before().indexedExpiryMillis());
-        weightBefore = weigh(rows, old);
-      } else {
-        replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
-        if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
-          contents = supersede(rows, old, keepsBody, name);
-          keepsOld = true;
+    index.lock();
+    try {
+      int place = rows.placeOf(index, name, change.key());
+      if (place != RowIndex.NOWHERE) {
+        Head head = rows.head(index, place);
+        if (head.generation() == generation.number && changesOnlyValue(change, head)) {
+          change.shown(generation.number, false);
+          head.overwrite(change.value());
+          head.lastUse(nowSecond);
+          return;
         }
       }
-
-      int bytes = value.headBytes(key, replaced);
-      Head head =
-          keepsOld
-              ? add(rows, index, name, key, bytes, old)
-              : cellFor(rows, index, name, key, bytes, old);
-      contents = contentsOf(rows, contents, value, after, keepsBody, name);
-      head.write(value, replaced, generation.number, contents, flagsOf(after, generation.number));
-      if (old == null || change.changesEntry()) {
-        head.lastUse(nowSecond);
-      }
-      slot = head.slot();
-      generation.addWeight(weigh(rows, head) - weightBefore);
+      replace(change, generation, name, place, knowsTable, nowSecond);
+    } finally {
+      index.unlock();
     }
+  }
+
+  /** Most touches and most changes of a counter or a field leave all else as it is. */
+  private static boolean changesOnlyValue(RowChange change, Head head) {
+    StoredRow after = change.after();
+    return change.kind() == RowChange.Kind.ROW
+        && change.value().length == head.valueLength()
+        && after.indexedExpiryMillis() == change.before().indexedExpiryMillis()
+        && (after.body() == null ? head.is(Head.WHOLE) : Contents.isCached(head.contents()));
+  }
+
+  /**
+   * Writes the whole head, under its latch.
+   *
+   * @param place of the present head, or {@link RowIndex#NOWHERE}
+   */
+  private void replace(
+      RowChange change,
+      Generation generation,
+      int name,
+      int place,
+      boolean knowsTable,
+      int nowSecond) {
+    RowTable rows = generation.rows;
+    RowIndex index = rows.indexOf(name);
+    Key key = change.key();
+    Head old = place == RowIndex.NOWHERE ? null : rows.head(index, place);
+    long contents = old == null ? Contents.NONE : old.contents();
+    change.shown(generation.number, old == null || written.has(old.generation()));
+    boolean keepsBody = change.keepsBody();
+    boolean isFirst = old == null || old.generation() != generation.number;
+    ReplacedRow replaced;
+    long weightBefore = 0;
+    boolean keepsOld = false;
+    if (old != null && !isFirst) {
+      replaced = old.replaced(change.before().indexedExpiryMillis());
+      weightBefore = weigh(rows, old);
+    } else {
+      replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
+      if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
+        contents = supersede(rows, old, keepsBody, name);
+        keepsOld = true;
+      }
+    }
+    StoredRow after = withBodyId(change.after(), generation.number);
+    Head.Value value = change.hasValue() ? Head.Value.of(change) : valueOf(after);
+    int bytes = value.headBytes(key, replaced);
+    Head head =
+        keepsOld
+            ? add(rows, index, name, key, bytes, old)
+            : cellFor(rows, index, name, key, bytes, old);
+    contents = contentsOf(rows, contents, value, after, keepsBody, name);
+    head.write(value, replaced, generation.number, contents, flagsOf(after, generation.number));
+    if (old == null || change.changesEntry()) {
+      head.lastUse(nowSecond);
+    }
+    generation.addWeight(weigh(rows, head) - weightBefore);
     if (isFirst) {
-      generation.names.add(ScanPage.cursorAt(slot, key.hash()), name);
+      generation.names.add(ScanPage.cursorAt(head.slot(), key.hash()), name);
     }
     if (change.addsIndexRow()) {
       generation.expiries.add(change.after().indexedExpiryMillis(), name);
@@ -80,7 +114,8 @@ final class RowEditor {
   static void restore(Key key, int name, Head.Value value, Generation generation, int nowSecond) {
     RowTable rows = generation.rows;
     RowIndex index = rows.indexOf(name);
-    synchronized (index) {
+    index.lock();
+    try {
       Head old = rows.find(index, name, key);
       ReplacedRow replaced = old == null ? ReplacedRow.UNKNOWN : old.replaced();
       long weightBefore = old == null ? 0 : weigh(rows, old);
@@ -93,6 +128,8 @@ final class RowEditor {
       if (old == null) {
         generation.names.add(ScanPage.cursorAt(head.slot(), key.hash()), name);
       }
+    } finally {
+      index.unlock();
     }
   }
 

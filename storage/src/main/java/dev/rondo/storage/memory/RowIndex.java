@@ -5,10 +5,10 @@ package dev.rondo.storage.memory;
  * heads, by linear probing in an array of numbers. Several rows may have one name. Each part grows
  * by itself, so that growing takes only microseconds.
  *
- * <p>This object's monitor is the <i>latch</i> of its rows: it guards the index and their cells. It
- * is held for one copy of a row, never while waiting.
+ * <p>It is also the {@link Latch} of its rows: it guards the index and their cells. It is held for
+ * one copy of a row, never while waiting.
  */
-final class RowIndex {
+final class RowIndex extends Latch {
   /** The place of no row. */
   static final int NOWHERE = -1;
 

@@ -291,8 +291,11 @@ public final class RowMemory {
     rows.visit(name, (head, index, place) -> !head.isOf(physical));
     current.trees.remove(physical);
     RowIndex index = rows.indexOf(name);
-    synchronized (index) {
+    index.lock();
+    try {
       index.isComplete &= current.replacesTable();
+    } finally {
+      index.unlock();
     }
   }
 

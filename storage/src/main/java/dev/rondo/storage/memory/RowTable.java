@@ -41,7 +41,7 @@ final class RowTable {
   private final RowIndex[] parts;
   private final int partShift;
 
-  /** Work on a row, under its latch. */
+  /** Work on a row, under its latch; it must not look up rows. */
   interface Visitor {
     /** Returns false if the row is to be removed. */
     boolean keeps(Head head, RowIndex index, int place);
@@ -69,26 +69,32 @@ final class RowTable {
     return (hash.of(key) ^ (database * GOLDEN_RATIO)) >>> (Integer.SIZE - NAME_BITS);
   }
 
-  /** The part of the index with a name; its monitor is the latch of these rows. */
+  /** The part of the index with a name, which is the latch of these rows. */
   RowIndex indexOf(int name) {
     return parts[name >>> partShift];
   }
 
-  private Head head(RowIndex index, int place) {
+  Head head(RowIndex index, int place) {
     return new Head(heads, index.address(place));
   }
 
-  /** A key's present state, or null; under the latch. */
-  @Nullable Head find(RowIndex index, int name, Key key) {
+  /** The place of a key's present state, or {@link RowIndex#NOWHERE}; under the latch. */
+  int placeOf(RowIndex index, int name, Key key) {
     for (int place = index.first(name);
         place != RowIndex.NOWHERE;
         place = index.next(place, name)) {
       Head head = head(index, place);
       if (head.isOf(key) && !head.is(Head.SUPERSEDED)) {
-        return head;
+        return place;
       }
     }
-    return null;
+    return RowIndex.NOWHERE;
+  }
+
+  /** That state, or null. Unlike {@link #head}, this always allocates. */
+  @Nullable Head find(RowIndex index, int name, Key key) {
+    int place = placeOf(index, name, key);
+    return place == RowIndex.NOWHERE ? null : head(index, place);
   }
 
   /**
@@ -101,16 +107,20 @@ final class RowTable {
   @Nullable StoredRow get(Key key, boolean needsElements, boolean borrows, int useSecond) {
     int name = nameOf(key);
     RowIndex index = indexOf(name);
-    synchronized (index) {
-      Head head = find(index, name, key);
-      if (head == null) {
+    index.lock();
+    try {
+      int place = placeOf(index, name, key);
+      if (place == RowIndex.NOWHERE) {
         return index.isComplete ? StoredRow.ABSENT : null;
       }
+      Head head = head(index, place);
       head.use(useSecond != 0);
       if (useSecond != 0) {
         head.lastUse(useSecond);
       }
       return contents.load(head, needsElements, borrows);
+    } finally {
+      index.unlock();
     }
   }
 
@@ -123,7 +133,8 @@ final class RowTable {
     int name = nameOf(key);
     RowIndex index = indexOf(name);
     Entry entry = row.entry();
-    synchronized (index) {
+    index.lock();
+    try {
       Head head = find(index, name, key);
       if (head == null) {
         boolean isWhole =
@@ -143,6 +154,8 @@ final class RowTable {
         head.use(true);
         head.lastUse(nowSecond);
       }
+    } finally {
+      index.unlock();
     }
   }
 
@@ -156,7 +169,8 @@ final class RowTable {
   /** Visits all rows with a name, superseded ones included. */
   void visit(int name, Visitor visitor) {
     RowIndex index = indexOf(name);
-    synchronized (index) {
+    index.lock();
+    try {
       int place = index.first(name);
       while (place != RowIndex.NOWHERE) {
         Head head = head(index, place);
@@ -170,6 +184,8 @@ final class RowTable {
         }
       }
       index.shrink();
+    } finally {
+      index.unlock();
     }
   }
 
@@ -177,17 +193,23 @@ final class RowTable {
   <T> @Nullable T with(Key key, Function<Head, T> work) {
     int name = nameOf(key);
     RowIndex index = indexOf(name);
-    synchronized (index) {
+    index.lock();
+    try {
       Head head = find(index, name, key);
       return head == null ? null : work.apply(head);
+    } finally {
+      index.unlock();
     }
   }
 
   /** Gives all memory back. A later look-up finds nothing, and nothing may be added. */
   void close() {
     for (RowIndex index : parts) {
-      synchronized (index) {
+      index.lock();
+      try {
         index.clear();
+      } finally {
+        index.unlock();
       }
     }
     heads.close();

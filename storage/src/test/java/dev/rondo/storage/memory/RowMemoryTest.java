@@ -25,6 +25,7 @@ import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -123,6 +124,63 @@ class RowMemoryTest {
 
     memory.undo(change);
     assertThat(memory.peek(key)).isEqualTo(head);
+  }
+
+  private RowChange count(Key key, String digits, long expireAtMillis, int write) {
+    Entry entry =
+        new Entry(
+            DataType.STRING,
+            VectorClock.EMPTY.advance(1, write),
+            expireAtMillis,
+            0,
+            SingleElement.of(new Dot(1, write, write), digits.getBytes(StandardCharsets.US_ASCII)));
+    StoredRow before = Objects.requireNonNullElse(memory.peek(key), StoredRow.ABSENT);
+    RowChange change = RowChange.put(key, before, entry, () -> 1);
+    memory.show(change);
+    return change;
+  }
+
+  private byte[] valueOf(Key key) {
+    return Objects.requireNonNull(memory.peek(key)).entry().stringValue();
+  }
+
+  @Test
+  void changesOfTheSameLengthAndOfAnotherAreShownAndUndone() {
+    Key key = key("k");
+    count(key, "8", Entry.NO_EXPIRY, 1);
+    RowChange sameLength = count(key, "9", Entry.NO_EXPIRY, 2);
+    assertThat(valueOf(key)).asString().isEqualTo("9");
+    RowChange longer = count(key, "10", Entry.NO_EXPIRY, 3);
+    assertThat(valueOf(key)).asString().isEqualTo("10");
+
+    memory.undo(longer);
+    assertThat(valueOf(key)).asString().isEqualTo("9");
+    memory.undo(sameLength);
+    assertThat(valueOf(key)).asString().isEqualTo("8");
+  }
+
+  @Test
+  void changeOfTheSameLengthLeavesTheRowOfAnEndedGenerationToTheWriter() {
+    Key key = key("k");
+    count(key, "1", Entry.NO_EXPIRY, 1);
+    RowChange last = count(key, "2", Entry.NO_EXPIRY, 2);
+    memory.end();
+
+    count(key, "3", Entry.NO_EXPIRY, 3);
+
+    ChangedRow taken = Objects.requireNonNull(memory.ended()).peek();
+    assertThat(Objects.requireNonNull(taken).value()).isEqualTo(last.value());
+    assertThat(valueOf(key)).asString().isEqualTo("3");
+  }
+
+  @Test
+  void changeOfTheSameLengthWithAnEarlierExpiryIsDueThen() {
+    Key key = key("k");
+    count(key, "1", 9_000_000, 1);
+
+    count(key, "2", 2_000_000, 2);
+
+    assertThat(memory.takeDue(3_000_000, 9)).containsExactly(new RowMemory.Due(2_000_000, key));
   }
 
   @Test
