@@ -1,5 +1,6 @@
 package dev.rondo.storage.writeback;
 
+import dev.rondo.storage.memory.EndedGeneration;
 import dev.rondo.storage.memory.Generation;
 import dev.rondo.storage.memory.RowMemory;
 
@@ -9,8 +10,8 @@ import dev.rondo.storage.memory.RowMemory;
  * @param maxBytes memory for changed rows; beyond it, changes wait
  */
 public record TableLimits(long maxBytes) {
-  /** After a crash the log of two generations is read again: each takes two seconds or so. */
-  private static final long MAX_REPLAY_COST = 192L << 20;
+  /** The log of one generation. After a crash, reading it takes two seconds or so. */
+  private static final long MAX_REPLAY_COST = 160L << 20;
 
   /** Applying a record takes about as long as reading so many bytes of the log. */
   private static final long RECORD_COST = 256;
@@ -53,7 +54,17 @@ public record TableLimits(long maxBytes) {
 
   /** Whether changes have to wait for the table, because a start would take too long otherwise. */
   static boolean isLogFull(RowMemory rows) {
-    return rows.ended() != null && rows.current().replayCost() >= MAX_REPLAY_COST;
+    return rows.ended() != null && logRoom(rows) <= 0;
+  }
+
+  /**
+   * A start reads one and a half generations at most. Other clients still have room while the table
+   * gets a value that is longer than a generation.
+   */
+  private static long logRoom(RowMemory rows) {
+    EndedGeneration ended = rows.ended();
+    long endedCost = ended == null ? 0 : Math.min(ended.generation().replayCost(), MAX_REPLAY_COST);
+    return MAX_REPLAY_COST - endedCost / 2 - rows.current().replayCost();
   }
 
   /** Whether changes have to wait for memory. */
@@ -63,6 +74,6 @@ public record TableLimits(long maxBytes) {
 
   /** About how many bytes may be added before changes have to wait for memory or for the table. */
   public long roomBytes(RowMemory rows) {
-    return Math.min(maxBytes - rows.changedBytes(), MAX_REPLAY_COST - rows.current().replayCost());
+    return Math.min(maxBytes - rows.changedBytes(), logRoom(rows));
   }
 }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -164,6 +165,28 @@ class LogAndTableTest {
     writing.join();
     set.join();
     assertThat(store.get("k")).isEqualTo("later");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 150, false",
+    "0, 160, true",
+    "160, 70, false",
+    "160, 80, true",
+    "1000, 70, false"
+  })
+  void longGenerationLeavesTheNextOneHalfOfItsLog(long endedMb, long currentMb, boolean isFull) {
+    StoreParts parts = store.store.parts();
+    store.set("k", "v");
+    CountDownLatch gate = sink.hold();
+    CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
+    await().until(() -> parts.memory.ended() != null && !parts.locks.isHeldExclusively());
+    parts.memory.ended().generation().addReplayCost(endedMb << 20);
+    parts.memory.current().addReplayCost(currentMb << 20);
+    boolean isBehind = parts.writer.isBehind();
+    gate.countDown();
+    writing.join();
+    assertThat(isBehind).isEqualTo(isFull);
   }
 
   @Test
