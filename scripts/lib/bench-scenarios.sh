@@ -10,13 +10,14 @@ summary() { # what it is
 
 log_bytes() { du -sb "$work/rondo/log" 2>/dev/null | cut -f1; }
 
-# Waits until Rondo deletes files of its log, two minutes at most. Prints how long the log was.
+# Waits until Rondo has deleted files of its log, two minutes at most. Prints how long the log was.
+# Deleting takes a while: it has ended when the log grows again.
 await_shorter_log() {
-  local longest=0 now tries
+  local longest=0 before=0 now tries
   for ((tries = 0; tries < 1200; tries++)); do
     now=$(log_bytes) || true
-    ((now >= longest)) || break
-    longest=$now
+    ((now <= before || now >= longest / 2)) || break
+    before=$now longest=$((now > longest ? now : longest))
     sleep 0.1
   done
   echo "$longest"
@@ -78,10 +79,20 @@ scenario_cold() {
 }
 
 scenario_touches() {
-  local n
+  local round server
+  local -A n
+  fill "$redis_port" expire
   warm_up expire
-  n=$(requests="" requests_of rondo expire 16 60)
-  load "$rondo_port" expire 16 "$n" | cut -d' ' -f5 | summary "a minute of touches: slowest reply, ms"
+  for server in redis rondo; do n[$server]=$(requests="" requests_of "$server" expire 16 60); done
+  for ((round = 1; round <= rounds; round++)); do
+    for server in redis rondo; do
+      load "$(port_of "$server")" expire 16 "${n[$server]}" >>"$work/touches-$server"
+      settle "$(port_of "$server")"
+    done
+  done
+  for server in redis rondo; do
+    cut -d' ' -f5 "$work/touches-$server" | summary "$server: slowest reply in a minute of touches, ms"
+  done
 }
 
 scenario_pauses() {
