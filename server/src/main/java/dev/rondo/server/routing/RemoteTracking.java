@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Client-side caching for keys that a node has no copy of. A node with caching clients, a
  * <i>watcher</i>, registers with all others every two seconds. The coordinator of a write notifies
  * the watchers that have no copy of the key. When a watcher may have missed a notification, it
- * invalidates everything that its clients have read: when a node that notified it has failed, does
- * not know of the registration, or could not reach it; when the ring has changed; and when the
- * watcher itself was unreachable. Thread-safe.
+ * invalidates everything that its clients have read: when a node of the ring has failed, which may
+ * not have sent its last records either; when one does not know of the registration, or could not
+ * reach it; when the ring has changed; and when the watcher itself was unreachable. Thread-safe.
  */
 public final class RemoteTracking implements PutListener {
   private static final long LEASE_NANOS = 10_000_000_000L;
@@ -48,6 +48,7 @@ public final class RemoteTracking implements PutListener {
 
   // As a watcher; under the lock of this object.
   private final Set<NodeId> notifiers = new HashSet<>();
+  private List<NodeId> liveBefore = List.of();
   private long renewedNanos;
   private long epoch = -1;
   private boolean wasCatchingUp;
@@ -192,21 +193,24 @@ public final class RemoteTracking implements PutListener {
    * Renews the registrations, and notices what may have been missed; called several times a second.
    */
   public void tick() {
+    List<NodeId> live = state.live(peers.inRing());
     if (!clientsHere.isListening()) {
       synchronized (this) {
         notifiers.clear();
+        liveBefore = live;
         wasCatchingUp = !state.isCaughtUp(state.self());
       }
       return;
     }
     boolean watches = !peers.haveNoOtherKeys(replicas);
-    List<NodeId> live = watches ? state.live(peers.inRing()) : List.of();
+
     boolean missed;
     boolean renews;
     synchronized (this) {
       boolean isCatchingUp = !state.isCaughtUp(state.self());
       boolean isNewRing = epoch != state.epoch();
-      boolean lostNotifier = notifiers.retainAll(live) && watches;
+      boolean lostNotifier = notifiers.retainAll(live) || !live.containsAll(liveBefore);
+      liveBefore = live;
       missed = (wasCatchingUp && !isCatchingUp) || (isNewRing && epoch >= 0) || lostNotifier;
       wasCatchingUp = isCatchingUp;
       epoch = state.epoch();

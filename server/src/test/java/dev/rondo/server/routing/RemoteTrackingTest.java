@@ -35,6 +35,7 @@ final class RemoteTrackingTest {
   private final List<String> told = new ArrayList<>();
   private boolean caching = true;
   private boolean cut;
+  private List<NodeId> replicas = List.of(HOLDER);
   private long nanos = 100 * SECOND;
 
   @BeforeEach
@@ -53,7 +54,7 @@ final class RemoteTrackingTest {
                 (millis, task) -> () -> {},
                 () -> nanos,
                 RoutingSettings.DEFAULT),
-            1,
+            replicas.size(),
             clients,
             () -> told.add("all")));
   }
@@ -135,7 +136,7 @@ final class RemoteTrackingTest {
 
     @Override
     public List<NodeId> replicas(int slot) {
-      return List.of(HOLDER);
+      return replicas;
     }
 
     @Override
@@ -182,6 +183,20 @@ final class RemoteTrackingTest {
     tick();
     holder().changed(key("l"), 0);
     assertThat(told).containsExactly("k", "l");
+  }
+
+  @Test
+  void replicaOfAllKeysInvalidatesEverythingWhenACoordinatorFails() {
+    replicas = List.of(HOLDER, WATCHER);
+    start();
+    begin();
+    tick();
+
+    gone.add(HOLDER);
+    tick();
+    tick();
+
+    assertThat(told).containsExactly("all");
   }
 
   @Test
