@@ -104,8 +104,8 @@ public final class ClusterKeyspace implements Keyspace {
   }
 
   /**
-   * Reads a page from one replica of the cursor's slot, with the following slots that the node also
-   * has. Recent writes that the replica has not received yet may be missing.
+   * Reads a page from one replica of the cursor's slot, with the following slots for which it is
+   * also the nearest. Recent writes that the replica has not received yet may be missing.
    */
   @Override
   public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
@@ -141,10 +141,15 @@ public final class ClusterKeyspace implements Keyspace {
         Completions.orElse(done, () -> page(database, cursor, maxKeys, readers, next + 1, done)));
   }
 
-  /** The last of the consecutive slots, starting at {@code slot}, that a node replicates. */
+  /**
+   * The last of the consecutive slots, starting at {@code slot}, that are read from a node. Another
+   * node is not asked for slots that it only replicates, because their records may be deferred.
+   */
   private int lastSlotOf(NodeId node, int slot) {
     int last = slot;
-    while (last + 1 < Slots.COUNT && state.replicas(last + 1).contains(node)) {
+    while (last + 1 < Slots.COUNT
+        && (state.replicas(last + 1).equals(state.replicas(last))
+            || node.equals(state.nearest(last + 1, Level.Named.ONE)))) {
       last++;
     }
     return last;

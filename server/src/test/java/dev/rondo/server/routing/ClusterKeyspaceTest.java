@@ -92,6 +92,18 @@ final class ClusterKeyspaceTest {
     assertThat(walk(here, " type hash")).isEmpty();
   }
 
+  /** The first node asked is also a replica of the next slots, and may get their writes later. */
+  @Test
+  void slotsWithoutACopyHereAreReadFromTheirCoordinators() {
+    cluster.walksBackwards = true;
+
+    assertThat(here.run("keys *")).isEqualTo("*0\r\n");
+
+    assertThat(cluster.forwarded)
+        .map(FrontEnds.Forwarded::to)
+        .containsExactly(cluster.node(2).id, cluster.node(3).id, cluster.node(4).id);
+  }
+
   @Test
   void deadNodeHidesNoKeys() {
     List<String> keys = fill();

@@ -142,6 +142,9 @@ final class FrontEnds implements AutoCloseable {
   /** Whether PUBSUB counts the clients of all nodes. */
   boolean countsAllNodes = true;
 
+  /** Whether the further replicas of a slot are the nodes before its primary. */
+  boolean walksBackwards;
+
   ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.QUORUM);
 
   private final int replicas;
@@ -163,7 +166,7 @@ final class FrontEnds implements AutoCloseable {
     int primary = slot * nodes.size() / Slots.COUNT;
     List<NodeId> all = new ArrayList<>();
     for (int i = 0; i < Math.min(replicas, nodes.size()); i++) {
-      all.add(nodes.get((primary + i) % nodes.size()).id);
+      all.add(nodes.get(Math.floorMod(primary + (walksBackwards ? -i : i), nodes.size())).id);
     }
     return all;
   }
