@@ -115,6 +115,9 @@ public final class LoadMeter {
     int count = Math.min(named.size(), MAX_KEYS_OF_COMMAND);
     synchronized (this) {
       operationsSinceFading += (long) standsFor * count;
+      if (operationsSinceFading > 2 * SAMPLES_PER_SECOND * period) {
+        period = periodFor(operationsSinceFading); // a sudden load need not wait for the next tick
+      }
       for (int i = 0; i < count; i++) {
         Key key = named.get(i);
         int slot = key.slot();
@@ -143,8 +146,11 @@ public final class LoadMeter {
       slotBytes[slot] *= factor;
     }
     keys.fade(factor);
-    double wanted = recentRate / SAMPLES_PER_SECOND;
-    period = (int) Math.max(1, Math.min(MAX_PERIOD, wanted));
+    period = periodFor((long) recentRate);
+  }
+
+  private static int periodFor(long operationsPerSecond) {
+    return (int) Math.max(1, Math.min(MAX_PERIOD, operationsPerSecond / SAMPLES_PER_SECOND));
   }
 
   /** The factor that converts a decaying weight to a rate. */

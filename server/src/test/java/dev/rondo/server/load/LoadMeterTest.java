@@ -91,6 +91,22 @@ final class LoadMeterTest {
   }
 
   @Test
+  void suddenLoadIsSampledWithinItsFirstSecond() {
+    int samples = 0;
+    for (int i = 0; i < 200_000; i++) {
+      int standsFor = meter.sampled();
+      if (standsFor > 0) {
+        meter.ran(standsFor, List.of(key("k")), 10);
+        samples++;
+      }
+    }
+    pass(1);
+
+    assertThat(samples).isLessThan(10_000);
+    assertThat(meter.load(1).operations()).isCloseTo(200_000, within(200_000 * TOLERANCE));
+  }
+
+  @Test
   void severalKeysCountEachAndShareTheBytes() {
     List<Key> keys = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
