@@ -39,6 +39,9 @@ final class ServedConnection implements Wire.Owner {
   private final long openedMillis;
   private boolean paused;
 
+  /** Of the replies that the gate has not counted. */
+  private long repliedBytes;
+
   ServedConnection(
       Channel channel,
       EventLoop loop,
@@ -72,6 +75,9 @@ final class ServedConnection implements Wire.Owner {
     } else {
       inbox.receive(remote.node(), message, ServedConnection::refuseReply);
     }
+    long bytes = repliedBytes;
+    repliedBytes = 0;
+    gate.handled(bytes);
   }
 
   /** Refuses a command whose sender has timed out; see {@code PROTOCOL.md}. */
@@ -120,7 +126,9 @@ final class ServedConnection implements Wire.Owner {
 
     private void enterGate(Reply reply) {
       if (gate.failures() == failedCommits) {
-        gate.enter(new GivenReply(reply));
+        Frame frame = MessageCodec.frame(reply);
+        repliedBytes += frame.tailBytes();
+        gate.enter(new GivenReply(frame));
       } else {
         wire.closeNow();
       }
@@ -139,9 +147,9 @@ final class ServedConnection implements Wire.Owner {
 
   /** A reply that is sent when its changes are committed. */
   private final class GivenReply implements CommitGate.Sender, CommitGate.Held {
-    private final Reply reply;
+    private final Frame reply;
 
-    GivenReply(Reply reply) {
+    GivenReply(Frame reply) {
       this.reply = reply;
     }
 
@@ -161,18 +169,18 @@ final class ServedConnection implements Wire.Owner {
     }
   }
 
-  private void sendNow(Reply reply) {
+  private void sendNow(Frame frame) {
     if (!channel.isActive()) {
       context.traffic(remote.connectionClass()).droppedMessages.increment();
       return;
     }
-    Frame frame = MessageCodec.frame(reply);
     if (!context.limits().allows(frame, remote.connectionClass())) {
       LOG.error("a reply of {} bytes is too long and was dropped", frame.tailBytes());
       context.traffic(remote.connectionClass()).droppedMessages.increment();
       return;
     }
     wire.write(frame);
+    wire.sendIfMany();
     if (!paused && wire.unsentBytes() > context.limits().maxUnsentBytes()) {
       paused = true;
       wire.setReading(false);

@@ -63,6 +63,7 @@ final class Sockets {
       options.put(EpollChannelOption.TCP_USER_TIMEOUT, limits.unresponsiveMillis());
     }
     channel.config().setOptions(options);
+    channel.config().setRecvByteBufAllocator(new ReceiveBuffers());
     KeepAlive.configure(channel, limits.unresponsiveMillis() / MILLIS_PER_SECOND);
   }
 }

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 final class Wire extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
 
+  /** So many bytes leave at once, while they are in the processor's cache. */
+  private static final long EARLY_BYTES = 60 << 10;
+
   /** Receives the events of a connection. */
   interface Owner {
     void received(Message message);
@@ -71,6 +74,13 @@ final class Wire extends ChannelInboundHandlerAdapter {
     if (!flushing) {
       flushing = true;
       loop.executeAfterEventLoopIteration(this::flush);
+    }
+  }
+
+  /** Sends now instead of at the end of this iteration, if many bytes wait. */
+  void sendIfMany() {
+    if (writer.queuedBytes() >= EARLY_BYTES) {
+      drain();
     }
   }
 

@@ -19,12 +19,14 @@ public final class Frame {
   private final @Nullable Key key;
   private final List<byte[]> tail;
   private final int headBytes;
+  private final long tailBytes;
 
   Frame(int type, long[] numbers, @Nullable Key key, List<byte[]> tail) {
     this.type = type;
     this.numbers = numbers;
     this.key = key;
     this.tail = tail;
+    this.tailBytes = lengthOf(tail);
     this.headBytes = 2 + sizeOf(numbers) + (key == null ? 0 : 1 + key.bytes().length);
   }
 
@@ -74,6 +76,10 @@ public final class Frame {
 
   /** How many bytes the {@link #tail} has. */
   public long tailBytes() {
+    return tailBytes;
+  }
+
+  private static long lengthOf(List<byte[]> tail) {
     long bytes = 0;
     for (int i = 0; i < tail.size(); i++) {
       bytes += tail.get(i).length;
