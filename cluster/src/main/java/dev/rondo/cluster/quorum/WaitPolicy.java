@@ -5,6 +5,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Whether a request that cannot be served now should wait, because it may succeed soon. */
 public final class WaitPolicy {
@@ -30,6 +31,11 @@ public final class WaitPolicy {
   /** The deadline of a request that begins now. */
   public long deadline() {
     return requests.deadlineIn(timeoutMillis);
+  }
+
+  /** When a request with a {@link #deadline} began, as in {@link Requests#monotonicMillis}. */
+  public long startMillis(long deadlineNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(deadlineNanos) - timeoutMillis;
   }
 
   public boolean isWorthWaiting(

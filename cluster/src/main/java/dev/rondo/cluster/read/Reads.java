@@ -103,7 +103,7 @@ public final class Reads {
    */
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   public void readLive(Request request, FinalExpiry finalExpiry, Completion<@Nullable Entry> done) {
-    long startMillis = monotonicMillis();
+
     read(
         request,
         new Completion<>() {
@@ -112,7 +112,7 @@ public final class Reads {
             if (stored == null || stored.isLive(local.nowMillis())) {
               done.success(stored);
             } else {
-              hasEnded(stored, timeAt(startMillis));
+              hasEnded(stored, timeAt(waitPolicy.startMillis(request.deadlineNanos())));
             }
           }
 
