@@ -118,7 +118,9 @@ scenario_half() {
   local depth round rate
   for depth in 1 16; do
     warm_up session "$depth"
-    rate=$(($(requests="" requests_of rondo session "$depth" 1) / 2))
+    # a whole round, because the client's own start lowers the rate of a short one
+    read -r rate _ < <(load "$rondo_port" session "$depth" "$(requests_of rondo session "$depth" "$seconds")")
+    rate=$((rate / 2))
     for ((round = 1; round <= rounds; round++)); do
       session_load "$rondo_port" "$depth" $((rate * seconds)) "$rate"
     done | cut -d' ' -f3 | summary "pipeline $depth, $rate requests per second: 99 % within, ms"

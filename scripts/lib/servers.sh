@@ -9,8 +9,11 @@ tool=$(basename "$0")
 work=$(mktemp -d)
 pids=()
 finish() {
-  # shellcheck disable=SC2154  # here is the sourcing script's
-  [ ! -d "$work/cluster" ] || "$here/scripts/cluster" stop --dir "$work/cluster" || true
+  local directory
+  for directory in "$work"/cluster*/; do
+    # shellcheck disable=SC2154  # here is the sourcing script's
+    [ ! -d "$directory" ] || "$here/scripts/cluster" stop --dir "${directory%/}" || true
+  done
   for pid in "${pids[@]}"; do kill "$pid" 2>/dev/null || true; done
   for pid in "${pids[@]}"; do wait "$pid" 2>/dev/null || true; done
   rm -rf "$work"

@@ -18,6 +18,9 @@ public final class Seeds {
   /** How many seeds to run, instead of what suits an ordinary build. */
   public static final String COUNT_PROPERTY = "rondo.simulation.seeds";
 
+  /** The first seed to run instead of 1, so that several machines can share a long run. */
+  private static final String FROM_PROPERTY = "rondo.simulation.from";
+
   /** After so many failed seeds no more are tried. */
   private static final int MAX_FAILURES = 10;
 
@@ -40,7 +43,7 @@ public final class Seeds {
       return;
     }
     SortedMap<Long, AssertionError> failures = new ConcurrentSkipListMap<>();
-    LongStream.rangeClosed(1, count)
+    LongStream.rangeClosed(Math.min(count, Integer.getInteger(FROM_PROPERTY, 1)), count)
         .parallel()
         .forEach(
             seed -> {
