@@ -5,11 +5,12 @@ import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replica.AppliedTransaction;
-import dev.rondo.cluster.replication.Batches;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.ReplicaStreams;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.KeyedRow;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the versions that this node has made to their replicas. The writes of one iteration of an
- * event loop leave together, in {@link Batches}, once this node has committed them. So no replica
- * has a write that this node has undone because its disk failed. Thread-safe.
+ * event loop enter the {@link ReplicaStreams} together, once this node has committed them. So no
+ * replica has a write that this node has undone because its disk failed. Thread-safe.
  */
 public final class Replication {
   // What the groups use.
@@ -39,6 +40,7 @@ public final class Replication {
   final boolean isSloppy;
 
   private final Iterations iterations;
+  private final ReplicaStreams streams;
 
   private final ReplicaAvailability availability;
   private final PendingWrites deliveries = new PendingWrites();
@@ -52,7 +54,7 @@ public final class Replication {
       Iterations iterations,
       ReplicaClient client,
       Hints hints,
-      boolean sloppy,
+      RequestSettings settings,
       ReplicaAvailability availability,
       SlotLeases leases) {
     this.state = state;
@@ -60,10 +62,15 @@ public final class Replication {
     this.iterations = iterations;
     this.client = client;
     this.hints = hints;
-    this.isSloppy = sloppy;
+    this.isSloppy = settings.sloppy();
+    this.streams = new ReplicaStreams(state, requests, iterations, client, settings.busyWrites());
     this.availability = availability;
     this.leases = leases;
     this.outboxes = new Outbox[iterations.loops()];
+  }
+
+  public ReplicaStreams streams() {
+    return streams;
   }
 
   /** What the other replicas receive of a write to this node's copy. */
@@ -160,9 +167,9 @@ public final class Replication {
 
     @Override
     public void leave() {
-      Batches batches = new Batches(state, requests, client);
-      groups.forEach(group -> group.start(batches));
-      batches.send();
+      List<ReplicaStreams.Shipment> shipments = new ArrayList<>(groups.size());
+      groups.forEach(group -> group.start(shipments));
+      streams.send(shipments);
     }
 
     @Override

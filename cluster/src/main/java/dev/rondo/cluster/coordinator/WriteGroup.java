@@ -11,10 +11,10 @@ import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.Quorum;
 import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replication.BatchCodec;
-import dev.rondo.cluster.replication.Batches;
 import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.Outgoing;
 import dev.rondo.cluster.replication.RecordRun;
+import dev.rondo.cluster.replication.ReplicaStreams.Shipment;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
@@ -42,6 +42,9 @@ final class WriteGroup implements Outgoing {
 
   /** So long before its deadline a write under a lease lets fallback nodes count. */
   private static final long FALLBACK_MILLIS = 500;
+
+  /** With less time left, a write cannot wait for a deferred record if its first replica fails. */
+  private static final long HURRIED_MILLIS = 100;
 
   private final Replication node;
   private final ClusterState state;
@@ -135,12 +138,16 @@ final class WriteGroup implements Outgoing {
     return records;
   }
 
-  /** Starts; this node has made the versions, and has committed them. */
-  void start(Batches batches) {
+  /**
+   * Starts; this node has made the versions, and has committed them.
+   *
+   * @param shipments receives what has to be sent to the live replicas
+   */
+  void start(List<Shipment> shipments) {
     List<NodeId> others = placement.without(state.self());
     List<NodeId> live = state.live(others);
     if (live.size() < others.size() && writes.size() > 1) {
-      apart().forEach(single -> single.start(batches));
+      apart().forEach(single -> single.start(shipments));
       return;
     }
     synchronized (this) {
@@ -151,7 +158,23 @@ final class WriteGroup implements Outgoing {
     others.removeAll(live);
     others.forEach(this::bringToSuspect);
     ended();
-    live.forEach(other -> batches.add(other, this));
+    int awaited = others.isEmpty() && needsOnlyMajority() ? requirement.total() - 1 : live.size();
+    shipments.add(new Shipment(this, live, awaited));
+  }
+
+  /**
+   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is settled
+   * by comparing its copies, and weaker levels have no second copy until a record has left.
+   */
+  private boolean needsOnlyMajority() {
+    for (AppliedWrite<?> write : writes) {
+      if (write.lease() == null || !node.leases.isSettled(write.slot())) {
+        return false;
+      }
+    }
+    return records.deadlineNanos() - requests.deadlineIn(HURRIED_MILLIS) > 0
+        && requirement.parts().size() == 1
+        && requirement.total() == placement.replicas().size() / 2 + 1;
   }
 
   /** Ends instead of starting, because this node could not commit the versions. */

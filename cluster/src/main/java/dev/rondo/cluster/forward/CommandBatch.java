@@ -25,7 +25,7 @@ final class CommandBatch implements Requests.Outcome {
   private static final Logger LOG = LoggerFactory.getLogger(CommandBatch.class);
 
   /** The receiver starts when it has all of a batch. */
-  private static final int MAX_BYTES = 12 << 10;
+  private static final int MAX_BYTES = 48 << 10;
 
   private static final int MAX_COMMANDS = 128;
 
@@ -42,6 +42,7 @@ final class CommandBatch implements Requests.Outcome {
   private final NodeId node;
   private final int timeoutMillis;
   private final boolean isRead;
+  private final boolean isLong;
   private final boolean isUpgraded;
 
   /** Whether a suspicion of the node ends it. A long one has no deadline to rely on instead. */
@@ -49,6 +50,7 @@ final class CommandBatch implements Requests.Outcome {
 
   private final List<byte[]> commands = new ArrayList<>();
   private long bytes;
+  private Runnable whenAnswered = () -> {};
 
   /** Null in the place of each that has ended. Guarded by this, once the batch is sent. */
   private final List<@Nullable Command> open = new ArrayList<>();
@@ -64,15 +66,20 @@ final class CommandBatch implements Requests.Outcome {
     this.requests = requests;
     this.node = node;
     this.timeoutMillis = timeoutMillis;
+    this.isLong = isLong;
     this.isRead = first.slow() != null;
     this.isUpgraded = state.isUpgraded(node);
     this.needsLiveNode = isLong || state.isLive(node);
     add(first);
   }
 
-  /** Whether it has commands of the same kind for a node. */
-  boolean isFor(NodeId to, Command command) {
-    return node.equals(to) && isRead == (command.slow() != null);
+  boolean isFor(NodeId to) {
+    return node.equals(to);
+  }
+
+  /** Whether a reply usually comes within a moment. */
+  boolean isQuick() {
+    return !isLong && state.isNear(node);
   }
 
   /** Adds a command, unless that needs another batch. */
@@ -94,8 +101,13 @@ final class CommandBatch implements Requests.Outcome {
     bytes += command.bytes().length;
   }
 
-  /** The timeout begins now, so no command inherits the age of an earlier one. */
-  void send() {
+  /**
+   * The timeout begins now, so no command inherits the age of an earlier one.
+   *
+   * @param answered runs before each reply or failure is passed on
+   */
+  void send(Runnable answered) {
+    whenAnswered = answered;
     send(requests.monotonicMillis());
   }
 
@@ -128,6 +140,7 @@ final class CommandBatch implements Requests.Outcome {
 
   @Override
   public void replied(Message.Reply reply) {
+    whenAnswered.run();
     if (reply instanceof Message.ForwardBatchReply some) {
       endEach(some.replies(), this::answerOne);
     } else if (reply instanceof ForwardReply toAll) {
@@ -160,6 +173,7 @@ final class CommandBatch implements Requests.Outcome {
 
   @Override
   public void failed(Requests.Failure failure) {
+    whenAnswered.run();
     fail(
         switch (failure) {
           case UNSENT -> ClusterException.unavailable("node " + node + " cannot be reached");

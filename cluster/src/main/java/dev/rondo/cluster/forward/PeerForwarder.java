@@ -7,11 +7,10 @@ import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
- * Sends clients' commands to other nodes. Those of one iteration of an event loop leave together,
- * as {@link CommandBatch}es. Thread-safe.
+ * Sends clients' commands to other nodes. Those of an event loop leave together from its {@link
+ * CommandOutbox}. Thread-safe.
  */
 public final class PeerForwarder implements Forwarder {
   /** An hour, because scripts have no time limit. */
@@ -22,8 +21,9 @@ public final class PeerForwarder implements Forwarder {
   private final Iterations iterations;
   private final int timeoutMillis;
 
-  /** The open batches of each event loop, which alone uses them. */
-  private final List<List<CommandBatch>> outboxes;
+  // Of each event loop. Reads have no order, so they overtake other commands.
+  private final List<CommandOutbox> reads = new ArrayList<>();
+  private final List<CommandOutbox> others = new ArrayList<>();
 
   /**
    * @param timeoutMillis how long another node may take
@@ -34,8 +34,10 @@ public final class PeerForwarder implements Forwarder {
     this.requests = requests;
     this.iterations = iterations;
     this.timeoutMillis = Math.toIntExact(timeoutMillis);
-    this.outboxes =
-        Stream.<List<CommandBatch>>generate(ArrayList::new).limit(iterations.loops()).toList();
+    for (int loop = 0; loop < iterations.loops(); loop++) {
+      reads.add(new CommandOutbox(iterations, loop));
+      others.add(new CommandOutbox(iterations, loop));
+    }
   }
 
   @Override
@@ -63,38 +65,20 @@ public final class PeerForwarder implements Forwarder {
     new CommandBatch(state, requests, to, leftMillis, false, only).send(sentMillis);
   }
 
-  /** Reads have no order, so they have batches of their own, and overtake other commands. */
   private void add(NodeId to, int millis, CommandBatch.Command command) {
     int loop = iterations.currentLoop();
     if (loop == Iterations.NO_LOOP) {
-      begin(to, millis, command).send();
+      begin(to, millis, command).send(requests.monotonicMillis());
       return;
     }
-    List<CommandBatch> outbox = outboxes.get(loop);
-    for (int i = outbox.size() - 1; i >= 0; i--) {
-      CommandBatch open = outbox.get(i);
-      if (open.isFor(to, command)) {
-        if (open.tryAdd(command, millis)) {
-          return;
-        }
-        break;
-      }
-    }
-    outbox.add(begin(to, millis, command));
-    if (outbox.size() == 1) {
-      iterations.beforeCommit(() -> send(outbox));
+    CommandOutbox outbox = (command.slow() == null ? others : reads).get(loop);
+    if (!outbox.tryAdd(to, millis, command)) {
+      outbox.add(begin(to, millis, command));
     }
   }
 
   private CommandBatch begin(NodeId to, int millis, CommandBatch.Command first) {
     boolean isLong = millis >= LONG_MILLIS;
     return new CommandBatch(state, requests, to, millis, isLong, first);
-  }
-
-  /** A batch that fails at once may lead to further commands. */
-  private static void send(List<CommandBatch> outbox) {
-    List<CommandBatch> batches = List.copyOf(outbox);
-    outbox.clear();
-    batches.forEach(CommandBatch::send);
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 final class ReplyBatches implements Consumer<ForwardReply> {
   /** A frame that the other node gets in two pieces is copied once more. */
-  private static final int MAX_BYTES = 8 << 10;
+  private static final int MAX_BYTES = 16 << 10;
 
   private final long id;
   private final Iterations iterations;

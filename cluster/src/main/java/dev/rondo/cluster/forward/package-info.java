@@ -3,7 +3,8 @@
  * failure says whether the request may have run; the sender decides whether to repeat it.
  *
  * <pre>
- *   PeerForwarder   -> CommandBatch  sends the commands of an iteration, and ends each of them
+ *   PeerForwarder   -> CommandOutbox decides when the commands of an event loop leave
+ *                   -> CommandBatch  sends them, and ends each of them
  *   ForwardReceiver -> ReplyBatches  runs them, and sends the replies that are ready
  * </pre>
  *

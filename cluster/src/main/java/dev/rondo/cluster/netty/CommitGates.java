@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,11 @@ public final class CommitGates implements Iterations {
     } catch (RejectedExecutionException e) {
       LOG.debug("the event loops have ended before a write was sent");
     }
+  }
+
+  @Override
+  public void later(long millis, Runnable task) {
+    var unused = loops[currentLoop()].schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 
   @Override

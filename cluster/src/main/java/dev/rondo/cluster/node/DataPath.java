@@ -125,9 +125,13 @@ final class DataPath {
         .on(
             Message.WriteAll.class,
             (from, write, replyTo) -> PreviousRecords.receive(writes, from, write, replyTo))
-        .on(Message.ForwardBatch.class, forwarded::run)
+        .on(Message.ForwardBatch.class, this::runForwarded)
         .on(Message.Forward.class, forwarded::run)
         .on(Message.LeaseRequest.class, leases::answer);
+  }
+
+  private void runForwarded(NodeId from, Message.ForwardBatch batch, ReplyTo replyTo) {
+    forwarded.run(from, batch, keyspace.streams().whileAnswering(from, batch.parts(), replyTo));
   }
 
   private void readRanges(NodeId from, Message.ReadRanges read, ReplyTo replyTo) {

@@ -7,7 +7,6 @@ import dev.rondo.cluster.clock.ClockComparison;
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.lease.Leases;
 import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.membership.MemberState;
@@ -406,7 +405,7 @@ public final class Node implements Inbox {
   }
 
   /** All keys of the cluster. */
-  public Keyspace keyspace() {
+  public ReplicatedKeyspace keyspace() {
     return data.keyspace;
   }
 

@@ -68,10 +68,7 @@ final class NodeState implements ClusterState {
   @Override
   public @Nullable NodeId writeCoordinator(int slot, Level level) {
     NodeId holder = leases.holder(slot);
-    boolean isOfLevel =
-        holder != null
-            && isLive(holder)
-            && (!level.isLocal() || dataCentreOf(holder).equals(dataCentreOf(self)));
+    boolean isOfLevel = holder != null && isLive(holder) && (!level.isLocal() || isNear(holder));
     return isOfLevel ? holder : ClusterState.super.writeCoordinator(slot, level);
   }
 

@@ -39,6 +39,7 @@ import dev.rondo.cluster.read.Reads;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.ReplicaStreams;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
@@ -133,8 +134,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             new CoordinatorTakeover(state, local, leases, unconfirmed, client, reads::read),
             waitPolicy);
     this.replication =
-        new Replication(
-            state, requests, iterations, client, hints, settings.sloppy(), availability, leases);
+        new Replication(state, requests, iterations, client, hints, settings, availability, leases);
     this.coordinated =
         new CoordinatedWrites(
             state, requests, local, leases, unconfirmed, waitPolicy, reads, writes, replication);
@@ -397,10 +397,19 @@ public final class ReplicatedKeyspace implements Keyspace {
     return claimService;
   }
 
-  /** Renews and ends claims; to be called every few milliseconds, by one thread. */
+  /** The records on their way to the other replicas. */
+  public ReplicaStreams streams() {
+    return replication.streams();
+  }
+
+  /**
+   * Renews and ends claims, and sends deferred records; to be called every few milliseconds, by one
+   * thread.
+   */
   public void tick(long nowNanos) {
     claimClient.tick(nowNanos);
     claimService.tick(nowNanos);
+    streams().tick(nowNanos);
   }
 
   /** Answers the replicas that fetch the clone of a large collection. */

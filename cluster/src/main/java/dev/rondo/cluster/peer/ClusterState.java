@@ -213,9 +213,12 @@ public interface ClusterState {
       return null;
     }
     NodeId coordinator = writeCoordinator(slot, level);
-    return coordinator != null && dataCentreOf(coordinator).equals(dataCentreOf(self()))
-        ? coordinator
-        : null;
+    return coordinator != null && isNear(coordinator) ? coordinator : null;
+  }
+
+  /** Whether a node is in this node's data centre. */
+  default boolean isNear(NodeId node) {
+    return node.equals(self()) || dataCentreOf(node).equals(dataCentreOf(self()));
   }
 
   /**

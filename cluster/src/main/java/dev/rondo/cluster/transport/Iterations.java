@@ -30,6 +30,9 @@ public interface Iterations {
   /** Runs a task on an event loop; all tasks of one thread on the same one. */
   void execute(Runnable task);
 
+  /** Runs a task on this event loop after some time. */
+  void later(long millis, Runnable task);
+
   /** Adds to the present iteration; on an event loop. */
   void atEnd(Departure departure);
 

@@ -10,13 +10,10 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.ReplicatedKeyspace;
 import dev.rondo.cluster.peer.InFlightLimits;
-import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
-import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,21 +80,6 @@ final class ReplicationTest {
     return sent.stream().filter(each -> each.to().equals(node)).toList();
   }
 
-  /** The keys of a batch in brackets, or the key of a single write. */
-  private static String shown(Sent sent) {
-    if (sent.message() instanceof Message.Write write) {
-      return nameOf(write.key());
-    }
-    return BatchCodec.decode((Message.Batch) sent.message()).stream()
-        .map(item -> nameOf(item.record().rows().get(0).key()))
-        .toList()
-        .toString();
-  }
-
-  private static String nameOf(Key key) {
-    return new String(key.bytes(), StandardCharsets.US_ASCII);
-  }
-
   private void confirm(Sent batch) {
     reply(batch, new byte[0]);
   }
@@ -120,7 +102,7 @@ final class ReplicationTest {
     List<Sent> sent = commit();
 
     assertThat(sent).map(Sent::to).containsExactly(B, C);
-    assertThat(sent).map(ReplicationTest::shown).containsOnly("[a, b, c]");
+    assertThat(sent).map(TestPeers::keysOf).containsOnly("[a, b, c]");
     assertThat(answers).isEmpty();
     confirm(sent.get(1));
     assertThat(answers).containsExactly("a", "b", "c");
@@ -161,7 +143,7 @@ final class ReplicationTest {
 
     List<Sent> sent = commit();
 
-    assertThat(sent).map(ReplicationTest::shown).containsOnly("[a, b, all, c]");
+    assertThat(sent).map(TestPeers::keysOf).containsOnly("[a, b, all, c]");
     confirmExcept(sent.get(0), 3, Status.NOT_READY);
     assertThat(answers).containsExactly("a", "b");
     confirm(sent.get(1));
@@ -293,7 +275,7 @@ final class ReplicationTest {
 
     assertThat(answers).containsExactly("a", "c");
     List<Sent> again = peers.takeSent();
-    assertThat(again).map(ReplicationTest::shown).containsExactly("slow");
+    assertThat(again).map(TestPeers::keysOf).containsExactly("slow");
     peers.answerWrite(again.get(0), Status.OK);
     assertThat(answers).endsWith("slow");
   }
@@ -304,7 +286,7 @@ final class ReplicationTest {
     set("large", 100_000, Level.Named.QUORUM);
     set("c");
 
-    assertThat(to(B, commit())).map(ReplicationTest::shown).containsExactly("[a]", "large", "[c]");
+    assertThat(to(B, commit())).map(TestPeers::keysOf).containsExactly("[a]", "large", "[c]");
   }
 
   @Test
@@ -339,7 +321,7 @@ final class ReplicationTest {
 
     List<Sent> sent = commit();
 
-    assertThat(to(B, sent)).map(ReplicationTest::shown).containsExactly("[a, b]");
-    assertThat(to(C, sent)).map(ReplicationTest::shown).containsExactly("a", "b");
+    assertThat(to(B, sent)).map(TestPeers::keysOf).containsExactly("[a, b]");
+    assertThat(to(C, sent)).map(TestPeers::keysOf).containsExactly("a", "b");
   }
 }

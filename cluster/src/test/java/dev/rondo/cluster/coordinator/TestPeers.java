@@ -60,6 +60,11 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** The nodes of the previous release. */
   public Set<NodeId> previous = Set.of();
 
+  /** The nodes of another data centre. */
+  public Set<NodeId> far = Set.of();
+
+  public Set<NodeId> suspected = Set.of();
+
   public final List<Sent> sent = new ArrayList<>();
 
   /** The target and key of each hint that the coordinator has kept. */
@@ -120,6 +125,21 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
     return EntryCodec.decode(ByteCursor.wrap(row)).entry();
   }
 
+  /** The keys of a batch in brackets, or the key of a single write. */
+  public static String keysOf(Sent sent) {
+    if (sent.message() instanceof Message.Write write) {
+      return nameOf(write.key());
+    }
+    return BatchCodec.decode((Message.Batch) sent.message()).stream()
+        .map(item -> nameOf(item.record().rows().get(0).key()))
+        .toList()
+        .toString();
+  }
+
+  private static String nameOf(Key key) {
+    return new String(key.bytes(), StandardCharsets.US_ASCII);
+  }
+
   public void answerWrite(Sent request, Message.Status status) {
     Message.Request write = (Message.Request) request.message();
     requests.replied(request.to(), new Message.WriteReply(write.id(), status));
@@ -171,7 +191,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   @Override
   public boolean isLive(NodeId node) {
-    return true;
+    return !suspected.contains(node);
   }
 
   @Override
@@ -191,7 +211,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   @Override
   public String dataCentreOf(NodeId node) {
-    return "";
+    return far.contains(node) ? "far" : "";
   }
 
   @Override
@@ -227,7 +247,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
           throw new AssertionError("nothing is claimed here");
         },
         (target, key, row) -> hints.add(target + " " + key),
-        new RequestSettings(2000, false, hedgePercent, 0, limits),
+        new RequestSettings(2000, false, hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
         replicaCount,
         SlotLeases.NONE,
         new UnconfirmedKeys(replica, SlotLeases.NONE));

@@ -8,6 +8,7 @@ import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteRecord;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A group of writes under leases, of which the coordinator has granted one to another node. */
 final class WriteGroupTest {
@@ -31,6 +34,7 @@ final class WriteGroupTest {
 
   private final SteppedIterations loop = new SteppedIterations();
   private final List<String> answers = new ArrayList<>();
+  private boolean isSettled = true;
   private TestPeers peers;
   private Replication replication;
 
@@ -45,7 +49,7 @@ final class WriteGroupTest {
             loop,
             new ReplicaClient(peers, peers.replica, peers.requests),
             (target, key, row) -> peers.hints.add(target + " " + key),
-            false,
+            RequestSettings.DEFAULT.withSloppy(false).withBusyWrites(0),
             new ReplicaAvailability(peers, peers.requests, false),
             supersededFor(TestPeers.key("lost")));
     replicate("held");
@@ -58,18 +62,24 @@ final class WriteGroupTest {
     peers.close();
   }
 
-  private static SlotLeases supersededFor(Key key) {
+  private SlotLeases supersededFor(Key key) {
     InvocationHandler leases =
         (proxy, method, arguments) ->
-            method.getName().equals("isSuperseded")
-                ? arguments[0].equals(key.slot())
-                : method.invoke(SlotLeases.NONE, arguments);
+            switch (method.getName()) {
+              case "isSuperseded" -> arguments[0].equals(key.slot());
+              case "isSettled" -> isSettled;
+              default -> method.invoke(SlotLeases.NONE, arguments);
+            };
     return (SlotLeases)
         Proxy.newProxyInstance(
             SlotLeases.class.getClassLoader(), new Class<?>[] {SlotLeases.class}, leases);
   }
 
   private void replicate(String name) {
+    replicate(name, Level.Named.QUORUM, 2000);
+  }
+
+  private void replicate(String name, Level level, long leftMillis) {
     Key key = TestPeers.key(name);
     WriteRecord record =
         WriteRecord.of(
@@ -77,11 +87,43 @@ final class WriteGroupTest {
     replication.replicate(
         new AppliedWrite<String>(
             AppliedWrite.Part.all(record),
-            Writes.Request.of(List.of(key), Level.Named.QUORUM, peers.requests.deadlineIn(2000)),
+            Writes.Request.of(List.of(key), level, peers.requests.deadlineIn(leftMillis)),
             new SlotLeases.Lease(1, 2, 0),
             UnconfirmedKeys.UNTRACKED,
             name,
             Completions.of(answers::add, cause -> answers.add(name + " failed"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "QUORUM, true, 2000, 1",
+    "SERIAL, true, 2000, 1",
+    "ONE, true, 2000, 2",
+    "ALL, true, 2000, 2",
+    "QUORUM, false, 2000, 2",
+    "QUORUM, true, 50, 2"
+  })
+  void onlyAWriteThatNeedsAnyMajorityIsDeferredAndCountsAsUndelivered(
+      Level.Named level, boolean settled, long leftMillis, int atOnce) {
+    confirmAllAfter(0);
+    confirmAllAfter(100);
+    isSettled = settled;
+
+    replicate("held", level, leftMillis);
+    loop.commit();
+
+    assertThat(peers.sent).hasSize(atOnce);
+    confirmAllAfter(0);
+    assertThat(answers).containsExactly("held", "lost failed", "held");
+    assertThat(replication.isDeliveredBefore(Long.MAX_VALUE)).isEqualTo(atOnce == 2);
+    confirmAllAfter(10);
+    assertThat(replication.isDeliveredBefore(Long.MAX_VALUE)).isTrue();
+  }
+
+  private void confirmAllAfter(long millis) {
+    peers.pass(millis);
+    replication.streams().tick(peers.requests.deadlineIn(0));
+    peers.takeSent().forEach(batch -> peers.answerWrite(batch, Status.OK));
   }
 
   @Test

@@ -110,6 +110,64 @@ final class PeerForwarderTest {
   }
 
   @Test
+  void commandsWaitForTheFirstReplyToEachBatchBeforeThem() {
+    forward(B, "a", "slow");
+    forward(C, "c", "d");
+    List<Sent> before = commit();
+
+    forward(B, "e");
+    assertThat(commit()).isEmpty();
+    reply(before.get(0), 0);
+    forward(B, "f");
+    assertThat(commit()).isEmpty();
+    reply(before.get(1), 0, 1);
+
+    assertThat(commit()).map(PeerForwarderTest::shown).containsExactly("[e, f]");
+  }
+
+  @Test
+  void silentNodeDelaysOtherCommandsOnlyUntilTheirOwnTimer() {
+    forward(B, "a", "b", "c", "d");
+    Sent first = commit().get(0);
+    forward(B, "e", "f", "g", "h");
+    commit();
+    reply(first, 0);
+    assertThat(commit()).hasSize(1);
+    forward(C, "i");
+    commit();
+
+    loop.fireTimer();
+    assertThat(peers.sent).isEmpty();
+    loop.fireTimer();
+    assertThat(peers.sent).map(PeerForwarderTest::shown).containsExactly("[i]");
+  }
+
+  @Test
+  void noCommandWaitsForFewCommandsOrScriptsOrAnotherDataCentre() {
+    peers.far = Set.of(C);
+    forward(B, "a", "b", "c");
+    assertThat(commit()).hasSize(1);
+
+    forwarder.forwardLong(B, ascii("script"), answerTo("script"));
+    forward(C, "d", "e", "f", "g");
+    assertThat(commit()).hasSize(2);
+
+    forward(B, "h");
+    assertThat(commit()).hasSize(1);
+  }
+
+  @Test
+  void readsAndManyCommandsDoNotWaitForWrites() {
+    forward(B, "a", "b", "c", "d");
+    commit();
+
+    forwarder.forwardRead(B, ascii("get"), () -> {}, answerTo("get"));
+    IntStream.range(0, CommandOutbox.ENOUGH_COMMANDS).forEach(i -> forward(B, "k" + i));
+
+    assertThat(commit()).map(each -> request(each).parts()).containsExactly(1, 64);
+  }
+
+  @Test
   void commandOfAnotherThreadLeavesAtOnce() {
     loop.onOtherThread(() -> forward(B, "a"));
 
@@ -231,7 +289,7 @@ final class PeerForwarderTest {
 
   @Test
   void largeCommandTravelsAloneAndKeepsItsPlace() {
-    forward(B, "a", "b", "x".repeat(20_000), "c", "d", "e");
+    forward(B, "a", "b", "x".repeat(50_000), "c", "d", "e");
 
     assertThat(commit()).map(each -> request(each).parts()).containsExactly(2, 1, 3);
   }

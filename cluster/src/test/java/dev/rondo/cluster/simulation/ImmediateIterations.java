@@ -20,6 +20,11 @@ public final class ImmediateIterations implements Iterations {
   }
 
   @Override
+  public void later(long millis, Runnable task) {
+    task.run();
+  }
+
+  @Override
   public void atEnd(Departure departure) {
     departure.seal();
     departure.leave();

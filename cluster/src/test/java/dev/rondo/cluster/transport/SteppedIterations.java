@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 public final class SteppedIterations implements Iterations {
   private final List<Departure> departures = new ArrayList<>();
   private final List<Runnable> handedOver = new ArrayList<>();
+  private final List<Runnable> timers = new ArrayList<>();
   private boolean isOnLoop = true;
 
   @Override
@@ -27,6 +28,16 @@ public final class SteppedIterations implements Iterations {
     } else {
       handedOver.add(task);
     }
+  }
+
+  @Override
+  public void later(long millis, Runnable task) {
+    timers.add(task);
+  }
+
+  /** Runs the oldest task that waits for its time. */
+  public void fireTimer() {
+    timers.remove(0).run();
   }
 
   @Override

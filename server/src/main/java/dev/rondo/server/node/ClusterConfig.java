@@ -69,7 +69,8 @@ final class ClusterConfig {
                 config.get(ClusterSettings.MAX_REQUESTS_PER_NODE),
                 config.get(ClusterSettings.MAX_REQUEST_BYTES_PER_NODE),
                 config.get(ClusterSettings.MAX_REQUESTS),
-                config.get(ClusterSettings.MAX_REQUEST_BYTES))),
+                config.get(ClusterSettings.MAX_REQUEST_BYTES)),
+            RequestSettings.BUSY_WRITES),
         repairSettings(config));
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.replication.ReplicaStreams;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.Message;
@@ -206,6 +207,41 @@ final class BatchSimulationTest {
           }
 
           assertThat(await(cluster, answers)).containsOnly("OK");
+        });
+  }
+
+  /** The load is high enough to defer records, and the coordinator's disk never comes back. */
+  @Test
+  void acknowledgedWritesSurviveACoordinatorWithDeferredRecords() {
+    Seeds.run(
+        Seeds.count(2),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          ReplicaStreams streams = cluster.member(1).node().keyspace().streams();
+          List<String> acknowledged = new ArrayList<>();
+          for (int step = 0; acknowledged.size() < KEYS || !streams.defersAny(); step++) {
+            assertThat(step).as("steps until records are deferred").isLessThan(1000);
+            for (String key : SimClient.keys("k" + step + ":", 2 * CLIENTS)) {
+              cluster
+                  .member(0)
+                  .connect(Witness.NONE, Level.Named.QUORUM)
+                  .send(
+                      List.of("INCR " + key),
+                      answer -> {
+                        if (answer.text().equals("1")) {
+                          acknowledged.add(key);
+                        }
+                      });
+            }
+            simulation.runFor(Duration.ofMillis(3));
+          }
+
+          cluster.member(1).crash();
+          simulation.runFor(Duration.ofSeconds(1));
+
+          for (String key : List.copyOf(acknowledged)) {
+            assertThat(cluster.ask(cluster.member(2), "INCR " + key).text()).isEqualTo("2");
+          }
         });
   }
 

@@ -133,6 +133,8 @@ final class SimCluster {
   }
 
   private NodeSettings settings(boolean mayFound) {
+    // few scenarios have the load of a busy node, so with every other seed none is needed
+    int busyWrites = simulation.seed() % 2 == 0 ? 0 : RequestSettings.BUSY_WRITES;
     return new NodeSettings(
         REPLICAS,
         1,
@@ -143,7 +145,7 @@ final class SimCluster {
         JOIN_PATIENCE_MILLIS,
         NodeSettings.MOVE_BYTES_PER_SECOND,
         MembershipConfig.DEFAULTS,
-        RequestSettings.DEFAULT.withSloppy(sloppy),
+        RequestSettings.DEFAULT.withSloppy(sloppy).withBusyWrites(busyWrites),
         repair);
   }
 

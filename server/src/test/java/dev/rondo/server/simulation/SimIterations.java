@@ -38,6 +38,12 @@ final class SimIterations implements Iterations {
   }
 
   @Override
+  public void later(long millis, Runnable task) {
+    int loop = machine.loop();
+    var unused = machine.scheduler().schedule(millis, () -> machine.onLoop(loop, task));
+  }
+
+  @Override
   public void atEnd(Departure departure) {
     int loop = machine.loop();
     open++;

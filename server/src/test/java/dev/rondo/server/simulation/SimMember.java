@@ -271,7 +271,8 @@ final class SimMember implements Inbox {
   }
 
   private boolean writesWait() {
-    return iterations != null && iterations.isOpen();
+    return (iterations != null && iterations.isOpen())
+        || (node != null && node.keyspace().streams().defersAny());
   }
 
   private Member member() {

@@ -1,0 +1,117 @@
+package dev.rondo.cluster.forward;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transport.Iterations;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The reads, or the other commands, that one event loop is about to forward. Usually they leave at
+ * the end of its iteration.
+ *
+ * <p>Under load, many small batches would follow each other, and each costs as much as several
+ * commands. So, as in Nagle's algorithm, few commands wait a moment for the replies to those that
+ * left before them. Used only on its event loop, except for {@link #replied}.
+ */
+final class CommandOutbox {
+  /** Fewer commands are no load, so none waits for them. */
+  static final int MIN_AWAITED = 4;
+
+  /** So many commands gain little by waiting for more. */
+  static final int ENOUGH_COMMANDS = 64;
+
+  static final long MAX_WAIT_MILLIS = 3;
+
+  private final Iterations iterations;
+  private final int loop;
+
+  private List<CommandBatch> open = new ArrayList<>();
+  private int commands;
+  private boolean isScheduled;
+  private boolean waits;
+
+  /** Those of the last departure that have no reply yet. */
+  private final List<CommandBatch> awaited = new ArrayList<>();
+
+  CommandOutbox(Iterations iterations, int loop) {
+    this.iterations = iterations;
+    this.loop = loop;
+  }
+
+  /** Adds a command to the latest batch for a node; false if it needs another one. */
+  boolean tryAdd(NodeId to, int timeoutMillis, CommandBatch.Command command) {
+    int latest = open.size() - 1;
+    while (latest >= 0 && !open.get(latest).isFor(to)) {
+      latest--;
+    }
+    boolean fits = latest >= 0 && open.get(latest).tryAdd(command, timeoutMillis);
+    if (fits) {
+      added();
+    }
+    return fits;
+  }
+
+  /** Adds a batch with one command. */
+  void add(CommandBatch batch) {
+    open.add(batch);
+    added();
+  }
+
+  private void added() {
+    commands++;
+    schedule();
+  }
+
+  private void schedule() {
+    if (!isScheduled) {
+      isScheduled = true;
+      iterations.beforeCommit(this::iterationEnds);
+    }
+  }
+
+  private void iterationEnds() {
+    isScheduled = false;
+    if (open.isEmpty()) {
+      return;
+    }
+    if (awaited.isEmpty() || commands >= ENOUGH_COMMANDS) {
+      send();
+    } else if (!waits) {
+      waits = true;
+      List<CommandBatch> waiting = open;
+      iterations.later(MAX_WAIT_MILLIS, () -> endWait(waiting));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each departure has its own list
+  private void endWait(List<CommandBatch> waiting) {
+    if (open == waiting) {
+      send();
+    }
+  }
+
+  /** A batch that fails at once may lead to further commands. */
+  private void send() {
+    List<CommandBatch> batches = open;
+    awaited.clear();
+    for (CommandBatch batch : batches) {
+      if (commands >= MIN_AWAITED && batch.isQuick()) {
+        awaited.add(batch);
+      }
+    }
+    open = new ArrayList<>();
+    commands = 0;
+    waits = false;
+    batches.forEach(batch -> batch.send(() -> replied(batch)));
+  }
+
+  /**
+   * The first reply counts, so that a slow command holds up no other. Replies come on the event
+   * loop; after a failure on another thread, the wait ends by itself.
+   */
+  private void replied(CommandBatch batch) {
+    if (iterations.currentLoop() == loop && awaited.remove(batch) && awaited.isEmpty() && waits) {
+      schedule();
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records that go to one replica as one {@link Message.Batch}. Its reply confirms them all. Filled
+ * by one thread at a time, and then sent; it ends on any thread.
+ */
+final class OutgoingBatch implements Requests.Outcome {
+  private final ClusterState state;
+  private final Requests requests;
+  private final ReplicaClient client;
+  private final ReplicaStream stream;
+  private final NodeId node;
+  private final List<Outgoing> groups = new ArrayList<>();
+  private final RecordRun records;
+
+  /** Empty until it is sent. */
+  private byte[] bytes = {};
+
+  OutgoingBatch(
+      ClusterState state,
+      Requests requests,
+      ReplicaClient client,
+      ReplicaStream stream,
+      Outgoing first) {
+    this.state = state;
+    this.requests = requests;
+    this.client = client;
+    this.stream = stream;
+    this.node = stream.node();
+    this.records = first.records().copy();
+    groups.add(first);
+  }
+
+  /** Adds records, unless they need another batch. */
+  boolean tryAdd(Outgoing group) {
+    return records.tryAdd(group.records()) && groups.add(group);
+  }
+
+  /** Whether each record is a message of its own, so that waiting for more would save nothing. */
+  boolean travelsApart() {
+    return records.isLarge() || !state.isUpgraded(node);
+  }
+
+  /**
+   * @param before the batch that this thread has just sent, often with the same records
+   */
+  void send(@Nullable OutgoingBatch before) {
+    if (!state.isLive(node)) {
+      failed(Requests.Failure.UNSENT); // the suspicion has ended only the requests that were open
+    } else if (travelsApart()) {
+      stream.ended(this, false, requests.deadlineIn(0));
+      groups.forEach(group -> group.apart().forEach(this::sendAlone));
+    } else {
+      boolean isEncoded = before != null && before.bytes.length > 0 && before.groups.equals(groups);
+      bytes = isEncoded ? Objects.requireNonNull(before).bytes : BatchCodec.encode(records.items());
+      requests.send(
+          node,
+          state.addressOf(node),
+          ConnectionClass.DATA,
+          records.deadlineNanos(),
+          id -> new Message.Batch(id, records.epoch(), records.items().size(), bytes),
+          this);
+    }
+  }
+
+  private void sendAlone(Outgoing write) {
+    client.write(
+        destination(write), itemOf(write).record(), result -> write.answered(node, result));
+  }
+
+  private Destination destination(Outgoing write) {
+    return new Destination(node, null, itemOf(write).lease(), write.records().deadlineNanos());
+  }
+
+  private static BatchCodec.Item itemOf(Outgoing write) {
+    return write.records().items().get(0);
+  }
+
+  @Override
+  public void replied(Message.Reply reply) {
+    Status[] statuses = ReplicaClient.statusesIn(reply, records.items().size());
+    stream.ended(this, areOk(statuses, 0, statuses.length), requests.deadlineIn(0));
+    int from = 0;
+    for (Outgoing group : groups) {
+      int to = from + group.records().items().size();
+      if (areOk(statuses, from, to)) {
+        group.answered(node, Written.YES);
+      } else {
+        for (Outgoing write : group.apart()) {
+          answer(write, statuses[from++]);
+        }
+      }
+      from = to;
+    }
+  }
+
+  private static boolean areOk(Status[] statuses, int from, int to) {
+    for (int i = from; i < to; i++) {
+      if (statuses[i] != Status.OK) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void answer(Outgoing write, Status status) {
+    switch (status) {
+      case SLOW -> sendAlone(write);
+      case NEEDS_ENTRY ->
+          client.writePresent(
+              destination(write), itemOf(write).record(), result -> write.answered(node, result));
+      default -> write.answered(node, Written.of(status));
+    }
+  }
+
+  @Override
+  public void failed(Requests.Failure failure) {
+    stream.ended(this, false, requests.deadlineIn(0));
+    groups.forEach(group -> group.answered(node, Written.FAILED));
+  }
+
+  /** A slot has few replicas, so each is needed while it counts as live. */
+  @Override
+  public boolean retriesUntilDeadline() {
+    return state.isLive(node);
+  }
+}
