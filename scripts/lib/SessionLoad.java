@@ -15,11 +15,13 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>Arguments: port, clients, commands in all, pipeline depth, sessions, bytes of a session,
  * commands a second (0: as many as possible). Prints commands a second and the milliseconds within
- * which 50, 99, 99.9 and 100 % of them were answered.
+ * which 50, 99, 99.9 and 100 % of them were answered. At a fixed rate, another second of commands
+ * comes first and does not count, because Java compiles this program meanwhile.
  */
 final class SessionLoad {
   private static final int TTL_SECONDS = 1800;
   private static final long START_NANOS = 500_000_000;
+  private static final long UNCOUNTED_NANOS = 1_000_000_000;
 
   private final int port;
   private final int depth;
@@ -71,7 +73,8 @@ final class SessionLoad {
       InputStream in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
       // at a fixed rate, the first batch waits until all clients have connected
       long due = System.nanoTime() + (periodNanos == 0 ? 0 : START_NANOS + random.nextLong(periodNanos));
-      for (; left.addAndGet(-depth) >= 0; due += periodNanos) {
+      long uncounted = periodNanos == 0 ? 0 : UNCOUNTED_NANOS / periodNanos;
+      for (; uncounted > 0 || left.addAndGet(-depth) >= 0; due += periodNanos) {
         LockSupport.parkNanos(due - System.nanoTime());
         ByteArrayOutputStream out = new ByteArrayOutputStream(256 * depth);
         for (int i = 0; i < depth; i++) {
@@ -82,8 +85,10 @@ final class SessionLoad {
         for (int i = 0; i < depth; i++) {
           skipReply(in);
         }
-        nanos = batches == nanos.length ? Arrays.copyOf(nanos, 2 * batches) : nanos;
-        nanos[batches++] = System.nanoTime() - begin;
+        if (uncounted-- <= 0) {
+          nanos = batches == nanos.length ? Arrays.copyOf(nanos, 2 * batches) : nanos;
+          nanos[batches++] = System.nanoTime() - begin;
+        }
       }
     } catch (IOException e) {
       throw new IllegalStateException("the server does not answer", e);

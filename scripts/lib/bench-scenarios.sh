@@ -115,15 +115,17 @@ scenario_pauses() {
 }
 
 scenario_half() {
-  local depth round rate
+  local depth round rate count
   for depth in 1 16; do
     warm_up session "$depth"
-    # a whole round, because the client's own start lowers the rate of a short one
-    read -r rate _ < <(load "$rondo_port" session "$depth" "$(requests_of rondo session "$depth" "$seconds")")
-    rate=$((rate / 2))
+    count=$(requests_of rondo session "$depth" "$seconds")
     for ((round = 1; round <= rounds; round++)); do
-      session_load "$rondo_port" "$depth" $((rate * seconds)) "$rate"
-    done | cut -d' ' -f3 | summary "pipeline $depth, $rate requests per second: 99 % within, ms"
+      # the highest rate is measured for each round, because a shared machine changes its speed
+      read -r rate _ < <(load "$rondo_port" session "$depth" "$count")
+      echo "$((rate / 2)) $(session_load "$rondo_port" "$depth" $((rate * seconds / 2)) $((rate / 2)))"
+    done >"$work/half"
+    cut -d' ' -f1 "$work/half" | summary "pipeline $depth: half of the highest rate, requests per second"
+    cut -d' ' -f4 "$work/half" | summary "pipeline $depth: 99 % within, ms"
   done
 }
 
