@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>It claims its keys, which returns their versions. A move begins with its source.
  *   <li>The work runs on a {@link DetachedView}. If it needs contents, or another key, it runs
  *       again with them.
+ *   <li>The keys that it only read must still have their versions.
  *   <li>Each changed key is written by its coordinator. The source of a move is last, once the
  *       target is on a majority of its replicas.
  * </ol>
  *
- * <p>Before the third step it starts again whenever it has to give way or a node fails. After that,
+ * <p>Before the last step it starts again whenever it has to give way or a node fails. After that,
  * every failure is a TIMEOUT, and what was moved may exist twice.
  */
 public final class ClaimedTransaction<T extends @Nullable Object> {
@@ -206,6 +207,44 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
                 view.publish();
                 return result;
               });
+      validate(
+          view,
+          () -> local.runBySize(inputs.weightBytes(), () -> apply(view, written), ended::failure));
+    }
+
+    /**
+     * A claim may have ended, by a pause or with its node, before a later one was granted. A write
+     * notices that by its version. The other keys are read again, or a move between two claims
+     * would hide its value from both.
+     */
+    private void validate(DetachedView view, Runnable next) {
+      List<Key> claimed = keys.stream().filter(inputs::has).toList();
+      List<Key> onlyRead =
+          claimed.size() < 2 || consistency.write().isLocal()
+              ? List.of()
+              : claimed.stream()
+                  .filter(key -> !view.effects().containsKey(key) && hasMajority(key))
+                  .toList();
+      forEach(onlyRead, this::validate, Completions.then(ended, all -> next.run()));
+    }
+
+    private void validate(Key key, Completion<Boolean> valid) {
+      inputs.isCurrent(
+          key,
+          node.waitPolicy().deadline(),
+          Completions.of(
+              isCurrent -> {
+                if (isCurrent) {
+                  valid.success(true);
+                } else {
+                  valid.failure(
+                      new Obstacle(key, ClusterException.unavailable("a claim has ended")));
+                }
+              },
+              cause -> valid.failure(new Obstacle(key, cause))));
+    }
+
+    private void apply(DetachedView view, Completion<Boolean> written) {
       view.insertions().entrySet().stream()
           .findAny()
           .ifPresentOrElse(
@@ -329,6 +368,12 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
       // also after a claim's timeout: nothing was written
       done.failure(ClusterException.unavailable(String.valueOf(known.getMessage())));
     }
+  }
+
+  /** Without one, fallback nodes take writes, and no claim keeps other writers out. */
+  private boolean hasMajority(Key key) {
+    List<NodeId> replicas = node.state().replicas(key.slot());
+    return 2 * node.state().live(replicas).size() > replicas.size();
   }
 
   private boolean maySucceedSoon(int slot) {

@@ -107,6 +107,19 @@ final class Inputs implements AutoCloseable {
             done, all -> versions.equals(wanted.stream().map(this::versionOf).toList())));
   }
 
+  /** Finds out whether a majority has no later version of a key. */
+  void isCurrent(Key key, long deadlineNanos, Completion<Boolean> done) {
+    Entry known = get(key);
+    reads.read(
+        new Reads.Request(key, false, Level.Named.QUORUM, deadlineNanos),
+        Completions.<@Nullable Entry, Boolean>map(
+            done,
+            // replicas purge a tombstone at different times
+            now ->
+                now == null
+                    || (known == null ? now.isTombstone() : known.clock().covers(now.clock()))));
+  }
+
   private boolean isUnloaded(Key key) {
     Entry entry = get(key);
     return entry != null && !entry.isLoaded();

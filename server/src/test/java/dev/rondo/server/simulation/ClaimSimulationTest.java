@@ -119,6 +119,29 @@ final class ClaimSimulationTest {
         });
   }
 
+  /** DEL finds no new key, loses that claim, and reaches the old key after the RENAME. */
+  @Test
+  void logoutWhoseFirstClaimHasEndedStillEndsTheSession() {
+    scenes(
+        s -> {
+          String old = s.cluster.keyOf(s.a, "old");
+          String fresh = s.cluster.keyOf(s.b, "new");
+          s.done(s.a, "SET " + old + " ann");
+          // keys are claimed 128 at a time, so that of the old key follows the first replies
+          String others = String.join(" ", SimClient.keys(fresh, 127));
+          s.afterNext(s.c, Message.ForwardBatch.class, s.c::pause);
+          CompletableFuture<Answer> logout =
+              s.begin(s.c, "DEL %s %s %s".formatted(fresh, others, old));
+          s.pass(1200);
+          assertThat(s.done(s.a, "RENAME " + old + " " + fresh)).isEqualTo("OK");
+
+          s.c.resume();
+
+          assertThat(s.await(logout).text()).isEqualTo("1");
+          assertThat(s.done(s.a, "EXISTS " + fresh + " " + old)).isEqualTo("0");
+        });
+  }
+
   /** The lease of the grant has ended, but no other node has taken over. */
   @Test
   void claimOutlastsItsLease() {
