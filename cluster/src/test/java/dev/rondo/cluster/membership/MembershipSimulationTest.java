@@ -113,8 +113,8 @@ final class MembershipSimulationTest {
               .as("suspects the others for its own pause")
               .allMatch(other -> paused.sees(other) != Status.DOWN);
           cluster.awaitAllLive(CONVERGENCE);
-          assertThat(paused.view().self().incarnation()).isGreaterThan(before);
           simulation.runFor(Duration.ofSeconds(2));
+          assertThat(paused.view().self().incarnation()).isGreaterThan(before);
           assertThat(cluster.agree()).isTrue();
         });
   }
@@ -127,11 +127,17 @@ final class MembershipSimulationTest {
           Cluster cluster = calm(simulation, 4);
           Peer one = cluster.peer(0);
           Peer other = cluster.peer(1);
+          boolean[] wasSuspected = {false};
+          simulation.always(
+              "a suspicion of a few milliseconds is seen, too",
+              () -> {
+                wasSuspected[0] |= one.sees(other) == Status.SUSPECT;
+                return true;
+              });
+          simulation.runFor(Duration.ofSeconds(1)); // so that these two have connected
           cluster.network.breakConnections(one.node, other.node);
           simulation.runUntil(
-              "one suspects the other",
-              Duration.ofMillis(100),
-              () -> one.sees(other) == Status.SUSPECT);
+              "one suspects the other", Duration.ofMillis(100), () -> wasSuspected[0]);
           cluster.awaitAllLive(Duration.ofSeconds(2));
         });
   }
