@@ -42,6 +42,14 @@ final class StripeLock extends AbstractQueuedSynchronizer {
     VERSION.lazySet(this, version + 1);
   }
 
+  /** Waits until the present holder, if any, has unlocked. */
+  void awaitUnlock() {
+    if (getState() != 0) {
+      lock();
+      unlock();
+    }
+  }
+
   boolean tryLock() {
     return tryAcquire(1);
   }

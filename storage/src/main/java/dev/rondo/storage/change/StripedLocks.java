@@ -149,8 +149,7 @@ public final class StripedLocks {
   /** Waits until all changes that are under way now are visible. */
   public void awaitChanges() {
     for (StripeLock lock : locks) {
-      lock.lock();
-      lock.unlock();
+      lock.awaitUnlock();
     }
   }
 

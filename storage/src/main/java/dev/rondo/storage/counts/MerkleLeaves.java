@@ -62,7 +62,7 @@ public final class MerkleLeaves {
    */
   public final class Counting {
     private final int slot;
-    private final long[] counted = new long[SlotLeaves.COUNT];
+    private long[] counted = NO_SUMS;
     private final Map<Key, Share> changed = new HashMap<>();
     private int countedTombstones;
     private byte[] visited = {};
@@ -95,6 +95,9 @@ public final class MerkleLeaves {
     }
 
     private void add(Key physical, Share more, Share less) {
+      if (counted == NO_SUMS) {
+        counted = NO_SUMS.clone();
+      }
       counted[SlotLeaves.leafOf(physical)] += more.hash() - less.hash();
       countedTombstones += more.tombstones() - less.tombstones();
     }

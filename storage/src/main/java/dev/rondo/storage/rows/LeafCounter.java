@@ -105,7 +105,7 @@ public final class LeafCounter {
   private byte[] step(MergedRows rows, byte[] from, MerkleLeaves.Counting counting) {
     byte[] end = RowKey.firstAt(ScanPage.cursorAt(counting.slot() + 1, 0));
     int visited = 0;
-    for (boolean more = rows.seek(from); more; more = rows.next()) {
+    for (boolean more = rows.skipTo(from); more; more = rows.next()) {
       byte[] rowKey = rows.rowKey();
       if (Arrays.compareUnsigned(rowKey, end) >= 0) {
         return END;

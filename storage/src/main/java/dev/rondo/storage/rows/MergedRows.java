@@ -22,6 +22,7 @@ final class MergedRows {
   private final ChangedRows changed;
   private final @Nullable RowWalk table;
   private final int lastSlot;
+  private boolean isPositioned;
   private boolean tableHasRow;
 
   /** The present changed row; null when the present row is the table's. */
@@ -44,9 +45,18 @@ final class MergedRows {
    * @param from a row key, or the beginning of one
    */
   boolean seek(byte[] from) {
+    isPositioned = true;
     tableHasRow = table != null && table.seek(from);
     changed.seek(from, lastSlot);
     return selectNext();
+  }
+
+  /**
+   * As {@link #seek}, for a position after all rows that were passed. It seeks only if it has to.
+   */
+  boolean skipTo(byte[] from) {
+    boolean isThere = isPositioned && Arrays.compareUnsigned(rowKey, from) >= 0;
+    return isThere ? current != null || tableHasRow : seek(from);
   }
 
   /** Moves to the next row; false when there is none. */
