@@ -172,7 +172,7 @@ public final class Merges {
       Key key, RangeSource source, VectorClock wanted, long settledUpTo, Completion<Boolean> done) {
 
     queue.run(
-        key,
+        new RangeMergeQueue.Line(key, source.isFar()),
         settledUpTo == NOT_COMPARED,
         ended -> new RangeMerge(replica, key, settledUpTo, ended).start(source, wanted),
         done);

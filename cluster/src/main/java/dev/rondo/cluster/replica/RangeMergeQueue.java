@@ -15,17 +15,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a few {@link RangeMerge}s at a time, because each needs memory, and one for each key,
- * because the next one usually finds nothing left to do. Thread-safe.
+ * because the next one usually finds nothing left to do. Merges from another data centre take many
+ * slow round trips, so those within this one never wait for them: a read at a LOCAL level may need
+ * one. Thread-safe.
  */
 final class RangeMergeQueue {
   static final int MAX_RUNNING = 4;
   static final int MAX_WAITING_PER_KEY = 32;
   private static final int MAX_WAITING = 4096;
 
-  private record Task(
-      Key key, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {}
+  /** The merges that wait for each other. */
+  record Line(Key key, boolean isFar) {}
 
-  private final Set<Key> running = new HashSet<>();
+  private record Task(
+      Line line, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {}
+
+  private final Set<Line> running = new HashSet<>();
   private final Deque<Task> waiting = new ArrayDeque<>();
 
   private final Loop starting = new Loop(loop -> startAll());
@@ -34,7 +39,7 @@ final class RangeMergeQueue {
   synchronized boolean delaysOthers(Key key) {
     return waiting.stream()
         .anyMatch(
-            task -> task.isUrgent() && (task.key().equals(key) || running.size() == MAX_RUNNING));
+            task -> task.isUrgent() && (task.line().key().equals(key) || !hasRoom(task.line())));
   }
 
   /**
@@ -43,8 +48,8 @@ final class RangeMergeQueue {
    * @param isUrgent false for anti-entropy
    */
   void run(
-      Key key, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {
-    if (enter(new Task(key, isUrgent, merge, done))) {
+      Line line, boolean isUrgent, Consumer<Completion<Boolean>> merge, Completion<Boolean> done) {
+    if (enter(new Task(line, isUrgent, merge, done))) {
       starting.next();
     } else {
       done.failure(ClusterException.unavailable("a large collection is being transferred"));
@@ -53,7 +58,7 @@ final class RangeMergeQueue {
 
   private synchronized boolean enter(Task task) {
     return waiting.size() < MAX_WAITING
-        && waiting.stream().filter(other -> other.key().equals(task.key())).count()
+        && waiting.stream().filter(other -> other.line().equals(task.line())).count()
             < MAX_WAITING_PER_KEY
         && waiting.add(task);
   }
@@ -68,12 +73,17 @@ final class RangeMergeQueue {
     Iterator<Task> tasks = waiting.iterator();
     while (running.size() < MAX_RUNNING && tasks.hasNext()) {
       Task task = tasks.next();
-      if (running.add(task.key())) {
+      if (hasRoom(task.line()) && running.add(task.line())) {
         tasks.remove();
         return task;
       }
     }
     return null;
+  }
+
+  private boolean hasRoom(Line line) {
+    return running.size() < MAX_RUNNING
+        && (!line.isFar() || running.stream().filter(Line::isFar).count() < MAX_RUNNING - 1);
   }
 
   private void start(Task task) {
@@ -82,7 +92,7 @@ final class RangeMergeQueue {
 
   private void ended(Task task) {
     synchronized (this) {
-      running.remove(task.key());
+      running.remove(task.line());
     }
     starting.next();
   }

@@ -24,6 +24,11 @@ public interface RangeSource {
     return false;
   }
 
+  /** Whether each step takes a round trip to another data centre. */
+  default boolean isFar() {
+    return false;
+  }
+
   /** Releases the snapshot, if there is one. The source may be opened again. */
   default void close() {}
 

@@ -138,7 +138,11 @@ final class RowRecovery {
               if (found.large().isEmpty()) {
                 store.mutate(key, new Replacement(store, key, merged, found.everywhere()), done);
               } else {
-                rebuilds.run(key, true, ended -> rebuild(key, found, ended), done);
+                rebuilds.run(
+                    new RangeMergeQueue.Line(key, false),
+                    true,
+                    ended -> rebuild(key, found, ended),
+                    done);
               }
             }));
   }

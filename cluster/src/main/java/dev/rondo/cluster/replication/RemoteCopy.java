@@ -87,6 +87,11 @@ public final class RemoteCopy implements RangeSource {
     }
   }
 
+  @Override
+  public boolean isFar() {
+    return !state.isNear(node);
+  }
+
   /** If the request is lost, the snapshot expires. */
   @Override
   public void close() {

@@ -16,8 +16,12 @@ class RangeMergeQueueTest {
   private final List<Throwable> failures = new ArrayList<>();
 
   private void run(int key) {
+    run(key, false);
+  }
+
+  private void run(int key, boolean isFar) {
     queue.run(
-        new Key(0, new byte[] {(byte) key}),
+        new RangeMergeQueue.Line(new Key(0, new byte[] {(byte) key}), isFar),
         true,
         started::add,
         Completions.of(changed -> {}, failures::add));
@@ -29,6 +33,18 @@ class RangeMergeQueueTest {
     assertThat(started).hasSize(RangeMergeQueue.MAX_RUNNING);
     started.get(0).failure(new IllegalStateException());
     assertThat(started).hasSize(RangeMergeQueue.MAX_RUNNING + 1);
+  }
+
+  @Test
+  void mergeWithinTheDataCentreDoesNotWaitForThoseFromAnother() {
+    IntStream.range(0, 10).forEach(key -> run(key, true));
+    IntStream.range(0, RangeMergeQueue.MAX_WAITING_PER_KEY).forEach(i -> run(0, true));
+    started.clear();
+
+    run(0, false);
+
+    assertThat(started).hasSize(1);
+    assertThat(failures).isEmpty();
   }
 
   @Test
