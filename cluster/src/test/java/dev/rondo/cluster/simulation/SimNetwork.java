@@ -9,6 +9,7 @@ import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ public final class SimNetwork {
   private static final class Wire {
     final String name;
     final Map<Stream, Long> lastArrivalNanos = new HashMap<>();
+    final Map<ConnectionClass, Map<Class<?>, String>> labels = new EnumMap<>(ConnectionClass.class);
     @Nullable LinkQuality quality;
 
     Wire(Link link) {
@@ -47,7 +49,11 @@ public final class SimNetwork {
     }
 
     String label(ConnectionClass connectionClass, Message message) {
-      return name + " " + connectionClass + " " + message.getClass().getSimpleName();
+      return labels
+          .computeIfAbsent(connectionClass, first -> new HashMap<>())
+          .computeIfAbsent(
+              message.getClass(),
+              type -> name + " " + connectionClass + " " + type.getSimpleName());
     }
   }
 

@@ -26,6 +26,7 @@ public final class SimNode {
   private final Simulation simulation;
   private final SimNetwork network;
   private final NodeId id;
+  final String timerLabel;
   private final NodeAddress address;
   private final ArrayDeque<Runnable> whilePaused = new ArrayDeque<>();
   private @Nullable Inbox inbox;
@@ -44,6 +45,7 @@ public final class SimNode {
     this.simulation = simulation;
     this.network = network;
     this.id = id;
+    this.timerLabel = "timer " + id;
     this.address = address;
   }
 

@@ -19,7 +19,7 @@ final class SimScheduler implements Scheduler {
   public Timer schedule(long delayMillis, Runnable task) {
     long nanos = (long) (TimeUnit.MILLISECONDS.toNanos(delayMillis) / node.clockRate());
     SimTimer timer = new SimTimer(task);
-    simulation.after(nanos, "timer " + node.id(), () -> node.run(life, timer::fire));
+    simulation.after(nanos, node.timerLabel, () -> node.run(life, timer::fire));
     return timer;
   }
 

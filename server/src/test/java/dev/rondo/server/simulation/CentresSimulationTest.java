@@ -168,7 +168,7 @@ final class CentresSimulationTest {
               Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(1));
           cluster.network.heal();
-          simulation.runFor(Duration.ofMillis(100 * simulation.seed()));
+          simulation.runFor(Duration.ofMillis(100 * (simulation.seed() % 40)));
           breakConnectionsBetween(cluster);
           simulation.runFor(Duration.ofSeconds(20));
           cluster.heal();

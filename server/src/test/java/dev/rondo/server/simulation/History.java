@@ -296,12 +296,13 @@ final class History {
 
   /** Every acknowledged write was seen by what a majority of the replicas holds. */
   void checkNothingIsLost(SimCluster cluster) {
+    Map<Key, List<Entry>> byKey = new HashMap<>();
     for (Operation operation : inOrder) {
       if (!operation.isDone() || operation.dots.isEmpty()) {
         continue;
       }
       Key key = operation.command.key();
-      List<Entry> copies = cluster.copies(key);
+      List<Entry> copies = byKey.computeIfAbsent(key, cluster::copies);
       long have =
           copies.stream().filter(copy -> copy != null && operation.isSeenBy(copy.clock())).count();
       if (have < copies.size() / 2 + 1) {
