@@ -1,6 +1,9 @@
 package dev.rondo.cluster;
 
-/** Why a request failed; {@link #kind} says whether it may have had an effect. */
+/**
+ * Why a request failed; {@link #kind} says whether it may have had an effect. It has no stack
+ * trace, because each write that waits for a lease makes one every few milliseconds.
+ */
 public class ClusterException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -21,7 +24,7 @@ public class ClusterException extends RuntimeException {
   private final Kind kind;
 
   public ClusterException(Kind kind, String message) {
-    super(message);
+    super(message, null, false, false);
     this.kind = kind;
   }
 

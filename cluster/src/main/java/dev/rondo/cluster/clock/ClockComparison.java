@@ -184,8 +184,12 @@ public final class ClockComparison {
     judge();
   }
 
+  /**
+   * Each write asks this. A pause can mislead the quick reading, so the exact one confirms a jump.
+   */
   private boolean isJumping() {
-    return Math.abs(clock.machineOriginNanos() - machineNanos) > JUMP_NANOS;
+    return Math.abs(clock.machineOffsetNanos(nanoClock.getAsLong()) - machineNanos) > JUMP_NANOS
+        && Math.abs(clock.machineOriginNanos() - machineNanos) > JUMP_NANOS;
   }
 
   private void askSome() {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * granted, until {@link Terms#HELD_MILLIS} after that round began.
  *
  * <p>Renewals are frequent and rarely change the set of slots, so a renewal changes one field for
- * each replica and none for each slot. One thread changes this object; {@link #round} may be called
- * on any thread.
+ * each majority and none for each slot. One thread changes this object; {@link #round} may be
+ * called on any thread.
  */
 final class HeldLeases {
   /**
@@ -41,7 +41,7 @@ final class HeldLeases {
     /** Never changed, only replaced. */
     BitSet slots = new BitSet();
 
-    volatile @Nullable Round latest;
+    @Nullable Round latest;
   }
 
   /** The replicas that have granted a slot's lease: at least as many as are needed. */
@@ -69,17 +69,26 @@ final class HeldLeases {
     }
   }
 
+  /**
+   * The slots of one majority, with its latest round. Each request reads that, so it is found when
+   * it changes.
+   */
+  private static final class Granted {
+    final BitSet slots = new BitSet();
+    volatile @Nullable Round round;
+  }
+
   private final Map<NodeId, Grantor> grantors = new HashMap<>();
-  private final AtomicReferenceArray<@Nullable Majority> bySlot =
+  private final AtomicReferenceArray<@Nullable Granted> bySlot =
       new AtomicReferenceArray<>(Slots.COUNT);
 
   /** The reverse of {@link #bySlot}, so that a round need not visit each slot. */
-  private final Map<Majority, BitSet> byMajority = new HashMap<>();
+  private final Map<Majority, Granted> byMajority = new HashMap<>();
 
   /** The latest round in which a majority granted a slot's lease; null for none. */
   @Nullable Round round(int slot) {
-    Majority majority = bySlot.get(slot);
-    return majority == null ? null : majority.round();
+    Granted granted = bySlot.get(slot);
+    return granted == null ? null : granted.round;
   }
 
   /** Reads the slot's entry, for prefetching. */
@@ -90,12 +99,11 @@ final class HeldLeases {
   /** Those of some slots whose lease this node does not hold. */
   BitSet missing(BitSet slots, Predicate<@Nullable Round> isValid) {
     BitSet missing = (BitSet) slots.clone();
-    byMajority.forEach(
-        (majority, granted) -> {
-          if (isValid.test(majority.round())) {
-            missing.andNot(granted);
-          }
-        });
+    for (Granted granted : byMajority.values()) {
+      if (isValid.test(granted.round)) {
+        missing.andNot(granted.slots);
+      }
+    }
     return missing;
   }
 
@@ -112,7 +120,7 @@ final class HeldLeases {
       return; // an answer that was overtaken by a later one
     }
     if (grantor.slots.equals(slots)) {
-      grantor.latest = round;
+      renew(grantor, round);
       return;
     }
     BitSet refused = (BitSet) grantor.slots.clone();
@@ -121,8 +129,13 @@ final class HeldLeases {
     added.andNot(grantor.slots);
     grantor.slots = (BitSet) slots.clone();
     count(refused, replicas); // before the new round, which does not include them
-    grantor.latest = round;
+    renew(grantor, round);
     count(added, replicas);
+  }
+
+  private void renew(Grantor grantor, Round round) {
+    grantor.latest = round;
+    byMajority.forEach((majority, granted) -> granted.round = majority.round());
   }
 
   /** Gives up the leases of some slots at once. */
@@ -163,16 +176,19 @@ final class HeldLeases {
   }
 
   private void set(int first, int end, @Nullable Majority majority) {
-    for (int slot = first; slot < end; slot++) {
-      bySlot.setRelease(slot, majority);
-    }
+    Granted granted = null;
     if (majority != null) {
-      byMajority.computeIfAbsent(majority, same -> new BitSet()).set(first, end);
+      granted = byMajority.computeIfAbsent(majority, same -> new Granted());
+      granted.slots.set(first, end);
+      granted.round = majority.round();
+    }
+    for (int slot = first; slot < end; slot++) {
+      bySlot.setRelease(slot, granted);
     }
   }
 
   private void forgetMajorities(BitSet slots) {
-    byMajority.values().forEach(granted -> granted.andNot(slots));
-    byMajority.values().removeIf(BitSet::isEmpty);
+    byMajority.values().forEach(granted -> granted.slots.andNot(slots));
+    byMajority.values().removeIf(granted -> granted.slots.isEmpty());
   }
 }
