@@ -372,8 +372,7 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
 
   /** Without one, fallback nodes take writes, and no claim keeps other writers out. */
   private boolean hasMajority(Key key) {
-    List<NodeId> replicas = node.state().replicas(key.slot());
-    return 2 * node.state().live(replicas).size() > replicas.size();
+    return node.state().hasMajority(node.state().replicas(key.slot()));
   }
 
   private boolean maySucceedSoon(int slot) {

@@ -287,7 +287,7 @@ public final class Writes {
     }
     ClusterException cutOff = ClusterException.unavailable("most replicas cannot be reached");
     List<NodeId> replicas = state.replicas(slot);
-    if (2 * state.live(replicas).size() <= replicas.size()
+    if (!state.hasMajority(replicas)
         && waitPolicy.isWorthWaiting(cutOff, replicas, request.deadlineNanos())) {
       // perhaps this node is cut off, and the others serve without it
       return new Decision.Wait(WaitPolicy.RECHECK_MILLIS, cutOff);

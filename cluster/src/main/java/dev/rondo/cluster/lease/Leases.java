@@ -169,7 +169,7 @@ public final class Leases implements SlotLeases {
 
   @Override
   public boolean areUsed(int slot) {
-    return shouldHold.canBeGranted(state.replicas(slot));
+    return state.hasMajority(state.replicas(slot));
   }
 
   @Override

@@ -58,12 +58,7 @@ final class WantedSlots {
   private boolean shouldCoordinate(List<NodeId> replicas) {
     return replicas.contains(state.self())
         && state.self().equals(state.firstCaughtUp(replicas))
-        && canBeGranted(replicas);
-  }
-
-  /** Whether a majority of the replicas can be reached. */
-  boolean canBeGranted(List<NodeId> replicas) {
-    return 2 * state.live(replicas).size() > replicas.size();
+        && state.hasMajority(replicas);
   }
 
   /** Whether a slot moves to another node, or is about to be received again. */

@@ -162,6 +162,11 @@ public interface ClusterState {
     return live;
   }
 
+  /** Whether most of some nodes are live. */
+  default boolean hasMajority(List<NodeId> nodes) {
+    return 2 * live(nodes).size() > nodes.size();
+  }
+
   /**
    * The live replicas of a slot in the order in which to read from them: this node, the others of
    * its data centre, then the rest; replicas that are catching up come last. The list belongs to
