@@ -125,17 +125,12 @@ final class CommandBatch implements Requests.Outcome {
           state.addressOf(node),
           ConnectionClass.DATA,
           requests.deadlineIn(timeoutMillis),
-          id -> message(id, sentMillis),
+          id -> new Message.ForwardBatch(id, sentMillis, timeoutMillis, commands),
           this);
       if (needsLiveNode && !state.isLive(node)) {
         requests.disconnected(node); // the suspicion ended its requests just before this one began
       }
     }
-  }
-
-  private Message.Request message(long id, long sentMillis) {
-    Message.ForwardBatch batch = new Message.ForwardBatch(id, sentMillis, timeoutMillis, commands);
-    return isUpgraded ? batch : PreviousRelease.asSent(batch, state.epoch());
   }
 
   @Override
@@ -163,7 +158,7 @@ final class CommandBatch implements Requests.Outcome {
     if (reply.status() == Status.OK) {
       command.done().success(reply.reply());
     } else {
-      command.done().failure(PreviousRelease.asReceived(Refusals.decode(node, reply)));
+      command.done().failure(Refusals.decode(node, reply));
     }
   }
 

@@ -2,8 +2,10 @@ package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.transport.Iterations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The reads, or the other commands, that one event loop is about to forward. Usually they leave at
@@ -11,7 +13,9 @@ import java.util.List;
  *
  * <p>Under load, many small batches would follow each other, and each costs as much as several
  * commands. So, as in Nagle's algorithm, few commands wait a moment for the replies to those that
- * left before them. Used only on its event loop, except for {@link #replied}.
+ * left before them. The more nodes there are, the smaller are the batches even then. Small ones
+ * <i>linger</i> for half of that round trip more, in which the answered clients send again. Used
+ * only on its event loop, except for {@link #replied}.
  */
 final class CommandOutbox {
   /** Fewer commands are no load, so none waits for them. */
@@ -20,22 +24,29 @@ final class CommandOutbox {
   /** So many commands gain little by waiting for more. */
   static final int ENOUGH_COMMANDS = 64;
 
-  static final long MAX_WAIT_MILLIS = 3;
+  /** Batches with fewer commands on average linger. */
+  static final int SMALL_BATCH = 12;
+
+  private static final Duration MAX_WAIT = Duration.ofMillis(3);
 
   private final Iterations iterations;
   private final int loop;
+  private final LongSupplier nanoClock;
 
   private List<CommandBatch> open = new ArrayList<>();
   private int commands;
   private boolean isScheduled;
   private boolean waits;
+  private boolean lingers;
+  private long sentNanos;
 
   /** Those of the last departure that have no reply yet. */
   private final List<CommandBatch> awaited = new ArrayList<>();
 
-  CommandOutbox(Iterations iterations, int loop) {
+  CommandOutbox(Iterations iterations, int loop, LongSupplier nanoClock) {
     this.iterations = iterations;
     this.loop = loop;
+    this.nanoClock = nanoClock;
   }
 
   /** Adds a command to the latest batch for a node; false if it needs another one. */
@@ -74,13 +85,21 @@ final class CommandOutbox {
     if (open.isEmpty()) {
       return;
     }
-    if (awaited.isEmpty() || commands >= ENOUGH_COMMANDS) {
+    if (commands >= ENOUGH_COMMANDS || (awaited.isEmpty() && !(lingers && areSmall()))) {
       send();
     } else if (!waits) {
       waits = true;
-      List<CommandBatch> waiting = open;
-      iterations.later(MAX_WAIT_MILLIS, () -> endWait(waiting));
+      sendWithin(MAX_WAIT);
     }
+  }
+
+  private boolean areSmall() {
+    return commands < SMALL_BATCH * open.size();
+  }
+
+  private void sendWithin(Duration delay) {
+    List<CommandBatch> waiting = open;
+    iterations.later(delay, () -> endWait(waiting));
   }
 
   @SuppressWarnings("ReferenceEquality") // each departure has its own list
@@ -102,6 +121,8 @@ final class CommandOutbox {
     open = new ArrayList<>();
     commands = 0;
     waits = false;
+    lingers = false;
+    sentNanos = nanoClock.getAsLong();
     batches.forEach(batch -> batch.send(() -> replied(batch)));
   }
 
@@ -111,7 +132,12 @@ final class CommandOutbox {
    */
   private void replied(CommandBatch batch) {
     if (iterations.currentLoop() == loop && awaited.remove(batch) && awaited.isEmpty() && waits) {
-      schedule();
+      lingers = areSmall();
+      if (lingers) {
+        sendWithin(Duration.ofNanos((nanoClock.getAsLong() - sentNanos) / 2));
+      } else {
+        schedule();
+      }
     }
   }
 }

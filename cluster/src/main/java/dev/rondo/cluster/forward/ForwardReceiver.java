@@ -1,8 +1,6 @@
 package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Iterations;
@@ -14,42 +12,28 @@ import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Runs the commands that other nodes forward to this one, and replies. Thread-safe. */
 public final class ForwardReceiver {
-  private final ClusterState state;
+
   private final Requests requests;
   private final Iterations iterations;
-  private final PeerForwarder forwarder;
   private final ForwardHandler handler;
-  private final int timeoutMillis;
 
   /** The commands that are not answered yet. */
   private final AtomicInteger accepted = new AtomicInteger();
 
   private volatile boolean isRefusing;
 
-  /**
-   * @param forwarder passes on the commands of the previous release
-   * @param timeoutMillis the usual timeout of requests
-   */
-  public ForwardReceiver(
-      ClusterState state,
-      Requests requests,
-      Iterations iterations,
-      PeerForwarder forwarder,
-      ForwardHandler handler,
-      long timeoutMillis) {
-    this.state = state;
+  public ForwardReceiver(Requests requests, Iterations iterations, ForwardHandler handler) {
     this.requests = requests;
     this.iterations = iterations;
-    this.forwarder = forwarder;
     this.handler = handler;
-    this.timeoutMillis = Math.toIntExact(timeoutMillis);
   }
 
   /** Starts the commands of a batch, in their order, while its sender may still wait. */
-  public void run(NodeId from, Message.ForwardBatch batch, ReplyTo replyTo) {
+  public void run(Message.ForwardBatch batch, ReplyTo replyTo) {
     List<byte[]> commands = batch.commands();
     accepted.addAndGet(commands.size());
     ReplyBatches replies =
@@ -71,16 +55,16 @@ public final class ForwardReceiver {
     replies.send();
   }
 
-  /** Runs a command of a node that is of the previous release, or takes this one for that. */
-  public void run(NodeId from, Message.Forward forward, ReplyTo replyTo) {
+  /**
+   * Runs a command that came without a batch.
+   *
+   * @param beforeReply wraps the completion that sends the reply
+   */
+  public void runAlone(
+      Message.Forward forward, ReplyTo replyTo, UnaryOperator<Completion<byte[]>> beforeReply) {
     accepted.incrementAndGet();
     Answer answer = new Answer(forward.id(), reply -> send(reply, 1, replyTo));
-    run(
-        forward,
-        forward.command(),
-        lateMillis(forward),
-        new PreviousRelease(state, forwarder, timeoutMillis)
-            .answering(from, forward, () -> lateMillis(forward), answer));
+    run(forward, forward.command(), lateMillis(forward), beforeReply.apply(answer));
   }
 
   /** The command is counted before the flag is read, so that a stop waits or this refuses. */
@@ -93,7 +77,8 @@ public final class ForwardReceiver {
     }
   }
 
-  private long lateMillis(Message.Timed request) {
+  /** How long ago a request was sent. */
+  public long lateMillis(Message.Timed request) {
     return requests.monotonicMillis() - request.sentMillis();
   }
 

@@ -35,8 +35,8 @@ public final class PeerForwarder implements Forwarder {
     this.iterations = iterations;
     this.timeoutMillis = Math.toIntExact(timeoutMillis);
     for (int loop = 0; loop < iterations.loops(); loop++) {
-      reads.add(new CommandOutbox(iterations, loop));
-      others.add(new CommandOutbox(iterations, loop));
+      reads.add(new CommandOutbox(iterations, loop, () -> requests.deadlineIn(0)));
+      others.add(new CommandOutbox(iterations, loop, () -> requests.deadlineIn(0)));
     }
   }
 
@@ -60,7 +60,8 @@ public final class PeerForwarder implements Forwarder {
    *
    * @param sentMillis when that node sent it, on this node's monotonic clock
    */
-  void passOn(NodeId to, byte[] command, long sentMillis, int leftMillis, Completion<byte[]> done) {
+  public void passOn(
+      NodeId to, byte[] command, long sentMillis, int leftMillis, Completion<byte[]> done) {
     CommandBatch.Command only = new CommandBatch.Command(command, null, done);
     new CommandBatch(state, requests, to, leftMillis, false, only).send(sentMillis);
   }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.transport.Iterations;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SingleThreadEventLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,8 +81,8 @@ public final class CommitGates implements Iterations {
   }
 
   @Override
-  public void later(long millis, Runnable task) {
-    var unused = loops[currentLoop()].schedule(task, millis, TimeUnit.MILLISECONDS);
+  public void later(Duration delay, Runnable task) {
+    var unused = loops[currentLoop()].schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override

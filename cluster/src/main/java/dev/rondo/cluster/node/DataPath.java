@@ -13,7 +13,6 @@ import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.PeerCopies;
-import dev.rondo.cluster.replication.PreviousRecords;
 import dev.rondo.cluster.replication.RangeService;
 import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
@@ -52,9 +51,7 @@ final class DataPath {
     long timeoutMillis = settings.requestTimeoutMillis();
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
     this.forwarder = new PeerForwarder(state, requests, world.iterations(), timeoutMillis);
-    this.forwarded =
-        new ForwardReceiver(
-            state, requests, world.iterations(), forwarder, withClaims(forwards), timeoutMillis);
+    this.forwarded = new ForwardReceiver(requests, world.iterations(), withClaims(forwards));
     this.unconfirmed = new UnconfirmedKeys(local, SlotLeases.NONE);
     this.leases =
         new Leases(
@@ -115,7 +112,7 @@ final class DataPath {
     return slots;
   }
 
-  void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+  void addHandlers(Handlers<Message, NodeId, ReplyTo> table, PreviousRelease previous) {
     table
         .on(Message.Read.class, reads::read)
         .on(Message.ReadChanges.class, (from, read, replyTo) -> reads.readChanges(read, replyTo))
@@ -124,14 +121,16 @@ final class DataPath {
         .on(Message.Write.class, writes::write)
         .on(
             Message.WriteAll.class,
-            (from, write, replyTo) -> PreviousRecords.receive(writes, from, write, replyTo))
+            (from, write, replyTo) -> PreviousRelease.write(writes, from, write, replyTo))
         .on(Message.ForwardBatch.class, this::runForwarded)
-        .on(Message.Forward.class, forwarded::run)
+        .on(
+            Message.Forward.class,
+            (from, forward, replyTo) -> previous.run(forwarded, forwarder, from, forward, replyTo))
         .on(Message.LeaseRequest.class, leases::answer);
   }
 
   private void runForwarded(NodeId from, Message.ForwardBatch batch, ReplyTo replyTo) {
-    forwarded.run(from, batch, keyspace.streams().whileAnswering(from, batch.parts(), replyTo));
+    forwarded.run(batch, keyspace.streams().whileAnswering(from, batch.parts(), replyTo));
   }
 
   private void readRanges(NodeId from, Message.ReadRanges read, ReplyTo replyTo) {

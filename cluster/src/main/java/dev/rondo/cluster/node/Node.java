@@ -133,8 +133,6 @@ public final class Node implements Inbox {
     this.world = world;
     this.local = local;
     this.transport = new RelayingTransport(self, world.transport(), world.nanoClock());
-    this.requests = new Requests(transport, world.nanoClock(), settings.requests().inFlight());
-    this.detours = new Detours(self, transport, requests);
     this.rings = new RingHolder(self, world.ringFile());
     Ring saved = rings.ring();
     boolean inRing = saved != null && saved.contains(self);
@@ -156,6 +154,11 @@ public final class Node implements Inbox {
         new UnreachableNodes(world.nanoClock(), SHORT_ABSENCE_MILLIS * NANOS_PER_MILLI);
     membership.addListener(absences);
     this.state = new NodeState(self, rings, membership, newSlots, absences);
+    PreviousRelease previous =
+        new PreviousRelease(state, settings.requests().requestTimeoutMillis());
+    this.requests =
+        new Requests(transport, previous, world.nanoClock(), settings.requests().inFlight());
+    this.detours = new Detours(self, transport, requests);
 
     for (int database = 0; database < settings.databases(); database++) {
       // every replica would drop a write whose number is lower than the last flush
@@ -199,7 +202,7 @@ public final class Node implements Inbox {
             settings.repair(),
             rings::members,
             ringPart::isMoving);
-    this.handlers = handlers();
+    this.handlers = handlers(previous);
   }
 
   /** Starts to take part. The transport must be started. */
@@ -227,9 +230,7 @@ public final class Node implements Inbox {
    */
   public boolean canServe() {
     return state.isReady()
-        && IntStream.range(0, Slots.COUNT)
-            .mapToObj(state::replicas)
-            .allMatch(replicas -> 2 * state.live(replicas).size() > replicas.size());
+        && IntStream.range(0, Slots.COUNT).mapToObj(state::replicas).allMatch(state::hasMajority);
   }
 
   /** Notifies the members that this node should get no more clients and slots. It serves on. */
@@ -323,10 +324,10 @@ public final class Node implements Inbox {
     }
   }
 
-  private Handlers<Message, NodeId, ReplyTo> handlers() {
+  private Handlers<Message, NodeId, ReplyTo> handlers(PreviousRelease previous) {
     Handlers<Message, NodeId, ReplyTo> table = new Handlers<>(Message.class);
     RelayService relays = new RelayService(state, requests, transport, this);
-    data.addHandlers(table);
+    data.addHandlers(table, previous);
     ringPart.addHandlers(table);
     repair.addHandlers(table);
     return table

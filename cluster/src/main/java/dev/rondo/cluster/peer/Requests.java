@@ -136,6 +136,7 @@ public final class Requests {
   }
 
   private final Transport transport;
+  private final Translation translation;
   private final LongSupplier nanoClock;
   private final InFlightLimits limits;
   private final InFlight all;
@@ -143,8 +144,10 @@ public final class Requests {
   private final ConcurrentHashMap<NodeId, Peer> peers = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
 
-  public Requests(Transport transport, LongSupplier nanoClock, InFlightLimits limits) {
+  public Requests(
+      Transport transport, Translation translation, LongSupplier nanoClock, InFlightLimits limits) {
     this.transport = transport;
+    this.translation = translation;
     this.nanoClock = nanoClock;
     this.limits = limits;
     this.all = new InFlight(limits.requests(), limits.bytes());
@@ -180,8 +183,9 @@ public final class Requests {
       return;
     }
     long id = ids.incrementAndGet();
-    Message.Request request = message.apply(id);
-    long bytes = bytesOf(request);
+    Message.Request made = message.apply(id);
+    Message.Request request = translation.asSent(node, made);
+    long bytes = bytesOf(made);
     Peer peer = peer(node);
     if (!enter(peer, request.parts(), bytes)) {
       outcome.failed(Failure.OVERLOADED);
@@ -284,7 +288,7 @@ public final class Requests {
       if (reply instanceof Message.ReadReply || request.outcome.isRead()) {
         peer.readTimes.add(nanoClock.getAsLong() - request.sentNanos);
       }
-      request.outcome.replied(reply);
+      request.outcome.replied(translation.asReceived(reply));
     }
   }
 

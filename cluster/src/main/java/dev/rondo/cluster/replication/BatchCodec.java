@@ -38,7 +38,7 @@ public final class BatchCodec {
   }
 
   /** The bytes of a batch with one record that is encoded already. */
-  static byte[] of(long lease, byte[] record) {
+  public static byte[] of(long lease, byte[] record) {
     ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + record.length);
     return out.putLong(lease).putInt(record.length).put(record).array();
   }

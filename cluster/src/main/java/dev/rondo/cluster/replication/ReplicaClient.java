@@ -160,11 +160,9 @@ public final class ReplicaClient {
     Runnable needsEntry = () -> writePresent(to, record, result);
     if (row != null) {
       send(to, row.key(), row.bytes(), needsEntry, result); // a large value is not copied
-    } else if (state.isUpgraded(to.node())) {
+    } else {
       byte[] bytes = BatchCodec.encode(List.of(new BatchCodec.Item(to.lease(), record)));
       send(to, id -> new Message.Batch(id, state.epoch(), 1, bytes), needsEntry, result);
-    } else {
-      send(to, id -> PreviousRecords.message(id, state.epoch(), to, record), needsEntry, result);
     }
   }
 
@@ -349,7 +347,7 @@ public final class ReplicaClient {
   }
 
   /** The status of each record that a reply is for. */
-  static Status[] statusesIn(Message.Reply reply, int records) {
+  public static Status[] statusesIn(Message.Reply reply, int records) {
     if (reply instanceof Message.BatchReply batch) {
       try {
         return BatchCodec.decode(batch, records);

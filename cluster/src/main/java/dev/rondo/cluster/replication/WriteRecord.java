@@ -49,7 +49,7 @@ public record WriteRecord(Map<Integer, Long> flushed, List<KeyedRow> rows) {
     }
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size()));
     encode(out);
     return out.array();

@@ -1,5 +1,7 @@
 package dev.rondo.cluster.transport;
 
+import java.time.Duration;
+
 /**
  * The iterations of a node's event loops. In each, a loop reads its sockets and runs what they have
  * brought. Then it commits all changes at once, and sends what depends on them. After many bytes it
@@ -31,7 +33,7 @@ public interface Iterations {
   void execute(Runnable task);
 
   /** Runs a task on this event loop after some time. */
-  void later(long millis, Runnable task);
+  void later(Duration delay, Runnable task);
 
   /** Adds to the present iteration; on an event loop. */
   void atEnd(Departure departure);

@@ -6,6 +6,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.Translation;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
@@ -85,7 +86,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
             clock,
             new Random(1));
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
-    requests = new Requests(this, () -> nowMillis * 1_000_000, limits);
+    requests = new Requests(this, Translation.NONE, () -> nowMillis * 1_000_000, limits);
   }
 
   /** A string that a node wrote. */

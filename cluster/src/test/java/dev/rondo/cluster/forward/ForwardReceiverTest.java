@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.coordinator.TestPeers;
-import dev.rondo.cluster.coordinator.TestPeers.Sent;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ForwardBatch;
 import dev.rondo.cluster.transport.Message.ForwardBatchReply;
-import dev.rondo.cluster.transport.Message.ForwardReply;
-import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.storage.Completion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ForwardReceiverTest {
   private static final int TIMEOUT_MILLIS = 2000;
   private static final long ID = 77;
-  private static final NodeId SENDER = new NodeId(1);
+
   private static final NodeId HOLDER = new NodeId(2);
   private static final byte[] REPLY = {1};
 
@@ -44,12 +40,9 @@ final class ForwardReceiverTest {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
     receiver =
         new ForwardReceiver(
-            peers,
             peers.requests,
             loop,
-            new PeerForwarder(peers, peers.requests, loop, TIMEOUT_MILLIS),
-            (command, timeoutMillis, lateMillis, done) -> run(new String(command, US_ASCII), done),
-            TIMEOUT_MILLIS);
+            (command, timeoutMillis, lateMillis, done) -> run(new String(command, US_ASCII), done));
   }
 
   @AfterEach
@@ -73,15 +66,14 @@ final class ForwardReceiverTest {
 
   private void receive(String... commands) {
     List<byte[]> bytes = Stream.of(commands).map(each -> each.getBytes(US_ASCII)).toList();
-    receiver.run(SENDER, new ForwardBatch(ID, 0, TIMEOUT_MILLIS, bytes), this::sent);
+    receiver.run(new ForwardBatch(ID, 0, TIMEOUT_MILLIS, bytes), this::sent);
   }
 
   private void sent(Message.Reply reply) {
     assertThat(reply.id()).isEqualTo(ID);
     replies.add(
-        reply instanceof ForwardBatchReply batch
-            ? batch.replies().stream().map(one -> one.id() + " " + one.status()).toList().toString()
-            : ((ForwardReply) reply).status().name());
+        ((ForwardBatchReply) reply)
+            .replies().stream().map(one -> one.id() + " " + one.status()).toList().toString());
   }
 
   @Test
@@ -150,23 +142,6 @@ final class ForwardReceiverTest {
     assertThat(replies).containsExactly("[0 OK]", "[0 NOT_READY, 1 NOT_READY]");
     assertThat(receiver.isIdle()).isFalse();
     waiting.get(0).success(REPLY);
-    assertThat(receiver.isIdle()).isTrue();
-  }
-
-  @Test
-  void commandOfThePreviousReleaseIsPassedOnWithItsTime() {
-    peers.previous = Set.of(SENDER);
-    peers.pass(10);
-
-    byte[] command = "moved".getBytes(US_ASCII);
-    receiver.run(SENDER, new Message.Forward(ID, 1, 3, TIMEOUT_MILLIS, command), this::sent);
-
-    assertThat(peers.sent).map(Sent::to).containsExactly(HOLDER);
-    ForwardBatch passed = (ForwardBatch) peers.sent.get(0).message();
-    assertThat(passed.sentMillis()).isEqualTo(3);
-    peers.requests.replied(
-        HOLDER, new ForwardBatchReply(passed.id(), List.of(new ForwardReply(0, Status.OK, REPLY))));
-    assertThat(replies).containsExactly("OK");
     assertThat(receiver.isIdle()).isTrue();
   }
 }

@@ -17,6 +17,7 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.storage.Completion;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -57,6 +58,10 @@ final class PeerForwarderTest {
     }
   }
 
+  private void forwardMany(NodeId to, int count) {
+    IntStream.range(0, count).forEach(i -> forward(to, "k" + i));
+  }
+
   private Completion<byte[]> answerTo(String command) {
     return Completions.of(
         reply -> answers.add(command + " " + text(reply)),
@@ -81,11 +86,10 @@ final class PeerForwarderTest {
     return (Message.Timed) sent.message();
   }
 
-  /** The commands of a batch in brackets, or a single command. */
+  /** The commands of a batch in brackets. */
   private static String shown(Sent sent) {
-    return sent.message() instanceof ForwardBatch batch
-        ? batch.commands().stream().map(PeerForwarderTest::text).toList().toString()
-        : text(((Message.Forward) sent.message()).command());
+    return ((ForwardBatch) sent.message())
+        .commands().stream().map(PeerForwarderTest::text).toList().toString();
   }
 
   private static byte[] ascii(String text) {
@@ -118,18 +122,60 @@ final class PeerForwarderTest {
     forward(B, "e");
     assertThat(commit()).isEmpty();
     reply(before.get(0), 0);
-    forward(B, "f");
+    forwardMany(B, CommandOutbox.SMALL_BATCH - 1);
     assertThat(commit()).isEmpty();
     reply(before.get(1), 0, 1);
 
-    assertThat(commit()).map(PeerForwarderTest::shown).containsExactly("[e, f]");
+    assertThat(commit())
+        .map(each -> request(each).parts())
+        .containsExactly(CommandOutbox.SMALL_BATCH);
+  }
+
+  /** Lets "e" wait for a reply that takes two milliseconds. */
+  private void beginToLinger() {
+    forward(B, "a", "b", "c", "d");
+    Sent before = commit().get(0);
+    forward(B, "e");
+    commit();
+    peers.pass(2);
+    reply(before, 0);
+    assertThat(commit()).isEmpty();
+  }
+
+  @Test
+  void smallBatchLingersForHalfOfTheRoundTrip() {
+    beginToLinger();
+    forward(B, "f");
+    assertThat(commit()).isEmpty();
+
+    assertThat(loop.fireTimer()).isEqualTo(Duration.ofMillis(1));
+    assertThat(peers.sent).map(PeerForwarderTest::shown).containsExactly("[e, f]");
+  }
+
+  @Test
+  void batchLingersOnlyWhileItIsSmall() {
+    beginToLinger();
+
+    forwardMany(B, CommandOutbox.SMALL_BATCH - 1);
+
+    assertThat(commit()).hasSize(1);
+  }
+
+  @Test
+  void pipelineOfASingleClientDoesNotLinger() {
+    forward(B, "a", "b", "c", "d");
+    reply(commit().get(0), 0, 1, 2, 3);
+
+    forward(B, "e", "f", "g", "h");
+
+    assertThat(commit()).hasSize(1);
   }
 
   @Test
   void silentNodeDelaysOtherCommandsOnlyUntilTheirOwnTimer() {
     forward(B, "a", "b", "c", "d");
     Sent first = commit().get(0);
-    forward(B, "e", "f", "g", "h");
+    forwardMany(B, CommandOutbox.SMALL_BATCH);
     commit();
     reply(first, 0);
     assertThat(commit()).hasSize(1);
@@ -162,7 +208,7 @@ final class PeerForwarderTest {
     commit();
 
     forwarder.forwardRead(B, ascii("get"), () -> {}, answerTo("get"));
-    IntStream.range(0, CommandOutbox.ENOUGH_COMMANDS).forEach(i -> forward(B, "k" + i));
+    forwardMany(B, CommandOutbox.ENOUGH_COMMANDS);
 
     assertThat(commit()).map(each -> request(each).parts()).containsExactly(1, 64);
   }
@@ -309,7 +355,7 @@ final class PeerForwarderTest {
 
     List<Sent> sent = commit();
 
-    assertThat(sent).map(PeerForwarderTest::shown).containsExactly("a", "b");
+    assertThat(sent).map(PeerForwarderTest::shown).containsExactly("[a]", "[b]");
     peers.requests.replied(B, new ForwardReply(request(sent.get(1)).id(), Status.OK, ascii("OK")));
     assertThat(answers).containsExactly("b OK");
   }

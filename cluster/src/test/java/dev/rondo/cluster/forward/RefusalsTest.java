@@ -39,16 +39,4 @@ class RefusalsTest {
     assertThat(Refusals.decode(NODE, Refusals.encode(1, new IllegalStateException())).kind())
         .isEqualTo(ClusterException.Kind.TIMEOUT);
   }
-
-  @Test
-  void previousReleaseGetsAndSendsTexts() {
-    Message.ForwardReply moved =
-        Refusals.encode(1, PreviousRelease.asSent(new MovedException(NODE)));
-    Message.ForwardReply tooLong =
-        Refusals.encode(1, PreviousRelease.asSent(new TooLongException()));
-    assertThat(List.of(moved.status(), tooLong.status())).containsOnly(Message.Status.NOT_READY);
-    assertThat(tooLong.reason()).isEqualTo("the reply is too long for one message");
-    assertThat(PreviousRelease.asReceived(Refusals.decode(NODE, tooLong)))
-        .isInstanceOf(TooLongException.class);
-  }
 }

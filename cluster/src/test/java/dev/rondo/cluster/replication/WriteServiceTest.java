@@ -174,15 +174,4 @@ final class WriteServiceTest {
     assertReply(Status.FAILED, Status.FAILED);
     assertThat(latest("a")).isZero();
   }
-
-  @Test
-  void transactionOfThePreviousReleaseIsABatchOfOne() {
-    byte[] record = item(row("a", 1), row("b", 2)).record().encode();
-
-    PreviousRecords.receive(
-        service, SENDER, new Message.WriteAll(3, 1, LEASE, record), replies::add);
-
-    assertThat(replies).containsExactly(new Message.WriteReply(3, Status.OK));
-    assertThat(List.of(latest("a"), latest("b"))).containsExactly(1L, 2L);
-  }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.transport.Iterations;
+import java.time.Duration;
 
 /** Event loops whose iteration ends as soon as something is to leave. */
 public final class ImmediateIterations implements Iterations {
@@ -20,7 +21,7 @@ public final class ImmediateIterations implements Iterations {
   }
 
   @Override
-  public void later(long millis, Runnable task) {
+  public void later(Duration delay, Runnable task) {
     task.run();
   }
 

@@ -1,14 +1,19 @@
 package dev.rondo.cluster.transport;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** One event loop, whose iterations the test ends. */
 public final class SteppedIterations implements Iterations {
+  private record Timer(Duration delay, Runnable task) {}
+
   private final List<Departure> departures = new ArrayList<>();
   private final List<Runnable> handedOver = new ArrayList<>();
-  private final List<Runnable> timers = new ArrayList<>();
+  private final List<Timer> timers = new ArrayList<>();
   private boolean isOnLoop = true;
 
   @Override
@@ -31,13 +36,16 @@ public final class SteppedIterations implements Iterations {
   }
 
   @Override
-  public void later(long millis, Runnable task) {
-    timers.add(task);
+  public void later(Duration delay, Runnable task) {
+    timers.add(new Timer(delay, task));
   }
 
-  /** Runs the oldest task that waits for its time. */
-  public void fireTimer() {
-    timers.remove(0).run();
+  /** Runs the oldest of the tasks with the shortest delay, and returns that. */
+  public Duration fireTimer() {
+    Timer first = Collections.min(timers, Comparator.comparing(Timer::delay));
+    timers.remove(first);
+    first.task().run();
+    return first.delay();
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.Translation;
 import dev.rondo.cluster.quorum.RequestSettings;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.PutListener;
@@ -220,7 +221,7 @@ final class FrontEnds implements AutoCloseable {
               new Random(number));
       this.id = new NodeId(store.actor());
       this.replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
-      this.requests = new Requests(this, nanos::get, InFlightLimits.DEFAULT);
+      this.requests = new Requests(this, Translation.NONE, nanos::get, InFlightLimits.DEFAULT);
       this.session = newSession();
       coordinator =
           new ReplicatedKeyspace(

@@ -2,6 +2,7 @@ package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.transport.Iterations;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
@@ -38,9 +39,9 @@ final class SimIterations implements Iterations {
   }
 
   @Override
-  public void later(long millis, Runnable task) {
+  public void later(Duration delay, Runnable task) {
     int loop = machine.loop();
-    var unused = machine.scheduler().schedule(millis, () -> machine.onLoop(loop, task));
+    var unused = machine.scheduler().schedule(delay.toMillis(), () -> machine.onLoop(loop, task));
   }
 
   @Override
