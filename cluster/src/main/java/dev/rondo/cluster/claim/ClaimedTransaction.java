@@ -231,6 +231,7 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
     private void validate(Key key, Completion<Boolean> valid) {
       inputs.isCurrent(
           key,
+          age.since(),
           node.waitPolicy().deadline(),
           Completions.of(
               isCurrent -> {
@@ -370,7 +371,7 @@ public final class ClaimedTransaction<T extends @Nullable Object> {
     }
   }
 
-  /** Without one, fallback nodes take writes, and no claim keeps other writers out. */
+  /** Without a majority, fallback nodes take writes, and no claim keeps other writers out. */
   private boolean hasMajority(Key key) {
     return node.state().hasMajority(node.state().replicas(key.slot()));
   }

@@ -107,17 +107,29 @@ final class Inputs implements AutoCloseable {
             done, all -> versions.equals(wanted.stream().map(this::versionOf).toList())));
   }
 
-  /** Finds out whether a majority has no later version of a key. */
-  void isCurrent(Key key, long deadlineNanos, Completion<Boolean> done) {
+  /**
+   * Finds out whether a majority has no later version of a key.
+   *
+   * @param began the hybrid time at which the command began
+   */
+  void isCurrent(Key key, long began, long deadlineNanos, Completion<Boolean> done) {
     Entry known = get(key);
     reads.read(
         new Reads.Request(key, false, Level.Named.QUORUM, deadlineNanos),
-        Completions.<@Nullable Entry, Boolean>map(
-            done,
-            // replicas purge a tombstone at different times
-            now ->
-                now == null
-                    || (known == null ? now.isTombstone() : known.clock().covers(now.clock()))));
+        Completions.<@Nullable Entry, Boolean>map(done, now -> isUnchanged(known, now, began)));
+  }
+
+  /**
+   * Replicas purge a tombstone at different times, so an old one is as good as no entry. A new one
+   * shows that a value came and went.
+   */
+  static boolean isUnchanged(@Nullable Entry known, @Nullable Entry now, long began) {
+    if (now == null) {
+      return true;
+    }
+    return known == null
+        ? now.isTombstone() && now.clock().latest() < began
+        : known.clock().covers(now.clock());
   }
 
   private boolean isUnloaded(Key key) {
