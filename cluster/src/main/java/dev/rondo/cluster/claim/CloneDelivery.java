@@ -187,7 +187,8 @@ public final class CloneDelivery {
               cause -> requests.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
       if (node.equals(state.self())) {
         unconfirmed.merged(key);
-        offer.fetch(local, key, clone, Completions.after(() -> unconfirmed.merged(key), fetched));
+        offer.fetch(
+            local, key, clone, false, Completions.after(() -> unconfirmed.merged(key), fetched));
       } else {
         EncodedEntry row = new EncodedEntry(request.version(), offer.encode());
         client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * <p>Under load, many small batches would follow each other, and each costs as much as several
  * commands. So, as in Nagle's algorithm, few commands wait a moment for the replies to those that
  * left before them. The more nodes there are, the smaller are the batches even then. Small ones
- * <i>linger</i> for half of that round trip more, in which the answered clients send again. Used
+ * <i>linger</i> for half as long as those replies took, while the answered clients send again. Used
  * only on its event loop, except for {@link #replied}.
  */
 final class CommandOutbox {

@@ -70,8 +70,8 @@ final class HeldLeases {
   }
 
   /**
-   * The slots of one majority, with its latest round. Each request reads that, so it is found when
-   * it changes.
+   * The slots of one majority, with its latest round. Each request reads the round, so it is
+   * computed in advance.
    */
   private static final class Granted {
     final BitSet slots = new BitSet();

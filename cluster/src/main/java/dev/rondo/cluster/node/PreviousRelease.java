@@ -56,7 +56,7 @@ record PreviousRelease(ClusterState state, long timeoutMillis) implements Transl
         : reply;
   }
 
-  /** Merges the record of such a node as a batch of one. */
+  /** Merges the record of a node of version 7 as a batch of one. */
   static void write(WriteService service, NodeId from, Message.WriteAll write, ReplyTo replyTo) {
     service.write(
         from,
@@ -67,7 +67,7 @@ record PreviousRelease(ClusterState state, long timeoutMillis) implements Transl
                 new Message.WriteReply(write.id(), ReplicaClient.statusesIn(reply, 1)[0])));
   }
 
-  /** Runs the command of such a node, or passes it on if its slot has moved. */
+  /** Runs the command of a node of version 7, or passes it on if its slot has moved. */
   void run(
       ForwardReceiver receiver,
       PeerForwarder forwarder,
@@ -95,7 +95,7 @@ record PreviousRelease(ClusterState state, long timeoutMillis) implements Transl
         });
   }
 
-  /** Such a node knows a failure only by its kind and its text. */
+  /** A node of version 7 knows a failure only by its kind and its text. */
   private Throwable asKnownTo(NodeId node, Throwable cause) {
     return !state.isUpgraded(node)
             && (cause instanceof MovedException || cause instanceof TooLongException)

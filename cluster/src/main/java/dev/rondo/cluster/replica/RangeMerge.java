@@ -223,10 +223,10 @@ final class RangeMerge {
             install(
                 built,
                 () -> {
-                  if (round > 1 && claim == null) {
+                  if (round > 1) {
                     // this node's clients would always be one write ahead
-                    claim = replica.claims().open();
-                    claim.add(List.of(key));
+                    claim = claim == null ? replica.claims().open() : claim;
+                    claim.add(List.of(key)); // another merge may have had it in the round before
                   }
                   addToDraft(own, bytes -> attach(round + 1));
                 }));

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a few {@link RangeMerge}s at a time, because each needs memory, and one for each key,
- * because the next one usually finds nothing left to do. Merges from another data centre take many
- * slow round trips, so those within this one never wait for them: a read at a LOCAL level may need
- * one. Thread-safe.
+ * because the next one usually finds nothing left to do. A far merge, from another data centre,
+ * takes many slow round trips. It runs beside the near merge of its key, which a read at a LOCAL
+ * level may need. Thread-safe.
  */
 final class RangeMergeQueue {
   static final int MAX_RUNNING = 4;

@@ -48,8 +48,13 @@ public record CloneOffer(long number, Entry version) {
         EntryCodec.decodeRowOrOffer(Arrays.copyOfRange(row, HEADER_BYTES, row.length)));
   }
 
-  /** Merges the clone into this node's row. */
-  public void fetch(Replica local, Key key, RangeReading ranges, Completion<Boolean> done) {
+  /**
+   * Merges the clone into this node's row.
+   *
+   * @param isFar see {@link RangeSource#isFar}
+   */
+  public void fetch(
+      Replica local, Key key, RangeReading ranges, boolean isFar, Completion<Boolean> done) {
     RangeSource clone =
         new RangeSource() {
           @Override
@@ -60,6 +65,11 @@ public record CloneOffer(long number, Entry version) {
           @Override
           public void read(List<ElementRange> asked, Completion<List<ElementRange>> answer) {
             ranges.read(asked, answer);
+          }
+
+          @Override
+          public boolean isFar() {
+            return isFar;
           }
 
           @Override

@@ -210,7 +210,7 @@ public final class WriteService {
       if (clone == null) {
         copy.mergeInto(local, entry, Merges.NOT_COMPARED, merged);
       } else {
-        clone.fetch(local, row.key(), copy.offered(clone.number()), merged);
+        clone.fetch(local, row.key(), copy.offered(clone.number()), copy.isFar(), merged);
       }
     }
 
