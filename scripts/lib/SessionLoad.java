@@ -1,7 +1,9 @@
 import java.io.BufferedInputStream;
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -122,6 +124,10 @@ final class SessionLoad {
 
   private static void skipReply(InputStream in) throws IOException {
     int kind = in.read();
+    if (kind == '-') {
+      String error = new BufferedReader(new InputStreamReader(in, StandardCharsets.US_ASCII)).readLine();
+      throw new IOException("the server refuses a command: " + error);
+    }
     int number = 0;
     int next = in.read();
     boolean isNumber = kind == '$' || kind == '*';
@@ -132,9 +138,7 @@ final class SessionLoad {
       number = isNumber && next != '-' ? 10 * number + next - '0' : number;
     }
     in.skipNBytes(1);
-    if (kind == '-') {
-      throw new IOException("the server refuses a command");
-    } else if (kind == '$') {
+    if (kind == '$') {
       in.skipNBytes(number + 2L);
     } else if (kind == '*') {
       for (int i = 0; i < number; i++) {
