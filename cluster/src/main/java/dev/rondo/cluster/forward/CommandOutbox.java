@@ -27,6 +27,9 @@ final class CommandOutbox {
   /** Batches with fewer commands on average linger. */
   static final int SMALL_BATCH = 12;
 
+  /** Fewer batches would save too little for the delay of their replies. */
+  private static final int MIN_LINGERING = 3;
+
   private static final Duration MAX_WAIT = Duration.ofMillis(3);
 
   private final Iterations iterations;
@@ -132,7 +135,7 @@ final class CommandOutbox {
    */
   private void replied(CommandBatch batch) {
     if (iterations.currentLoop() == loop && awaited.remove(batch) && awaited.isEmpty() && waits) {
-      lingers = areSmall();
+      lingers = open.size() >= MIN_LINGERING && areSmall();
       if (lingers) {
         sendWithin(Duration.ofNanos((nanoClock.getAsLong() - sentNanos) / 2));
       } else {

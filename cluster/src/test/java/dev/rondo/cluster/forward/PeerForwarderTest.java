@@ -35,6 +35,7 @@ final class PeerForwarderTest {
   private static final int TIMEOUT_MILLIS = 2000;
   private static final NodeId B = new NodeId(1);
   private static final NodeId C = new NodeId(2);
+  private static final NodeId D = new NodeId(3);
 
   private final SteppedIterations loop = new SteppedIterations();
   private final List<String> answers = new ArrayList<>();
@@ -122,20 +123,20 @@ final class PeerForwarderTest {
     forward(B, "e");
     assertThat(commit()).isEmpty();
     reply(before.get(0), 0);
-    forwardMany(B, CommandOutbox.SMALL_BATCH - 1);
+    forward(C, "f");
     assertThat(commit()).isEmpty();
     reply(before.get(1), 0, 1);
 
-    assertThat(commit())
-        .map(each -> request(each).parts())
-        .containsExactly(CommandOutbox.SMALL_BATCH);
+    assertThat(commit()).map(PeerForwarderTest::shown).containsExactly("[e]", "[f]");
   }
 
-  /** Lets "e" wait for a reply that takes two milliseconds. */
+  /** Lets three batches wait for a reply that takes two milliseconds. */
   private void beginToLinger() {
     forward(B, "a", "b", "c", "d");
     Sent before = commit().get(0);
     forward(B, "e");
+    forward(C, "x");
+    forward(D, "y");
     commit();
     peers.pass(2);
     reply(before, 0);
@@ -143,22 +144,22 @@ final class PeerForwarderTest {
   }
 
   @Test
-  void smallBatchLingersForHalfOfTheRoundTrip() {
+  void smallBatchesLingerForHalfOfTheRoundTrip() {
     beginToLinger();
     forward(B, "f");
     assertThat(commit()).isEmpty();
 
     assertThat(loop.fireTimer()).isEqualTo(Duration.ofMillis(1));
-    assertThat(peers.sent).map(PeerForwarderTest::shown).containsExactly("[e, f]");
+    assertThat(peers.sent).map(PeerForwarderTest::shown).containsExactly("[e, f]", "[x]", "[y]");
   }
 
   @Test
-  void batchLingersOnlyWhileItIsSmall() {
+  void batchesLingerOnlyWhileTheyAreSmall() {
     beginToLinger();
 
-    forwardMany(B, CommandOutbox.SMALL_BATCH - 1);
+    forwardMany(B, 3 * (CommandOutbox.SMALL_BATCH - 1));
 
-    assertThat(commit()).hasSize(1);
+    assertThat(commit()).hasSize(3);
   }
 
   @Test
@@ -166,16 +167,16 @@ final class PeerForwarderTest {
     forward(B, "a", "b", "c", "d");
     reply(commit().get(0), 0, 1, 2, 3);
 
-    forward(B, "e", "f", "g", "h");
+    List.of(B, C, D).forEach(node -> forward(node, "e"));
 
-    assertThat(commit()).hasSize(1);
+    assertThat(commit()).hasSize(3);
   }
 
   @Test
   void silentNodeDelaysOtherCommandsOnlyUntilTheirOwnTimer() {
     forward(B, "a", "b", "c", "d");
     Sent first = commit().get(0);
-    forwardMany(B, CommandOutbox.SMALL_BATCH);
+    forward(B, "e", "f", "g", "h");
     commit();
     reply(first, 0);
     assertThat(commit()).hasSize(1);
