@@ -28,6 +28,7 @@ public final class RowSample {
    *
    * @param size how many keys the database has
    */
+  @SuppressWarnings("ThreadPriorityCheck") // only latency depends on it
   public static void read(RowOperations rows, int database, long size, Consumer<Entry> reader) {
     if (size <= ROWS) {
       readRun(rows, database, 0, Slots.COUNT, ROWS, reader);
@@ -35,6 +36,8 @@ public final class RowSample {
     }
     for (int slot = 0; slot < Slots.COUNT; slot += SLOTS_A_RUN) {
       readRun(rows, database, slot, slot + SLOTS_A_RUN, ROWS / RUNS, reader);
+      // all runs take about 10 ms, for which an event loop on the same core would wait
+      Thread.yield();
     }
   }
 
