@@ -184,7 +184,7 @@ public final class ClaimClient {
     }
   }
 
-  /** Renews claims; called every few milliseconds, by one thread. */
+  /** Renews claims; called every 10 to 50 ms, by one thread. */
   public void tick(long nowNanos) {
     for (OpenClaim claim : open) {
       if (nowNanos - claim.renewalNanos >= 0) {

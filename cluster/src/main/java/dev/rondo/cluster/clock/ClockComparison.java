@@ -167,7 +167,7 @@ public final class ClockComparison {
 
   /**
    * Compares the clocks anew if the machine's clock was set, or the machine was suspended; called
-   * every few milliseconds.
+   * every 10 to 50 ms.
    */
   public void watchForJumps() {
     if (!isJumping()) {

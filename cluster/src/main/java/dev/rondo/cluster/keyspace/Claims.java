@@ -372,7 +372,7 @@ public final class Claims {
     waiters.removeIf(chosen);
   }
 
-  /** Fails those that have waited too long; called every few milliseconds in a cluster. */
+  /** Fails those that have waited too long; called every 10 to 50 ms in a cluster. */
   public void tick(long nowNanos) {
     List<Runnable> late = new ArrayList<>(0);
     synchronized (this) {

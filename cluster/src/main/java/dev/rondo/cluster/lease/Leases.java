@@ -248,7 +248,7 @@ public final class Leases implements SlotLeases {
     return granted.isSuperseded(slot, writer, number, nanoClock);
   }
 
-  /** Requests and renews leases when it is time; called every few milliseconds. */
+  /** Requests and renews leases when it is time; called every 10 to 50 ms. */
   public void tick() {
     long now = nanoClock.getAsLong();
     boolean isDue =

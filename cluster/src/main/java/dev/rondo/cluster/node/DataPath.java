@@ -139,7 +139,7 @@ final class DataPath {
     }
   }
 
-  /** Renews leases and claims, and ends waits; called every few milliseconds. */
+  /** Renews leases and claims, and ends waits; called every 10 to 50 ms. */
   void tick(long nowNanos) {
     leases.tick();
     copies.tick();

@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Node implements Inbox {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-  private static final int REQUESTS_TICK_MILLIS = 10;
+
   private static final int TICK_MILLIS = 250;
-  private static final int PLAN_TICK_MILLIS = 50;
+  private static final int SHORT_TICK_MILLIS = 50;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** After so many request timeouts, all earlier writes have arrived or became hints. */
@@ -57,6 +57,7 @@ public final class Node implements Inbox {
 
   private final NodeSettings settings;
   private final World world;
+  private final QuickTimer quickTimer;
   private final Replica local;
   private final RelayingTransport transport;
   private final Requests requests;
@@ -156,8 +157,14 @@ public final class Node implements Inbox {
     this.state = new NodeState(self, rings, membership, newSlots, absences);
     PreviousRelease previous =
         new PreviousRelease(state, settings.requests().requestTimeoutMillis());
+    this.quickTimer = new QuickTimer(world.scheduler(), this::tickRequests);
     this.requests =
-        new Requests(transport, previous, world.nanoClock(), settings.requests().inFlight());
+        new Requests(
+            transport,
+            previous,
+            world.nanoClock(),
+            settings.requests().inFlight(),
+            quickTimer::keepRunning);
     this.detours = new Detours(self, transport, requests);
 
     for (int database = 0; database < settings.databases(); database++) {
@@ -213,15 +220,13 @@ public final class Node implements Inbox {
     membership.start();
     clocks.tick();
     every(
-        REQUESTS_TICK_MILLIS,
+        SHORT_TICK_MILLIS,
         () -> {
-          clocks.watchForJumps();
-          data.tick(world.nanoClock().getAsLong());
-          requests.tick();
+          tickRequests();
+          ringPart.drivePlan();
         });
     every(TICK_MILLIS, this::tick);
     every(Detours.TICK_MILLIS, () -> detours.tick(membership.view()));
-    every(PLAN_TICK_MILLIS, ringPart::drivePlan);
   }
 
   /**
@@ -282,6 +287,14 @@ public final class Node implements Inbox {
                 });
   }
 
+  private void tickRequests() {
+    if (!stopped) {
+      clocks.watchForJumps();
+      data.tick(world.nanoClock().getAsLong());
+      requests.tick();
+    }
+  }
+
   private void tick() {
     clocks.tick();
     ringPart.tick();
@@ -292,6 +305,7 @@ public final class Node implements Inbox {
 
   private void viewChanged(MembershipView before, MembershipView after) {
     data.leases.membersChanged();
+    quickTimer.keepRunning(); // for the next round of leases
     if (after.self().incarnation() != before.self().incarnation()) {
       ringPart.wasSuspected();
     }

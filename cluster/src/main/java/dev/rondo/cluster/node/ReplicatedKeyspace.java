@@ -403,7 +403,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   /**
-   * Renews and ends claims, and sends deferred records; to be called every few milliseconds, by one
+   * Renews and ends claims, and sends deferred records; to be called every 10 to 50 ms, by one
    * thread.
    */
   public void tick(long nowNanos) {

@@ -139,17 +139,27 @@ public final class Requests {
   private final Translation translation;
   private final LongSupplier nanoClock;
   private final InFlightLimits limits;
+  private final Runnable needsTicks;
   private final InFlight all;
   private final AtomicLong ids = new AtomicLong();
   private final ConcurrentHashMap<NodeId, Peer> peers = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
 
+  /**
+   * @param needsTicks runs while something waits for a {@link #tick} in a few milliseconds. Gossip
+   *     does not
+   */
   public Requests(
-      Transport transport, Translation translation, LongSupplier nanoClock, InFlightLimits limits) {
+      Transport transport,
+      Translation translation,
+      LongSupplier nanoClock,
+      InFlightLimits limits,
+      Runnable needsTicks) {
     this.transport = transport;
     this.translation = translation;
     this.nanoClock = nanoClock;
     this.limits = limits;
+    this.needsTicks = needsTicks;
     this.all = new InFlight(limits.requests(), limits.bytes());
   }
 
@@ -197,7 +207,14 @@ public final class Requests {
         new Pending(
             node, address, connectionClass, bytes, now, slowNanos, deadlineNanos, request, outcome);
     pending.put(id, entry);
+    askForTicks(entry);
     send(entry);
+  }
+
+  private void askForTicks(Pending request) {
+    if (request.connectionClass != ConnectionClass.GOSSIP) {
+      needsTicks.run();
+    }
   }
 
   private void send(Pending request) {
@@ -314,7 +331,7 @@ public final class Requests {
 
   /**
    * Ends requests after their deadline, and sends unsent ones again if they may wait. To be called
-   * every few milliseconds, by one thread.
+   * regularly, by one thread.
    */
   public void tick() {
     if (pending.isEmpty() && delayed.isEmpty()) {
@@ -326,6 +343,7 @@ public final class Requests {
     List<Pending> again = new ArrayList<>();
     pending.forEach(
         (id, request) -> {
+          askForTicks(request);
           if (now - request.deadlineNanos >= 0) {
             fail(id, Failure.LATE);
           } else if (request.unsent) {
@@ -351,6 +369,7 @@ public final class Requests {
   /** As {@link #later}, at a deadline. */
   public void at(long dueNanos, Runnable task) {
     delayed.add(new Delayed(dueNanos, task));
+    needsTicks.run();
   }
 
   private record Delayed(long dueNanos, Runnable task) {}
@@ -365,6 +384,7 @@ public final class Requests {
         next.task().run();
       } else {
         delayed.add(next);
+        needsTicks.run();
       }
     }
   }

@@ -75,7 +75,7 @@ final class EarlyRecords {
     }
   }
 
-  /** Tries transactions again, and ends long waits; called every few milliseconds. */
+  /** Tries transactions again, and ends long waits; called every 10 to 50 ms. */
   void tick(long nowNanos) {
     waiting.removeIf(Arrival::hasEnded);
     for (Arrival arrival : List.copyOf(waiting)) {

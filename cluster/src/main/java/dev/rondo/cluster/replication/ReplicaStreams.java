@@ -156,9 +156,7 @@ public final class ReplicaStreams {
     };
   }
 
-  /**
-   * Sends the deferred records that no later write has taken along; called every few milliseconds.
-   */
+  /** Sends the deferred records that no later write has taken along; called every 10 to 50 ms. */
   public void tick(long nowNanos) {
     if (advance(nowNanos)) {
       iterations.execute(() -> send(List.of())); // encoding must not delay the timers

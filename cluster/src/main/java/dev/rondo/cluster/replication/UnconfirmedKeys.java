@@ -232,7 +232,7 @@ public final class UnconfirmedKeys {
     }
   }
 
-  /** Ends the waiting of readers whose time is over; called every few milliseconds. */
+  /** Ends the waiting of readers whose time is over; called every 10 to 50 ms. */
   public void tick(long nowNanos) {
     List<Runnable> tooLate = new ArrayList<>(0);
     for (Iterator<Progress> all = awaited.iterator(); all.hasNext(); ) {

@@ -76,7 +76,7 @@ public final class WriteService {
     this.early = new EarlyRecords(local);
   }
 
-  /** Continues the records that wait for an earlier one; called every few milliseconds. */
+  /** Continues the records that wait for an earlier one; called every 10 to 50 ms. */
   public void tick(long nowNanos) {
     early.tick(nowNanos);
   }

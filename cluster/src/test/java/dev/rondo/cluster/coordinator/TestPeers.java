@@ -86,7 +86,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
             clock,
             new Random(1));
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
-    requests = new Requests(this, Translation.NONE, () -> nowMillis * 1_000_000, limits);
+    requests = new Requests(this, Translation.NONE, () -> nowMillis * 1_000_000, limits, () -> {});
   }
 
   /** A string that a node wrote. */

@@ -24,6 +24,7 @@ class RequestsTest {
   private final List<String> told = new ArrayList<>();
   private boolean connected = true;
   private boolean patient;
+  private boolean needsTicks;
   private long nowMillis;
   private final Requests requests =
       new Requests(
@@ -42,7 +43,8 @@ class RequestsTest {
           },
           Translation.NONE,
           () -> nowMillis * 1_000_000,
-          new InFlightLimits(3, 1000, 4, 1500));
+          new InFlightLimits(3, 1000, 4, 1500),
+          () -> needsTicks = true);
 
   private void send(NodeId node, @Nullable NodeAddress address) {
     send(node, address, requests.deadlineIn(100));
@@ -76,6 +78,47 @@ class RequestsTest {
             return patient;
           }
         });
+  }
+
+  private boolean needsAnotherTick() {
+    needsTicks = false;
+    requests.tick();
+    return needsTicks;
+  }
+
+  @Test
+  void asksForTicksUntilARequestEnds() {
+    send(ONE, ADDRESS);
+    assertThat(needsTicks).isTrue();
+    assertThat(needsAnotherTick()).isTrue();
+
+    requests.disconnected(ONE);
+    assertThat(needsAnotherTick()).isFalse();
+  }
+
+  @Test
+  void asksForTicksUntilADelayedTaskRuns() {
+    requests.later(500, () -> told.add("ran"));
+    assertThat(needsTicks).isTrue();
+    assertThat(needsAnotherTick()).isTrue();
+
+    nowMillis = 500;
+    assertThat(needsAnotherTick()).isFalse();
+    assertThat(told).containsExactly("ran");
+  }
+
+  @Test
+  void asksForNoTicksForGossip() {
+    requests.send(
+        ONE,
+        ADDRESS,
+        ConnectionClass.GOSSIP,
+        requests.deadlineIn(100),
+        Message.Clock::new,
+        new Expected<>(Message.Reply.class, reply -> {}, () -> {}));
+
+    assertThat(needsTicks).isFalse();
+    assertThat(needsAnotherTick()).isFalse();
   }
 
   private void write(NodeId node, int bytes) {

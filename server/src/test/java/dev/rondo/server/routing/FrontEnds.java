@@ -221,7 +221,8 @@ final class FrontEnds implements AutoCloseable {
               new Random(number));
       this.id = new NodeId(store.actor());
       this.replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
-      this.requests = new Requests(this, Translation.NONE, nanos::get, InFlightLimits.DEFAULT);
+      this.requests =
+          new Requests(this, Translation.NONE, nanos::get, InFlightLimits.DEFAULT, () -> {});
       this.session = newSession();
       coordinator =
           new ReplicatedKeyspace(
