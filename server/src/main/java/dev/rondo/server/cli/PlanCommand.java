@@ -80,7 +80,7 @@ final class PlanCommand implements Callable<Integer> {
 
   @Option(
       names = "--read-cost",
-      defaultValue = "12",
+      defaultValue = "20",
       description = {
         "Microseconds of processor time that a read takes on one node of your machines, without a",
         "cluster; scripts/bench measures it. Default: ${DEFAULT-VALUE}"
@@ -89,7 +89,7 @@ final class PlanCommand implements Callable<Integer> {
 
   @Option(
       names = "--write-cost",
-      defaultValue = "20",
+      defaultValue = "30",
       description = "The same for a write. Default: ${DEFAULT-VALUE}")
   private double writeMicros;
 

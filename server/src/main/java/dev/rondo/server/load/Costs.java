@@ -20,7 +20,7 @@ record Costs(
     int rowBytes,
     int cachedBytes,
     int messageBytes) {
-  private static final double FORWARD = 1.4;
+  private static final double FORWARD = 1.7;
   private static final double SEND = 1.15;
   private static final int ROW_BYTES = 100;
   private static final int CACHED_BYTES = 200;
