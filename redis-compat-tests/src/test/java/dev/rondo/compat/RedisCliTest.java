@@ -107,7 +107,7 @@ class RedisCliTest extends AgainstEachServer {
 
     assertThat(result.exitCode()).isZero();
     assertThat(result.output()).contains("errors: 0, replies: " + inserted);
-    assertThat(cli("", "DBSIZE").output()).isEqualTo(inserted + "\n");
+    awaitKeys(inserted);
     assertThat(cli("", "GET", "key:19999").output()).isEqualTo("value 19999\n");
     assertThat(cli("", "--scan").output().lines().distinct()).hasSize(inserted);
     assertThat(cli("", "--scan", "--pattern", "key:1234?").output().lines()).hasSize(10);
@@ -123,7 +123,9 @@ class RedisCliTest extends AgainstEachServer {
 
   @Test
   void biggestKeys() {
-    cli("SET small x\nSET big " + "y".repeat(3_000) + "\n");
+    assertThat(cli("SET small x\nSET big " + "y".repeat(3_000) + "\n").output())
+        .isEqualTo("OK\nOK\n");
+    awaitKeys(2);
 
     Program.Result result = cli("", "--bigkeys");
 
@@ -155,6 +157,7 @@ class RedisCliTest extends AgainstEachServer {
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
   void statistics() {
     cli("", "SET", "k", "v");
+    awaitKeys(1);
 
     List<String> lines = Program.firstLines(12, cliCommand("--stat", "-i", "0.02"));
 
@@ -211,6 +214,15 @@ class RedisCliTest extends AgainstEachServer {
       assertThat(measured).containsPattern(name + ": [0-9.]+ requests per second");
     }
     assertThat(measured).doesNotContainIgnoringCase("error");
+  }
+
+  /** Each call of redis-cli goes to another node, which scans and counts its own copies. */
+  private void awaitKeys(int count) {
+    for (RedisUnderTest node : server().nodes()) {
+      try (RawClient client = node.connect()) {
+        onceCopied(() -> assertThat(client.call("DBSIZE").integer()).isEqualTo(count));
+      }
+    }
   }
 
   private Program.Result cli(String input, String... arguments) {
