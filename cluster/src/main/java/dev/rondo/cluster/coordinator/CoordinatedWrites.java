@@ -16,6 +16,7 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.WaitPolicy;
 import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.replica.Actors;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
@@ -354,13 +355,26 @@ public final class CoordinatedWrites {
               stored -> {
                 // another holder may have written the key without the entry that the result is
                 // based on
-                if (writes.isRenewed(request, lease, lease.lastTime())) {
+                if (writes.isRenewed(request, lease, lease.lastTime())
+                    || hasNoSuccessor(key, stored, lease)) {
                   all.success(true);
                 } else {
                   all.failure(new LeaseEndedException());
                 }
               }));
     }
+  }
+
+  /**
+   * The phase SWITCH ends a lease, but waits for the open writes before it gives another node one.
+   *
+   * @param stored the key's entry on a majority
+   */
+  private boolean hasNoSuccessor(Key key, @Nullable Entry stored, Lease lease) {
+    return state.isSwitching(key.slot())
+        && local.nextHybridTime() <= lease.lastTime()
+        && stored != null
+        && Actors.of(state.self()).madeLatest(stored.clock());
   }
 
   private static ClusterException mayBeApplied(Throwable cause) {

@@ -10,6 +10,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,6 +99,26 @@ final class ClaimSimulationTest {
             String stored = s.done(s.a, "SUNIONSTORE %starget %ssource".formatted(key, key));
             assertThat(Integer.parseInt(stored)).isBetween(i - 1, i);
           }
+        });
+  }
+
+  /** Leases end with the phase SWITCH, while some STORE waits until a majority has its source. */
+  @Test
+  void storeCommandSucceedsWhileItsSlotSwitches() {
+    scenes(
+        s -> {
+          s.cluster.network.setQuality(
+              new LinkQuality(Duration.ofMillis(20), Duration.ofMillis(20), 0, 0));
+          s.a.node().admin().reweigh(s.a.id(), 50);
+          List<CompletableFuture<Answer>> answers = new ArrayList<>();
+          for (int i = 0; !s.a.node().state().isSwitching(); i++) {
+            assertThat(i).as("rounds before SWITCH").isLessThan(500);
+            String key = s.cluster.keyOf(s.a, "set" + i);
+            answers.add(s.begin(s.a, "SADD " + key + "source 1"));
+            s.pass(10);
+            answers.add(s.begin(s.a, "SUNIONSTORE %starget %ssource".formatted(key, key)));
+          }
+          assertThat(answers).map(s::await).allMatch(Answer::isDone);
         });
   }
 
