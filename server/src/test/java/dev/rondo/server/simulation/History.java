@@ -39,7 +39,7 @@ final class History {
   static final Duration ANSWER_WITHIN = Duration.ofMillis(5500);
 
   /** An expiry of a few seconds is over after so long, on every clock. */
-  private static final long EXPIRED_NANOS = 8_000_000_000L;
+  private static final Duration EXPIRED = Duration.ofSeconds(8);
 
   /** How far a node's time may be from that of the others. */
   private static final Duration EXPIRY_TOLERANCE =
@@ -348,7 +348,8 @@ final class History {
       boolean wasExpired =
           write.command.kind() == SimCommand.Kind.SET_PX
               && write.isDone()
-              && read.beganNanos - write.endedNanos() > EXPIRED_NANOS;
+              && read.beganNanos - write.endedNanos() > EXPIRED.toNanos()
+              && read.beganMillis - write.beganMillis > EXPIRED.toMillis();
       if (wasEnded || wasExpired) {
         throw new AssertionError("%s shows %s, which %s ended".formatted(read, write, end));
       }

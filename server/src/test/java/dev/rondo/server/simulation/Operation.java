@@ -19,6 +19,9 @@ final class Operation {
   final SimMember at;
   final long beganNanos;
 
+  /** By the time of its node, which goes back if most clocks are set back. */
+  final long beganMillis;
+
   /** The events it left in its key's clock. */
   final List<Dot> dots = new ArrayList<>();
 
@@ -37,6 +40,7 @@ final class Operation {
     this.command = command;
     this.at = at;
     this.beganNanos = simulation.nowNanos();
+    this.beganMillis = at.timeMillis();
     this.ended = ended;
   }
 

@@ -197,6 +197,11 @@ final class SimMember implements Inbox {
     return ring != null && ring.contains(id());
   }
 
+  /** The time that this running node uses. */
+  long timeMillis() {
+    return Objects.requireNonNull(clock).millis();
+  }
+
   /** Whether this node runs, and goes by a time that the nodes agreed on. */
   boolean isTimeAgreed() {
     return clock != null && clock.isAgreed();
