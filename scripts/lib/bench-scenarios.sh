@@ -115,18 +115,24 @@ scenario_pauses() {
 }
 
 scenario_half() {
-  local depth round rate count
+  local depth round count end
   for depth in 1 16; do
     warm_up session "$depth"
     count=$(requests_of rondo session "$depth" "$seconds")
-    for ((round = 1; round <= rounds; round++)); do
-      # the highest rate is measured for each round, because a shared machine changes its speed
-      read -r rate _ < <(load "$rondo_port" session "$depth" "$count")
-      echo "$((rate / 2)) $(session_load "$rondo_port" "$depth" $((rate * seconds / 2)) $((rate / 2)))"
-    done >"$work/half"
+    # small batches take other paths than a full load, which the compiler has yet to see
+    end=$((SECONDS + first_seconds))
+    while ((SECONDS < end)); do half_rate "$depth" "$count" >/dev/null; done
+    for ((round = 1; round <= rounds; round++)); do half_rate "$depth" "$count"; done >"$work/half"
     cut -d' ' -f1 "$work/half" | summary "pipeline $depth: half of the highest rate, requests per second"
     cut -d' ' -f4 "$work/half" | summary "pipeline $depth: 99 % within, ms"
   done
+}
+
+# The highest rate is measured each time, because a shared machine changes its speed.
+half_rate() { # pipeline requests -> the rate, and what load prints
+  local rate
+  read -r rate _ < <(load "$rondo_port" session "$1" "$2")
+  echo "$((rate / 2)) $(session_load "$rondo_port" "$1" $((rate * seconds / 2)) $((rate / 2)))"
 }
 
 suspicions() { cat "$work"/cluster/*/log | grep -c 'is suspected' || true; }
