@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,9 @@ final class Exchange implements Witness {
   /** The items that its work saw last, by key. They say what a command without a reply moved. */
   private final Map<String, List<String>> seen = new HashMap<>();
 
+  /** What each attempt of a STORE has computed from its sources. */
+  private final Set<String> attemptedStores = new LinkedHashSet<>();
+
   private Answer answer = new Answer(Answer.Outcome.UNDER_WAY, "");
   private long endedNanos;
 
@@ -46,7 +50,11 @@ final class Exchange implements Witness {
   @Override
   public void saw(Key key, @Nullable Entry entry) {
     if (entry == null || entry.isLoaded()) {
-      seen.put(SimCommand.text(key.bytes()), entry == null ? List.of() : itemsOf(entry));
+      String name = SimCommand.text(key.bytes());
+      seen.put(name, entry == null ? List.of() : itemsOf(entry));
+      if (word(0).endsWith("STORE") && name.equals(word(3))) {
+        attemptedStores.add(store());
+      }
     }
   }
 
@@ -155,7 +163,14 @@ final class Exchange implements Witness {
         .toList();
   }
 
+  /** A repetition that finds its key changed stores nothing, but an earlier attempt may have. */
   private List<Part> stored() {
+    return answer.text().endsWith("was changed since it was sent")
+        ? attemptedStores.stream().map(store -> new Part(store, null)).toList()
+        : List.of(new Part(store(), answer.text()));
+  }
+
+  private String store() {
     Set<String> members = new TreeSet<>(seen.getOrDefault(word(2), List.of()));
     List<String> second = seen.getOrDefault(word(3), List.of());
     if (word(0).equals("SUNIONSTORE")) {
@@ -163,8 +178,7 @@ final class Exchange implements Witness {
     } else {
       second.forEach(members::remove);
     }
-    return List.of(
-        new Part(("STORE " + word(1) + " " + String.join(" ", members)).trim(), answer.text()));
+    return ("STORE " + word(1) + " " + String.join(" ", members)).trim();
   }
 
   @Override
