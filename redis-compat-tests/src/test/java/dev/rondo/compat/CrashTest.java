@@ -32,7 +32,8 @@ class CrashTest {
   @CsvSource({
     "RONDO, --appendfsync everysec",
     "RONDO, --appendfsync always",
-    "REDIS, --appendonly yes",
+    // with everysec, Redis replies before it writes while a slow fsync runs
+    "REDIS, --appendonly yes --appendfsync always",
   })
   void acknowledgedWritesSurviveAKill(ServerKind kind, String options) {
     try (RedisUnderTest server = kind.start(options.split(" "))) {
