@@ -103,18 +103,28 @@ final class Exchange implements Witness {
     return Call.answered(client, Model.command(line), beganNanos, endedNanos, answer.text());
   }
 
-  /** Passes on what it did, or may have done, to each key. */
-  void forEachKey(BiConsumer<String, Call> calls) {
-    for (Part part : answer.outcome() == Answer.Outcome.REFUSED ? List.<Part>of() : parts()) {
-      String reply = part.reply();
-      Command command = reply == null ? Model.quiet(part.line()) : Model.command(part.line());
-      calls.accept(
-          part.line().split(" ", -1)[1],
-          answer.isDone()
-              ? Call.answered(
-                  this + "", command, beganNanos, endedNanos, reply == null ? "" : reply)
-              : Call.unanswered(this + "", command, beganNanos));
+  /** Passes on what it did, or may have done, to each key: at most one of some calls. */
+  void forEachKey(BiConsumer<String, List<Call>> alternatives) {
+    if (answer.outcome() == Answer.Outcome.REFUSED) {
+      return;
     }
+    if (!attemptedStores.isEmpty() && answer.text().endsWith("was changed since it was sent")) {
+      // the last attempt has stored nothing, but an earlier one may have
+      alternatives.accept(
+          word(1), attemptedStores.stream().map(store -> callOf(new Part(store, null))).toList());
+    } else {
+      parts()
+          .forEach(
+              part -> alternatives.accept(part.line().split(" ", -1)[1], List.of(callOf(part))));
+    }
+  }
+
+  private Call callOf(Part part) {
+    String reply = part.reply();
+    Command command = reply == null ? Model.quiet(part.line()) : Model.command(part.line());
+    return answer.isDone()
+        ? Call.answered(toString(), command, beganNanos, endedNanos, reply == null ? "" : reply)
+        : Call.unanswered(toString(), command, beganNanos);
   }
 
   private List<Part> parts() {
@@ -136,7 +146,7 @@ final class Exchange implements Witness {
                   new Part("SREM " + word(1) + " " + word(3), "1"),
                   new Part("SADD " + word(2) + " " + word(3), null));
       case "LMPOP" -> didNothing ? List.of() : popped();
-      case "SUNIONSTORE", "SDIFFSTORE" -> stored();
+      case "SUNIONSTORE", "SDIFFSTORE" -> List.of(new Part(store(), answer.text()));
       case "HSET" -> List.of(new Part(line, null)); // a repetition finds no new field
       default -> List.of(new Part(line, answer.text()));
     };
@@ -161,13 +171,6 @@ final class Exchange implements Witness {
         .flatMap(key -> lastSeen(key).map(item -> new Part("RPOP " + key, item)).stream())
         .limit(1)
         .toList();
-  }
-
-  /** A repetition that finds its key changed stores nothing, but an earlier attempt may have. */
-  private List<Part> stored() {
-    return answer.text().endsWith("was changed since it was sent")
-        ? attemptedStores.stream().map(store -> new Part(store, null)).toList()
-        : List.of(new Part(store(), answer.text()));
   }
 
   private String store() {

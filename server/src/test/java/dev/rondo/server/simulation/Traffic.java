@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Clients that send commands on a few keys to varying nodes, and the checks of their answers. */
 final class Traffic {
@@ -102,15 +103,33 @@ final class Traffic {
 
   /** All commands have ended, and what they did to each key had the effect of one order. */
   void checkEachKeyIsLinearizable() {
-    Map<String, List<Call>> byKey = new TreeMap<>();
+    Map<String, List<List<Call>>> byKey = new TreeMap<>();
     for (Exchange exchange : exchanges) {
       assertThat(exchange.answer().outcome())
           .as("%s", exchange)
           .isNotEqualTo(Answer.Outcome.UNDER_WAY);
       exchange.forEachKey(
-          (key, call) -> byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(call));
+          (key, alternatives) ->
+              byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(alternatives));
     }
-    byKey.forEach((key, calls) -> assertThat(check.contradiction(calls)).as(key).isNull());
+    byKey.forEach((key, calls) -> assertThat(contradiction(calls)).as(key).isNull());
+  }
+
+  /** Null if one call can be chosen from each list so that the history is linearizable. */
+  private @Nullable String contradiction(List<List<Call>> alternatives) {
+    for (int i = 0; i < alternatives.size(); i++) {
+      List<Call> calls = alternatives.get(i);
+      if (calls.size() > 1) {
+        List<List<Call>> fewer = new ArrayList<>(alternatives);
+        fewer.set(i, calls.subList(0, 1));
+        if (contradiction(fewer) == null) {
+          return null;
+        }
+        fewer.set(i, calls.subList(1, calls.size()));
+        return contradiction(fewer);
+      }
+    }
+    return check.contradiction(alternatives.stream().map(only -> only.get(0)).toList());
   }
 
   /**
