@@ -44,7 +44,7 @@ public record OtherAttempt(long since, boolean isLater) {
    */
   public void check(
       @Nullable Entry stored, @Nullable Entry before, @Nullable Entry after, long nowMillis) {
-    if (stored == null || stored.clock().latest() <= since) {
+    if (!isChanged(stored)) {
       return;
     }
     if (isLater) {
@@ -55,9 +55,25 @@ public record OtherAttempt(long since, boolean isLater) {
         || after == null
         || before.clock().equals(after.clock())
         || !areEqual(before, after, nowMillis)) {
-      throw ClusterException.timeout(
-          "the command may have run: its key was changed since it was sent");
+      throw mayHaveBeenApplied();
     }
+  }
+
+  /** Whether a row was written since the earlier attempt. */
+  public boolean isChanged(@Nullable Entry stored) {
+    return stored != null && stored.clock().latest() > since;
+  }
+
+  /** Checks a row that the command only reads: the first attempt may have stored another result. */
+  public void checkSource(@Nullable Entry stored) {
+    if (isChanged(stored)) {
+      throw mayHaveBeenApplied();
+    }
+  }
+
+  private static ClusterException mayHaveBeenApplied() {
+    return ClusterException.timeout(
+        "the command may have run: its key was changed since it was sent");
   }
 
   private boolean areEqual(Entry before, Entry after, long nowMillis) {

@@ -13,9 +13,11 @@ import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,9 @@ final class TransactionView implements Transaction.View {
 
   /** The rows that a repeated transaction has changed, as they were; null if it is the first. */
   private @Nullable Map<Key, Optional<Entry>> rowsBefore;
+
+  /** The keys that a repeated transaction has read or changed; null if it is the first. */
+  private @Nullable Set<Key> usedKeys;
 
   /**
    * @param actor names the writes in vector clocks
@@ -72,13 +77,19 @@ final class TransactionView implements Transaction.View {
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */
   private <R extends @Nullable Object> R repeat(Transaction<R> work, OtherAttempt otherAttempt) {
     Map<Key, Optional<Entry>> before = new HashMap<>();
+    Set<Key> used = new HashSet<>();
     rowsBefore = before;
+    usedKeys = used;
     R result = runOnce(work);
     before.forEach(
         (key, stored) -> {
           Entry old = stored.orElse(null);
           otherAttempt.check(old, Replica.live(old, nowMillis), read(key), nowMillis);
         });
+    if (before.values().stream().flatMap(Optional::stream).anyMatch(otherAttempt::isChanged)) {
+      used.removeAll(before.keySet());
+      used.forEach(source -> otherAttempt.checkSource(rows.read(source)));
+    }
     return result;
   }
 
@@ -97,6 +108,9 @@ final class TransactionView implements Transaction.View {
 
   /** Commands in EXEC turn failures into replies, so the work continues. */
   private void check(Key key, boolean changes) {
+    if (usedKeys != null) {
+      usedKeys.add(key);
+    }
     if (obstacle == null) {
       Claims claims = replica.claims();
       obstacle =

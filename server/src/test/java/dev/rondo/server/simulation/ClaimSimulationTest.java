@@ -308,6 +308,26 @@ final class ClaimSimulationTest {
         });
   }
 
+  /** The first attempt stores two members, and the repetition would count three. */
+  @Test
+  void storeCommandIsNotRepeatedWithOtherSources() {
+    scenes(
+        s -> {
+          String key = s.cluster.keyOf(s.a, "k");
+          String store = "SUNIONSTORE %starget %ssource".formatted(key, key);
+          s.done(s.a, "SADD " + key + "source a b");
+          s.pass(10);
+          s.afterNext(
+              s.a, Message.Batch.class, () -> s.cluster.network.cut(s.a.machine, s.c.machine));
+          CompletableFuture<Answer> repeated = s.begin(s.c, store);
+          s.pass(50);
+          assertThat(s.done(s.a, "SCARD " + key + "target")).isEqualTo("2");
+          s.done(s.a, "SADD " + key + "source c");
+          s.done(s.a, store);
+          assertThat(s.await(repeated).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+        });
+  }
+
   @Test
   void deletionThatWasAppliedIsNotReportedAsRefused() {
     scenes(
