@@ -8,6 +8,7 @@ import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,17 @@ record AppliedWrite<T extends @Nullable Object>(
 
   boolean allowsFallbacks() {
     return !flushes() && !request.isStrict() && request.level() != Level.Named.SERIAL;
+  }
+
+  /** Without a majority, the next holder could supersede such a write, and the key would return. */
+  boolean deletesUnderLease() {
+    return lease != null
+        && part.rows().stream()
+            .map(KeyedRow::bytes)
+            .anyMatch(
+                row ->
+                    !EntryDeltaCodec.isDelta(row)
+                        && EntryCodec.decodeRowOrOffer(row).isTombstone());
   }
 
   private boolean flushes() {

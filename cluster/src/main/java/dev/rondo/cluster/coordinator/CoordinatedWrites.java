@@ -336,8 +336,21 @@ public final class CoordinatedWrites {
       boolean hasWritten,
       T result,
       Completion<T> done) {
-    if (lease == null || request.level().required(state.replicas(request.slot()).size()) == 1) {
+    List<NodeId> replicas = state.replicas(request.slot());
+    if (request.level().required(replicas.size()) == 1) {
       done.success(result);
+      return;
+    }
+    if (lease == null) {
+      // the request has read a majority, unless fallback nodes had to stand in
+      if (hasWritten
+          || request.level().isLocal()
+          || state.hasMajority(replicas)
+          || unconfirmed.among(keys).isEmpty()) {
+        done.success(result);
+      } else {
+        done.failure(ClusterException.unavailable("a write of the key has not reached a majority"));
+      }
       return;
     }
     List<Key> doubtful = unconfirmed.among(keys);

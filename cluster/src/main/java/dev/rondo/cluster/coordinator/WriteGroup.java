@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The answer of a fallback node counts only when too few replicas can be reached, because a
  * later quorum might not include that node. A lease shows that a majority could be reached a moment
- * ago, so a write under a lease waits for suspected replicas first.
+ * ago, so a write under a lease waits for suspected replicas first. If it deletes, it needs a
+ * majority of them.
  */
 final class WriteGroup implements Outgoing {
   /** The pause before a replica that refused a valid lease, or was suspected, is asked again. */
@@ -443,11 +444,14 @@ final class WriteGroup implements Outgoing {
   private synchronized Runnable endRequest() {
     outstanding--;
     boolean isLast = outstanding == 0;
-    if (!kept.isEmpty() && (isLast || (first.lease() == null && !canReachReplicas()))) {
+    boolean hasMajority = written > placement.replicas().size() / 2;
+    if (!kept.isEmpty()
+        && (isLast || (first.lease() == null && !canReachReplicas()))
+        && (hasMajority || !first.deletesUnderLease())) {
       kept.forEach(replica -> quorum.answered(replica, state));
       kept = List.of();
     }
-    boolean isNewlyConfirmed = !isConfirmed && written > placement.replicas().size() / 2;
+    boolean isNewlyConfirmed = !isConfirmed && hasMajority;
     boolean endsOpenWrites = isNewlyConfirmed || (isLast && !isConfirmed);
     isConfirmed |= isNewlyConfirmed;
     boolean reached = !finished && quorum.isReached();

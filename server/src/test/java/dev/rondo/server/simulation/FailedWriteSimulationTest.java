@@ -146,6 +146,20 @@ final class FailedWriteSimulationTest {
   }
 
   @Test
+  void failedDeletionRemovesNothingOfAHashThatTheNextHolderHasChanged() {
+    play(
+        s -> {
+          assertThat(s.reply(s.a, "HSET {k}h user ada")).isEqualTo("1");
+          s.cluster.network.isolate(List.of(s.a.machine));
+          assertThat(s.reply(s.a, "DEL {k}h")).startsWith("TIMEOUT");
+          assertThat(s.reply(s.b, "HSET {k}h seen 1")).isEqualTo("1");
+          s.cluster.network.heal();
+          s.awaitLease();
+          assertThat(s.reply(s.a, "HMGET {k}h user seen")).isEqualTo("ada, 1");
+        });
+  }
+
+  @Test
   void writeThatAReadRepairsIsNotReadBeforeTheHolderHasIt() {
     play(
         s -> {

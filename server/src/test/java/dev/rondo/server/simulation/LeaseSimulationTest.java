@@ -203,6 +203,18 @@ final class LeaseSimulationTest {
         });
   }
 
+  /** The next holder could supersede it, and a session would outlive its logout. */
+  @Test
+  void fallbackNodeDoesNotCountForADeletionUnderALease() {
+    play(
+        5,
+        s -> {
+          s.cluster.network.isolate(List.of(s.b.machine, s.c.machine));
+          assertThat(s.ended(s.a, Kind.DEL, "").outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+          assertThat(s.ended(s.a, Kind.DEL, "").isDone()).as("the client's next attempt").isFalse();
+        });
+  }
+
   @Test
   void serialIsRefusedWhereFallbackNodesServeQuorum() {
     play(

@@ -202,14 +202,27 @@ public final class VectorClock {
     return missesSome ? Order.BEFORE : Order.EQUAL;
   }
 
-  /** Whether this version has seen every write that the other has. */
+  /** Whether this version has seen or superseded every write that the other has. */
   public boolean covers(VectorClock other) {
     for (int i = 0; i < other.size(); i++) {
-      if (counterOf(other.actor(i)) < other.counter(i)) {
+      long actor = other.actor(i);
+      if (counterOf(actor) < other.counter(i)
+          && !(actor == FLOOR_ACTOR && supersedesFloorOf(other))) {
         return false;
       }
     }
     return true;
+  }
+
+  /**
+   * A deletion raises the floor. A later coordinator that supersedes a failed one raises only the
+   * counter of its writer, and then its own. One later counter is not enough: that writer may have
+   * lost the deletion with the end of its log.
+   */
+  private boolean supersedesFloorOf(VectorClock other) {
+    long latest = other.latest();
+    return latest > other.floor()
+        && IntStream.range(0, size()).filter(i -> counter(i) > latest).count() > 1;
   }
 
   /** Whether this version has seen every write that both others have seen. */

@@ -73,6 +73,14 @@ class VectorClockTest {
   }
 
   @Test
+  void supersededDeletionIsCoveredWithItsFloor() {
+    VectorClock deletion = EMPTY.withFloor(5).advance(SX, 6);
+    assertThat(deletion.compare(EMPTY.advance(SX, 7).advance(SY, 8))).isEqualTo(Order.BEFORE);
+    assertThat(deletion.compare(EMPTY.advance(SX, 7))).isEqualTo(Order.CONCURRENT);
+    assertThat(deletion.compare(EMPTY.advance(SY, 7).advance(SZ, 8))).isEqualTo(Order.CONCURRENT);
+  }
+
+  @Test
   void keepsActorsInOrderAlsoNegativeOnes() {
     VectorClock clock = EMPTY.increment(SY).increment(-5).increment(SZ).increment(SX);
     assertThat(clock)
