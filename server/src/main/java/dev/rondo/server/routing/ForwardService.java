@@ -293,7 +293,7 @@ public final class ForwardService implements ForwardHandler {
         own,
         command.caller(),
         at.deadlineMillis(),
-        target(session, done),
+        target(session, command.caller(), done),
         done);
   }
 
@@ -349,10 +349,7 @@ public final class ForwardService implements ForwardHandler {
         });
   }
 
-  /**
-   * Encodes the reply; a failure without effect is reported as such, so that the sender can retry.
-   */
-  private ReplyTarget target(Session session, Completion<byte[]> done) {
+  private ReplyTarget target(Session session, Caller caller, Completion<byte[]> done) {
     return new ReplyTarget() {
       @Override
       public boolean isRemote() {
@@ -384,7 +381,7 @@ public final class ForwardService implements ForwardHandler {
 
       @Override
       public void deliverFailure(Throwable cause, Reply reply) {
-        if (isUnavailable(cause)) {
+        if (isWorthRepeating(cause, caller)) {
           done.failure(cause);
         } else {
           deliver(reply);
@@ -477,7 +474,7 @@ public final class ForwardService implements ForwardHandler {
                 done.success(
                     replies.map(ForwardService.this::encode).orElseGet(ForwardReplyCodec::touched)),
             cause -> {
-              if (isUnavailable(cause)) {
+              if (isWorthRepeating(cause, caller)) {
                 done.failure(cause);
               } else {
                 done.success(ForwardReplyCodec.failed(ErrorReplies.textOf(cause)));
@@ -548,8 +545,17 @@ public final class ForwardService implements ForwardHandler {
     return database;
   }
 
-  private static boolean isUnavailable(Throwable cause) {
-    return cause instanceof ClusterException e && e.kind() == ClusterException.Kind.UNAVAILABLE;
+  /**
+   * Whether the sender gets a failure as such, and not as the client's reply. A repeatable write
+   * that lost its lease on the way to the replicas can succeed on the next holder.
+   */
+  private static boolean isWorthRepeating(Throwable cause, Caller caller) {
+    return cause instanceof ClusterException e
+        && switch (e.kind()) {
+          case UNAVAILABLE -> true;
+          case TIMEOUT -> caller.since() != 0 && !caller.isRepeated();
+          case TOO_FEW_REPLICAS, OVERLOADED -> false;
+        };
   }
 
   private static ClusterException unavailable(String message) {

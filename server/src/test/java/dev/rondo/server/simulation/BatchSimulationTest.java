@@ -2,6 +2,8 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.replication.ReplicaStreams;
 import dev.rondo.cluster.simulation.Seeds;
@@ -9,11 +11,13 @@ import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +211,42 @@ final class BatchSimulationTest {
           }
 
           assertThat(await(cluster, answers)).containsOnly("OK");
+        });
+  }
+
+  /** The replicas refuse the record, because another node has got the lease meanwhile. */
+  @Test
+  void writeIsRepeatedIfItsHolderPausesBeforeSendingIt() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = formed(simulation, 3);
+          SimMember holder = cluster.member(1);
+          String key = cluster.keyOf(holder, "k");
+          NodeId last = holder.node().state().replicas(Slots.of(SimCommand.bytes(key))).get(2);
+          SimMember entry = cluster.member(last.equals(cluster.member(0).id()) ? 0 : 2);
+          AtomicBoolean hasPaused = new AtomicBoolean();
+          Witness pausing =
+              new Witness() {
+                @Override
+                public void applying(Change.Effect effect) {
+                  if (!hasPaused.getAndSet(true)) {
+                    holder.pause();
+                    simulation.after(Duration.ofMillis(800).toNanos(), "resume", holder::resume);
+                    // its own pause delays its suspicion, which would end the attempt
+                    simulation.after(Duration.ofMillis(220).toNanos(), "pause", entry::pause);
+                    simulation.after(Duration.ofMillis(560).toNanos(), "resume", entry::resume);
+                  }
+                }
+              };
+          List<Answer> answers = new ArrayList<>();
+
+          entry
+              .connect(pausing, Level.Named.QUORUM)
+              .send(List.of("SET " + key + " v"), answers::add);
+
+          simulation.runUntil("it is answered", Duration.ofSeconds(10), () -> !answers.isEmpty());
+          assertThat(answers.get(0).text()).isEqualTo("OK");
         });
   }
 
