@@ -349,7 +349,7 @@ final class History {
           write.command.kind() == SimCommand.Kind.SET_PX
               && write.isDone()
               && read.beganNanos - write.endedNanos() > EXPIRED.toNanos()
-              && read.beganMillis - write.beganMillis > EXPIRED.toMillis();
+              && read.beganMillis - write.latestMillis() > EXPIRED.toMillis();
       if (wasEnded || wasExpired) {
         throw new AssertionError("%s shows %s, which %s ended".formatted(read, write, end));
       }

@@ -29,6 +29,7 @@ final class Operation {
   private final Consumer<Operation> ended;
   private Outcome outcome = Outcome.UNDER_WAY;
   private long endedNanos;
+  private long endedMillis;
   private String reply = "";
   private @Nullable VectorClock seen;
   private boolean wasReadHere;
@@ -54,6 +55,11 @@ final class Operation {
 
   long endedNanos() {
     return endedNanos;
+  }
+
+  /** The latest known time of its node while it ran: it may have waited for the others' time. */
+  long latestMillis() {
+    return Math.max(beganMillis, endedMillis);
   }
 
   /** It changed a row. A repetition that arrives after the reply writes equal contents. */
@@ -107,6 +113,7 @@ final class Operation {
     outcome = answer.outcome();
     reply = answer.isDone() ? command.asOfOneKey(answer.text()) : answer.text();
     endedNanos = simulation.nowNanos();
+    endedMillis = at.isServing() ? at.timeMillis() : beganMillis;
     simulation.trace(toString(), command.id());
     ended.accept(this);
   }
