@@ -12,12 +12,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +34,8 @@ final class TransactionView implements Transaction.View {
   /** Why the whole work has to be abandoned: a claimed key, or the end of the lease. */
   private @Nullable RuntimeException obstacle;
 
-  /** The rows that a repeated transaction has changed, as they were; null if it is the first. */
-  private @Nullable Map<Key, Optional<Entry>> rowsBefore;
-
-  /** The keys that a repeated transaction has read or changed; null if it is the first. */
-  private @Nullable Set<Key> usedKeys;
+  /** Null unless another attempt of the transaction may have run. */
+  private @Nullable RepeatedTransaction repeated;
 
   /**
    * @param actor names the writes in vector clocks
@@ -76,20 +68,10 @@ final class TransactionView implements Transaction.View {
 
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */
   private <R extends @Nullable Object> R repeat(Transaction<R> work, OtherAttempt otherAttempt) {
-    Map<Key, Optional<Entry>> before = new HashMap<>();
-    Set<Key> used = new HashSet<>();
-    rowsBefore = before;
-    usedKeys = used;
+    RepeatedTransaction repetition = new RepeatedTransaction(otherAttempt, rows);
+    repeated = repetition;
     R result = runOnce(work);
-    before.forEach(
-        (key, stored) -> {
-          Entry old = stored.orElse(null);
-          otherAttempt.check(old, Replica.live(old, nowMillis), read(key), nowMillis);
-        });
-    if (before.values().stream().flatMap(Optional::stream).anyMatch(otherAttempt::isChanged)) {
-      used.removeAll(before.keySet());
-      used.forEach(source -> otherAttempt.checkSource(rows.read(source)));
-    }
+    repetition.check(nowMillis);
     return result;
   }
 
@@ -108,8 +90,8 @@ final class TransactionView implements Transaction.View {
 
   /** Commands in EXEC turn failures into replies, so the work continues. */
   private void check(Key key, boolean changes) {
-    if (usedKeys != null) {
-      usedKeys.add(key);
+    if (repeated != null) {
+      repeated.uses(key);
     }
     if (obstacle == null) {
       Claims claims = replica.claims();
@@ -153,8 +135,8 @@ final class TransactionView implements Transaction.View {
 
   @Override
   public <R extends @Nullable Object> R update(Key key, Update<R> update) {
-    if (rowsBefore != null) {
-      rowsBefore.computeIfAbsent(key, same -> Optional.ofNullable(rows.read(same)));
+    if (repeated != null) {
+      repeated.updates(key);
     }
     if (changed != null) {
       changed.guard().beforeChange(key);

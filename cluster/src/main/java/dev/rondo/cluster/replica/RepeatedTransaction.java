@@ -1,0 +1,50 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The keys of a transaction of which {@linkplain OtherAttempt another attempt} may have run. */
+final class RepeatedTransaction {
+  private final OtherAttempt other;
+  private final StoreTransaction.Rows rows;
+  private final Set<Key> used = new HashSet<>();
+
+  /** The updated rows as they were. */
+  private final Map<Key, Optional<Entry>> before = new HashMap<>();
+
+  RepeatedTransaction(OtherAttempt other, StoreTransaction.Rows rows) {
+    this.other = other;
+    this.rows = rows;
+  }
+
+  /** The transaction reads or changes a key. */
+  void uses(Key key) {
+    used.add(key);
+  }
+
+  /** The transaction is about to update a key. */
+  void updates(Key key) {
+    before.computeIfAbsent(key, same -> Optional.ofNullable(rows.read(same)));
+  }
+
+  /** Throws if the finished work could undo what others wrote, or has read other sources. */
+  void check(long nowMillis) {
+    before.forEach(
+        (key, stored) -> {
+          Entry old = stored.orElse(null);
+          Entry after = Replica.live(rows.read(key), nowMillis);
+          other.check(old, Replica.live(old, nowMillis), after, nowMillis);
+        });
+    if (before.values().stream().flatMap(Optional::stream).anyMatch(other::isChanged)) {
+      used.removeAll(before.keySet());
+      used.forEach(source -> other.checkSource(rows.read(source)));
+    }
+  }
+}
