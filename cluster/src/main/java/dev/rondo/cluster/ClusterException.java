@@ -38,6 +38,11 @@ public class ClusterException extends RuntimeException {
     return new ClusterException(Kind.UNAVAILABLE, message);
   }
 
+  /** The reply would depend on a write that a failure could still undo. */
+  public static ClusterException unconfirmed() {
+    return unavailable("a write of the key has not reached a majority");
+  }
+
   /** A failure of kind {@link Kind#OVERLOADED}. */
   public static ClusterException overloaded(String message) {
     return new ClusterException(Kind.OVERLOADED, message);

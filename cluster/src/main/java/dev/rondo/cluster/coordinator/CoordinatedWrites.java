@@ -349,7 +349,7 @@ public final class CoordinatedWrites {
           || unconfirmed.among(keys).isEmpty()) {
         done.success(result);
       } else {
-        done.failure(ClusterException.unavailable("a write of the key has not reached a majority"));
+        done.failure(ClusterException.unconfirmed());
       }
       return;
     }

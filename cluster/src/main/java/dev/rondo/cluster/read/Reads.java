@@ -235,9 +235,7 @@ public final class Reads {
           version,
           request.deadlineNanos(),
           () -> continueWith(isTemporary ? null : stored, isTemporary, heldSince),
-          () ->
-              done.failure(
-                  ClusterException.unavailable("a write of the key has not reached a majority")))) {
+          () -> done.failure(ClusterException.unconfirmed()))) {
         case CONFIRMED -> done.success(stored);
         case WAITS -> {
           // continues when the write has ended

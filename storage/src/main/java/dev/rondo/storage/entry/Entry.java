@@ -235,8 +235,9 @@ public record Entry(
 
   /**
    * Merges two versions of one key. The result has seen everything that either has seen.
-   * Commutative, associative and idempotent. If the types differ, all are kept until the next
-   * write, and the one with the latest write is visible.
+   * Commutative and idempotent; associative unless a failed deletion is superseded, see {@link
+   * VectorClock#covers}. If the types differ, all are kept until the next write, and the one with
+   * the latest write is visible.
    *
    * @throws IllegalStateException when the clocks are concurrent and either side is not loaded
    */
