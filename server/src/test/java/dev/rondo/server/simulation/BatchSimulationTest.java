@@ -232,7 +232,7 @@ final class BatchSimulationTest {
                 public void applying(Change.Effect effect) {
                   if (!hasPaused.getAndSet(true)) {
                     holder.pause();
-                    simulation.after(Duration.ofMillis(800).toNanos(), "resume", holder::resume);
+                    simulation.after(Duration.ofMillis(900).toNanos(), "resume", holder::resume);
                     // its own pause delays its suspicion, which would end the attempt
                     simulation.after(Duration.ofMillis(220).toNanos(), "pause", entry::pause);
                     simulation.after(Duration.ofMillis(560).toNanos(), "resume", entry::resume);
