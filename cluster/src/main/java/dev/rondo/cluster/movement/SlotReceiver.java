@@ -37,6 +37,12 @@ public final class SlotReceiver {
   /** The fetch under way; null when there is none. Guarded by this. */
   private @Nullable SlotFetch fetching;
 
+  /**
+   * Of the last topology that was applied. Other threads see a topology before this object does.
+   * Guarded by this.
+   */
+  private long epoch;
+
   /** The result of the last fetch; guarded by this. */
   private MoveProgress last = MoveProgress.NONE;
 
@@ -88,6 +94,7 @@ public final class SlotReceiver {
     leftovers.add(earlyWrites.superfluous(now));
     Plan plan = now.plan();
     synchronized (this) {
+      epoch = now.epoch();
       toBeCleared = List.of();
       if (fetching != null) {
         fetching.stop();
@@ -143,8 +150,11 @@ public final class SlotReceiver {
   }
 
   /** Whether no rows remain of slots that do not belong to this node. */
-  public synchronized boolean isCleared() {
-    return toBeCleared.isEmpty() && leftovers.isEmpty() && clearing.isDone();
+  public synchronized boolean isCleared(Topology topology) {
+    return topology.epoch() == epoch
+        && toBeCleared.isEmpty()
+        && leftovers.isEmpty()
+        && clearing.isDone();
   }
 
   /** Whether a slot's rows are being dropped. */
@@ -153,8 +163,8 @@ public final class SlotReceiver {
   }
 
   /** Whether all slots that are to be fetched in the phase MOVE are. */
-  public synchronized boolean isComplete() {
-    return fetching == null || fetching.isComplete();
+  public synchronized boolean isComplete(Topology topology) {
+    return topology.epoch() == epoch && (fetching == null || fetching.isComplete());
   }
 
   /** The progress of this node; after the end of a plan, the final state. */

@@ -37,8 +37,8 @@ final class Readiness {
       return false;
     }
     return switch (plan.phase()) {
-      case PREPARE -> receiver.isCleared() && isDelivered(topology);
-      case MOVE -> receiver.isComplete() && areUpAndHaveAll(topology);
+      case PREPARE -> receiver.isCleared(topology) && isDelivered(topology);
+      case MOVE -> receiver.isComplete(topology) && areUpAndHaveAll(topology);
       case SWITCH -> true;
     };
   }

@@ -155,7 +155,7 @@ final class RingPart {
                 topology,
                 rings.isDeclaredLost(),
                 rings.isDismissed(),
-                receiver.isComplete(),
+                topology != null && receiver.isComplete(topology),
                 data.leases.isStoreStuck()),
             now()));
   }

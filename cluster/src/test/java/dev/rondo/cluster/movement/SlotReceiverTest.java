@@ -103,6 +103,18 @@ class SlotReceiverTest {
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> rows().isEmpty());
   }
 
+  /** Another thread may ask between the adoption of a topology and its listeners. */
+  @Test
+  void noPhaseIsDoneBeforeItsTopologyIsApplied() {
+    Ring wider = ALLOCATOR.join(WITHOUT.ring(), node(TestPeers.SELF));
+    Topology prepare = WITHOUT.begin(Plan.Kind.JOIN, wider, List.of(), OTHER);
+
+    assertThat(receiver.isCleared(WITHOUT)).isTrue();
+    assertThat(receiver.isCleared(prepare)).isFalse();
+    assertThat(receiver.isComplete(WITHOUT)).isTrue();
+    assertThat(receiver.isComplete(prepare.advance(OTHER))).isFalse();
+  }
+
   private List<ScanPage.Row> rows() {
     CompletableFuture<ScanPage> page = new CompletableFuture<>();
     peers.store.scan(
