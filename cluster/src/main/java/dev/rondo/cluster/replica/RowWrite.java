@@ -129,6 +129,20 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
             : null;
   }
 
+  /**
+   * Reads the pages of an entry that is sent whole. Needs the key's lock, because the next write
+   * may free them. The store keeps the outcome that {@link #apply} has returned.
+   *
+   * @throws dev.rondo.storage.StoreException TOO_LARGE
+   */
+  final void loadWhole() {
+    Entry after = written();
+    if (delta == null && after != null && after.isTemporary()) {
+      RowEncoding.requireFitsMemory(after);
+      outcome = Outcome.put(result(), after.inMemory());
+    }
+  }
+
   /** Whether the row is written or purged. */
   final boolean changes() {
     return outcome().action() != Action.KEEP;

@@ -104,6 +104,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
 
     if (kind == Kind.REPLICATED) {
       write.computeDelta();
+      write.loadWhole();
     }
     notifies = write.changes() && replica.listener().wants(write.written());
     return notifies && stored != null && stored.isBorrowed() ? apply(stored.owned()) : outcome;

@@ -33,7 +33,8 @@ public record EntryDelta(
   /**
    * The difference of two versions, the second of which was made from the first by one write.
    *
-   * @return null when the whole entry has to be used: its contents are new, or mostly so
+   * @return null when the whole entry has to be used: its contents are new, or mostly so and small
+   *     enough to be copied
    */
   public static @Nullable EntryDelta between(Entry before, Entry after) {
     if (before.type() != after.type() || before.isTombstone() || after.isTombstone()) {
@@ -63,7 +64,8 @@ public record EntryDelta(
       return null;
     }
     SortedMap<byte[], SingleElement> changed = elements.changesSince(earlier);
-    return changed == null || 2L * changed.size() > elements.size() ? null : changed;
+    boolean isMostlyNew = changed == null || 2L * changed.size() > elements.size();
+    return isMostlyNew && elements.fitsMemory() ? null : changed;
   }
 
   /**

@@ -77,6 +77,11 @@ public abstract sealed class MapElements implements Elements
     requireFitsMemory(weightBytes());
   }
 
+  /** Whether {@link #requireFitsMemory} would pass. */
+  boolean fitsMemory() {
+    return weightBytes() <= MAX_COPIED_BYTES;
+  }
+
   static void requireFitsMemory(long bytes) {
     if (bytes > MAX_COPIED_BYTES) {
       throw StoreException.tooLarge(
