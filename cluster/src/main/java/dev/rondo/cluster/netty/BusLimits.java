@@ -8,9 +8,8 @@ import dev.rondo.cluster.transport.Frame;
  *
  * @param maxFrameBytes head and tail of one message of the classes DATA and BULK
  * @param maxGossipFrameBytes the same for GOSSIP
- * @param maxUnsentBytes how many bytes may wait to be sent on one connection; a single larger
- *     message is allowed. With so many bytes of unsent replies, no more requests of a connection
- *     are read
+ * @param maxUnsentBytes how many bytes may wait to be sent on one connection; the last message may
+ *     exceed that. With so many bytes of unsent replies, no more requests of a connection are read
  * @param maxConnectingBytes how many of them may wait for a connection that is being made
  * @param maxHandshakes how many accepted connections may be in their handshake
  * @param connectTimeoutMillis for the TCP connection

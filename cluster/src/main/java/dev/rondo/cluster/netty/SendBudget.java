@@ -7,13 +7,14 @@ final class SendBudget {
   private final AtomicLong reservedBytes = new AtomicLong();
 
   /**
-   * Reserves room for a message; a larger one than the limit is allowed when no other waits.
+   * Reserves room for a message. The last one may exceed the limit: if a large message were refused
+   * and a small one accepted, a client's later write would overtake an earlier one.
    *
    * @return false when there is no room
    */
   boolean tryReserve(long bytes, long maxBytes) {
     long reserved = reservedBytes.get();
-    while (reserved == 0 || reserved + bytes <= maxBytes) {
+    while (reserved < maxBytes) {
       if (reservedBytes.compareAndSet(reserved, reserved + bytes)) {
         return true;
       }

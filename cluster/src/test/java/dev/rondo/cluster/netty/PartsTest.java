@@ -23,12 +23,12 @@ final class PartsTest {
   }
 
   @Test
-  void sendBudgetAllowsOneLargeMessage() {
+  void sendBudgetRefusesNoMessageForItsSize() {
     SendBudget budget = new SendBudget();
     assertThat(budget.tryReserve(6, 10)).isTrue();
-    assertThat(budget.tryReserve(5, 10)).isFalse();
-    assertThat(budget.tryReserve(4, 10)).isTrue();
-    budget.release(10);
+    assertThat(budget.tryReserve(5, 10)).isTrue();
+    assertThat(budget.tryReserve(1, 10)).isFalse();
+    budget.release(11);
     assertThat(budget.tryReserve(100, 10)).isTrue();
     assertThat(budget.tryReserve(1, 10)).isFalse();
     budget.release(100);

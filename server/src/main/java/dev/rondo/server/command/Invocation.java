@@ -71,7 +71,7 @@ public final class Invocation {
     this.target = target;
     this.startedNanos = session.stopwatch().start(dispatcher.nanoClock());
     this.otherAttempt = session.otherAttempt();
-    this.turn = mayWait() && spec().changesData() && spec().hasKeys() ? session.nextTurn() : null;
+    this.turn = mayWait() && spec().takesTurn() ? session.nextTurn() : null;
   }
 
   /** The dispatcher of this call; for commands that run or describe other commands. */

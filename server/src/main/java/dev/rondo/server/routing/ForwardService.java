@@ -330,10 +330,15 @@ public final class ForwardService implements ForwardHandler {
     Dispatcher.Verdict verdict =
         dispatcher.dispatch(session, command, ConsistencyChoice.of(caller.consistency()), target);
     if (verdict == Dispatcher.Verdict.HELD_BACK) {
+      if (command.spec().takesTurn()) {
+        session.reserveTurn(); // the client's next write may not be held back
+      }
       afterPause(
           deadlineMillis,
           () -> dispatch(dispatcher, session, command, caller, deadlineMillis, target, done),
-          done);
+          Completions.after(session::endReservedTurn, done));
+    } else {
+      session.endReservedTurn(); // a refused command has not taken the turn
     }
   }
 

@@ -59,6 +59,7 @@ public final class Session {
 
   private @Nullable OtherAttempt otherAttempt;
   private @Nullable Supplier<WriteOrder.Turn> turns;
+  private WriteOrder.@Nullable Turn reservedTurn;
 
   /**
    * @param id unique among all clients since the node started
@@ -228,7 +229,21 @@ public final class Session {
     if (turns == null) {
       turns = new WriteOrder(() -> {})::next;
     }
-    return turns.get();
+    WriteOrder.Turn turn = reservedTurn != null ? reservedTurn : turns.get();
+    reservedTurn = null;
+    return turn;
+  }
+
+  /** Takes the {@link #nextTurn} now, for a write that is held back. Idempotent. */
+  public void reserveTurn() {
+    reservedTurn = nextTurn();
+  }
+
+  /** Ends a reserved turn that no write has taken. */
+  public void endReservedTurn() {
+    if (reservedTurn != null) {
+      nextTurn().end();
+    }
   }
 
   /**

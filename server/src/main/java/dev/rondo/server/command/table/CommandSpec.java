@@ -473,6 +473,11 @@ public final class CommandSpec {
     return is(CommandFlag.WRITE) || (is(CommandFlag.MAY_REPLICATE) && !is(CommandFlag.READONLY));
   }
 
+  /** Whether a call has a place in the order of its client's writes. */
+  public boolean takesTurn() {
+    return changesData() && hasKeys;
+  }
+
   /**
    * Whether a call sees keys with one coordinator at one moment. A read that may wait does not: it
    * runs on a replica, which wakes its client.
