@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.version.HybridClock;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param since a hybrid time before the earlier one of the two attempts
  * @param isLater whether the other attempt is the later one: the client's node makes it if this
  *     attempt takes long, and then waits for the answer of that one
+ * @param flushedAt when the key's database was last emptied, which leaves no tombstones
  */
-public record OtherAttempt(long since, boolean isLater) {
+public record OtherAttempt(long since, boolean isLater, LongSupplier flushedAt) {
   /** The approximate clock skew between nodes; see {@code ClusterClock}. */
   private static final long CLOCKS_DIFFER_MILLIS = 5;
 
   /** A later attempt begins at least so long after an earlier one. */
   public static final long LATE_MILLIS = 50;
+
+  public OtherAttempt(long since, boolean isLater) {
+    this(since, isLater, () -> 0);
+  }
 
   /**
    * Whether the other attempt may have run by now.
@@ -61,7 +67,7 @@ public record OtherAttempt(long since, boolean isLater) {
 
   /** Whether a row was written since the earlier attempt. */
   public boolean isChanged(@Nullable Entry stored) {
-    return stored != null && stored.clock().latest() > since;
+    return (stored == null ? flushedAt.getAsLong() : stored.clock().latest()) > since;
   }
 
   /** Checks a row that the command only reads: the first attempt may have stored another result. */

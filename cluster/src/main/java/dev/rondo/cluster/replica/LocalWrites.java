@@ -148,7 +148,19 @@ public final class LocalWrites {
       @Nullable OtherAttempt otherAttempt) {
     boolean isOnlyCopy = !update.needsVersion() && !replica.recovery().areElsewhere(key);
     return new VersionedUpdate<>(
-        versioning.as(actor), update, nowMillis, observed, isOnlyCopy, authority, otherAttempt);
+        versioning.as(actor),
+        update,
+        nowMillis,
+        observed,
+        isOnlyCopy,
+        authority,
+        otherAttempt == null ? null : forKey(otherAttempt, key));
+  }
+
+  /** Another attempt, as far as it concerns one key. */
+  OtherAttempt forKey(OtherAttempt other, Key key) {
+    return new OtherAttempt(
+        other.since(), other.isLater(), () -> replica.store().flushedUpTo(key.database()));
   }
 
   /**

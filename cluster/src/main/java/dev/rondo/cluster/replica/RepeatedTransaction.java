@@ -9,17 +9,18 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** The keys of a transaction of which {@linkplain OtherAttempt another attempt} may have run. */
 final class RepeatedTransaction {
-  private final OtherAttempt other;
+  private final Function<Key, OtherAttempt> other;
   private final StoreTransaction.Rows rows;
   private final Set<Key> used = new HashSet<>();
 
   /** The updated rows as they were. */
   private final Map<Key, Optional<Entry>> before = new HashMap<>();
 
-  RepeatedTransaction(OtherAttempt other, StoreTransaction.Rows rows) {
+  RepeatedTransaction(Function<Key, OtherAttempt> other, StoreTransaction.Rows rows) {
     this.other = other;
     this.rows = rows;
   }
@@ -36,15 +37,17 @@ final class RepeatedTransaction {
 
   /** Throws if the finished work could undo what others wrote, or has read other sources. */
   void check(long nowMillis) {
-    before.forEach(
-        (key, stored) -> {
-          Entry old = stored.orElse(null);
-          Entry after = Replica.live(rows.read(key), nowMillis);
-          other.check(old, Replica.live(old, nowMillis), after, nowMillis);
-        });
-    if (before.values().stream().flatMap(Optional::stream).anyMatch(other::isChanged)) {
+    boolean isChanged = false;
+    for (Map.Entry<Key, Optional<Entry>> updated : before.entrySet()) {
+      OtherAttempt ofKey = other.apply(updated.getKey());
+      Entry old = updated.getValue().orElse(null);
+      Entry after = Replica.live(rows.read(updated.getKey()), nowMillis);
+      ofKey.check(old, Replica.live(old, nowMillis), after, nowMillis);
+      isChanged |= ofKey.isChanged(old);
+    }
+    if (isChanged) {
       used.removeAll(before.keySet());
-      used.forEach(source -> other.checkSource(rows.read(source)));
+      used.forEach(source -> other.apply(source).checkSource(rows.read(source)));
     }
   }
 }

@@ -68,7 +68,8 @@ final class TransactionView implements Transaction.View {
 
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */
   private <R extends @Nullable Object> R repeat(Transaction<R> work, OtherAttempt otherAttempt) {
-    RepeatedTransaction repetition = new RepeatedTransaction(otherAttempt, rows);
+    RepeatedTransaction repetition =
+        new RepeatedTransaction(key -> replica.writes().forKey(otherAttempt, key), rows);
     repeated = repetition;
     R result = runOnce(work);
     repetition.check(nowMillis);

@@ -235,6 +235,15 @@ final class RoutingTest {
     assertThat(here.run("get " + theirs)).isEqualTo("$1\r\n2\r\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"set %s 1", "mset {%s} 1 {%<s}2 2"})
+  void repetitionDoesNotUndoAFlush(String line) {
+    cluster.mishaps.add(Fault.ANSWER_LOST);
+    cluster.whileWaiting = () -> third.run("flushdb");
+    assertThat(here.run(line.formatted(theirs))).startsWith("-TIMEOUT the command may have run");
+    assertThat(there.localSize()).isZero();
+  }
+
   @Test
   void lostDeletionIsNotRepeatedOnWhatAnotherClientWroteMeanwhile() {
     here.run("set " + theirs + " 1");
@@ -324,6 +333,22 @@ final class RoutingTest {
   }
 
   @Test
+  void writeThatIsHeldBackIsNotOvertakenByTheNextOfItsClient() {
+    String next = cluster.keyOf(there, "c");
+    there.pause.pause(ClientPause.Mode.WRITE, cluster.clock.millis() + 100);
+    var first = here.start(here.session, "set %s v".formatted(theirs));
+    cluster.clock.advanceMillis(100);
+
+    var second = here.start(here.session, "set %s v".formatted(next));
+
+    assertThat(second).isNotDone();
+    there.pause.tick();
+    assertThat(List.of(first, second))
+        .map(answer -> FrontEnds.encode(answer.join(), here.session))
+        .containsOnly("+OK\r\n");
+  }
+
+  @Test
   void commandThatWaitedTooLongInAPauseIsNotRun() {
     there.pause.pause(ClientPause.Mode.ALL, cluster.clock.millis() + 5000);
     var answer = here.start(here.session, "set %s v".formatted(theirs));
@@ -332,6 +357,8 @@ final class RoutingTest {
     there.pause.tick();
     assertThat(FrontEnds.encode(answer.join(), here.session)).startsWith("-CLUSTERDOWN");
     assertThat(here.run("get " + theirs)).isEqualTo("$-1\r\n");
+    cluster.mishaps.clear();
+    assertThat(here.run("set %s w".formatted(theirs))).isEqualTo("+OK\r\n");
   }
 
   // On all nodes.
