@@ -13,10 +13,10 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.Store;
-import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -232,13 +232,15 @@ public final class Leases implements SlotLeases {
   }
 
   @Override
-  public @Nullable NodeId holderForReader(int slot, VectorClock shown) {
+  public @Nullable NodeId holderForReader(int slot, @Nullable Entry shown) {
     NodeId holder = holder(slot);
-    if (holder != null || shown.latest() == 0) {
+    if (holder != null || shown == null || shown.clock().latest() == 0) {
       return holder;
     }
     synchronized (this) {
-      granted.shown(slot, node -> Actors.of(node).madeLatest(shown), nanoClock.getAsLong());
+      List<NodeId> replicas = state.replicas(slot);
+      granted.shown(
+          slot, node -> Actors.of(node).madeContents(shown, replicas), nanoClock.getAsLong());
       return holder(slot);
     }
   }

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.peer;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,7 @@ public interface SlotLeases {
         }
 
         @Override
-        public @Nullable NodeId holderForReader(int slot, VectorClock shown) {
+        public @Nullable NodeId holderForReader(int slot, @Nullable Entry shown) {
           return null;
         }
 
@@ -131,9 +131,9 @@ public interface SlotLeases {
   /**
    * As {@link #holder}, after a copy of this node was read for a reader. If a lease has run out,
    * its holder does not rely on its own copy when it gets the lease again, unless it made the
-   * version that was shown.
+   * contents that were shown.
    */
-  @Nullable NodeId holderForReader(int slot, VectorClock shown);
+  @Nullable NodeId holderForReader(int slot, @Nullable Entry shown);
 
   /**
    * Whether this node has granted the lease of a slot to another node since the writer had it.

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Such a write can reach a majority late, by a hint or a repair. The present holder would not
  * notice, and go on to read and write without it. So each replica names the holder in its answer. A
- * version is a result only if every named holder has made it, or has answered with it. Otherwise
- * the read is repeated with these holders, until they answer or their leases have ended. An expired
- * version always needs their answer, because they may have renewed it.
+ * version is a result only if every named holder has made its contents, or has answered with it.
+ * Otherwise the read is repeated with these holders, until they answer or their leases have ended.
+ * An expired version always needs their answer, because they may have renewed it.
  *
  * <p>One object serves all attempts of a read. Thread-safe.
  */
@@ -88,7 +88,7 @@ final class HolderCheck {
     VectorClock version = Entry.clockOf(stored);
     boolean isExpired = stored != null && stored.isExpired(client.local().nowMillis());
     if (node.equals(state.self())) {
-      noteOwnGrant(version);
+      noteOwnGrant(stored);
     }
     synchronized (this) {
       hasExpired |= isExpired;
@@ -96,7 +96,7 @@ final class HolderCheck {
     }
   }
 
-  private void noteOwnGrant(VectorClock shown) {
+  private void noteOwnGrant(@Nullable Entry shown) {
     NodeId holder = leases.holderForReader(request.slot(), shown);
     if (holder != null) {
       named(holder);
@@ -109,8 +109,8 @@ final class HolderCheck {
   }
 
   /** Whether a version on which a majority agrees may be the result. */
-  boolean allows(VectorClock version) {
-    if (version.latest() == 0 || !isNeeded()) {
+  boolean allows(@Nullable Entry version) {
+    if (version == null || version.clock().latest() == 0 || !isNeeded()) {
       return true;
     }
     boolean holdsLease = holdsLease();
@@ -129,9 +129,9 @@ final class HolderCheck {
     return leases.held(request.slot()) != null;
   }
 
-  private boolean has(NodeId holder, VectorClock version) {
-    return (!hasExpired && Actors.of(holder).madeLatest(version))
-        || answers.getOrDefault(holder, VectorClock.EMPTY).covers(version)
+  private boolean has(NodeId holder, Entry version) {
+    return (!hasExpired && Actors.of(holder).madeContents(version, state.replicas(request.slot())))
+        || answers.getOrDefault(holder, VectorClock.EMPTY).covers(version.clock())
         || (isOwnCopyUnreadable && holder.equals(state.self()));
   }
 
@@ -142,11 +142,11 @@ final class HolderCheck {
    *
    * @param done fails with an {@link UnseenException} if the version is not allowed
    */
-  void confirmRepaired(VectorClock version, Completion<Boolean> done) {
+  void confirmRepaired(@Nullable Entry version, Completion<Boolean> done) {
     List<NodeId> replicas;
     synchronized (this) {
       replicas = answers.keySet().stream().sorted().toList();
-      replicas.forEach(node -> repaired.merge(node, version, VectorClock::merge));
+      replicas.forEach(node -> repaired.merge(node, Entry.clockOf(version), VectorClock::merge));
     }
     Runnable decide =
         () -> {
@@ -166,7 +166,7 @@ final class HolderCheck {
     }
   }
 
-  private void askForHolder(NodeId node, VectorClock version, Completion<Boolean> done) {
+  private void askForHolder(NodeId node, @Nullable Entry version, Completion<Boolean> done) {
     if (node.equals(state.self())) {
       noteOwnGrant(version);
       done.success(true);

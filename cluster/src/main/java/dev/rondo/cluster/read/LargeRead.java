@@ -83,8 +83,7 @@ final class LargeRead {
         stale,
         (node, written) ->
             client.writeOwn(new Destination(node, deadlineNanos), key, Written.to(written)),
-        Completions.then(
-            answer, repaired -> holders.confirmRepaired(Entry.clockOf(held.entry()), confirmed)));
+        Completions.then(answer, repaired -> holders.confirmRepaired(held.entry(), confirmed)));
   }
 
   private List<NodeId> those(Predicate<VectorClock> condition) {

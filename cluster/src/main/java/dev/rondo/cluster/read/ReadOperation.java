@@ -269,7 +269,7 @@ final class ReadOperation {
         }
       }
     }
-    if (equal && !holders.allows(Entry.clockOf(anyAnswer()))) {
+    if (equal && !holders.allows(anyAnswer())) {
       awaitHolder();
     } else if (isHere && (equal || done.mayRepeat())) {
       succeedFromHere(equal);
@@ -283,7 +283,7 @@ final class ReadOperation {
   }
 
   private void succeedIfAllowed(Entry latest) {
-    if (holders.allows(latest.clock())) {
+    if (holders.allows(latest)) {
       succeed(latest);
     } else {
       awaitHolder();
@@ -434,7 +434,7 @@ final class ReadOperation {
         Math.max(1, stale.size()),
         (node, written) ->
             client.write(new Destination(node, deadlineNanos), key, encoded, Written.to(written)),
-        orUnavailable(() -> holders.confirmRepaired(merged.clock(), confirmed)));
+        orUnavailable(() -> holders.confirmRepaired(merged, confirmed)));
   }
 
   /** Handles a failure, unless it only says that a holder has not seen the result. */

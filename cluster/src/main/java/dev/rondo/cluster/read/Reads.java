@@ -196,14 +196,18 @@ public final class Reads {
     // As the holder of the lease.
 
     private void readAsHolder() {
+      long heldSince = leases.heldSince();
       local.stored(
           request.key(),
           request.needsElements(),
           new Completion<>() {
             @Override
             public void success(@Nullable Entry stored) {
-              // checked after the read: this process may have paused before it
-              if (!leases.isSettled(request.slot()) || leases.held(request.slot()) == null) {
+              // Checked after the read: this process may have paused before it. The lease comes
+              // first, because a gap is noted before the lease is renewed.
+              if (leases.held(request.slot()) == null
+                  || !leases.isSettled(request.slot())
+                  || leases.heldSince() != heldSince) {
                 askAll();
               } else if (unconfirmed.isListed(request.key())) {
                 answerConfirmed(stored == null ? null : stored.owned()); // it may have to wait

@@ -2,7 +2,10 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.bytes.SplitMix;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.version.VectorClock;
+import java.util.List;
 
 /**
  * A node's names in vector clocks. A counter stands for all earlier writes of its actor, so writes
@@ -19,6 +22,38 @@ public record Actors(long own) {
   /** Whether the node wrote the latest event of a version to its own copy, and so has it. */
   public boolean madeLatest(VectorClock version) {
     return version.latest() == Math.max(version.counterOf(own), version.counterOf(transacting()));
+  }
+
+  /**
+   * Whether the node is known to have what a reader sees of a version. Making the latest event is
+   * not enough, because a failed write of another node may have been merged with it elsewhere.
+   *
+   * @param replicas of the key
+   */
+  public boolean madeContents(Entry version, List<NodeId> replicas) {
+    VectorClock clock = version.clock();
+    for (int i = 0; i < clock.size(); i++) {
+      long actor = clock.actor(i);
+      boolean isOther = actor != own && actor != transacting() && clock.counter(i) > clock.floor();
+      if (isOther && mayShow(version, actor, replicas)) {
+        return false;
+      }
+    }
+    return madeLatest(clock);
+  }
+
+  /**
+   * Whether a version may show an actor's last write although a later event exists. A touch
+   * replaces no contents, new contents may leave the expiry, and no change of a collection replaces
+   * a {@linkplain #transacting transaction}.
+   */
+  private static boolean mayShow(Entry version, long actor, List<NodeId> replicas) {
+    long time = version.clock().counterOf(actor);
+    boolean isTouched = version.expiryHybridTime() == version.clock().latest();
+    return (isTouched && time >= version.elements().latestHybridTime())
+        || time == version.expiryHybridTime()
+        || (version.type() != DataType.STRING
+            && replicas.stream().anyMatch(node -> of(node).transacting() == actor));
   }
 
   /** For clones of large collections, which are stored long after they got their version. */

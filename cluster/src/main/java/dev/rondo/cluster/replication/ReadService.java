@@ -56,7 +56,7 @@ public final class ReadService {
               failure(missingPages);
               return;
             }
-            NodeId holder = leases.holderForReader(read.key().slot(), Entry.clockOf(stored));
+            NodeId holder = leases.holderForReader(read.key().slot(), stored);
             replyTo.send(
                 new Message.ReadReply(
                     read.id(), Status.OK, row, state.isUpgraded(from) ? holder : null));
