@@ -189,9 +189,9 @@ public final class ReplicaClient {
     if (to.hintFor() != null) {
       writeWhole(to, key, result);
     } else if (local.recent().has(key)) {
-      shared.write(to.node(), key, to.deadlineNanos(), end -> writeMissed(to, key, end), result);
+      shared.write(to, key, end -> writeMissed(to, key, end), result);
     } else {
-      shared.write(to.node(), key, to.deadlineNanos(), end -> writeWhole(to, key, end), result);
+      shared.write(to, key, end -> writeWhole(to, key, end), result);
     }
   }
 
@@ -217,9 +217,8 @@ public final class ReplicaClient {
    */
   public void fetchMissed(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
     fetches.write(
-        node,
+        new Destination(node, deadlineNanos),
         key,
-        deadlineNanos,
         end ->
             fetchNow(
                 node,
@@ -313,25 +312,33 @@ public final class ReplicaClient {
     return ClusterException.unavailable("a replica did not say what it has");
   }
 
-  /** Compares versions, and sends the changes that are missing. */
+  /**
+   * Compares versions, and sends the changes that are missing. A client's write is sent in any
+   * case, so that its lease is checked: the next holder's version may cover it without containing
+   * it.
+   */
   private void writeMissed(Destination to, Key key, Consumer<Written> result) {
-    missing(to.node(), key, to.deadlineNanos(), sending(to, key, Written.YES, result));
+    Runnable isCovered =
+        to.lease() == Message.Write.NO_CLIENT
+            ? () -> result.accept(Written.YES)
+            : () -> writeWhole(to, key, result);
+    missing(to.node(), key, to.deadlineNanos(), sending(to, key, isCovered, result));
   }
 
   private void writeWhole(Destination to, Key key, Consumer<Written> result) {
-    local.encoding().encoded(key, to.hintFor() == null, sending(to, key, Written.FAILED, result));
+    Runnable isGone = () -> result.accept(Written.FAILED);
+    local.encoding().encoded(key, to.hintFor() == null, sending(to, key, isGone, result));
   }
 
   /**
-   * @param withoutRow the result if there is nothing to send
+   * @param withoutRow runs if there is nothing to send
    */
   private Completion<Optional<byte[]>> sending(
-      Destination to, Key key, Written withoutRow, Consumer<Written> result) {
+      Destination to, Key key, Runnable withoutRow, Consumer<Written> result) {
     return Completions.of(
         found ->
             found.ifPresentOrElse(
-                row -> send(to, key, row, () -> writeWhole(to, key, result), result),
-                () -> result.accept(withoutRow)),
+                row -> send(to, key, row, () -> writeWhole(to, key, result), result), withoutRow),
         cause -> result.accept(Written.FAILED));
   }
 
@@ -387,7 +394,7 @@ public final class ReplicaClient {
 
           @Override
           public void failed(Requests.Failure failure) {
-            result.accept(Written.FAILED);
+            result.accept(Written.of(failure));
           }
 
           /** A slot has few replicas, so each is needed while it counts as live. */

@@ -24,7 +24,8 @@ final class SharedWrites {
     this.requests = requests;
   }
 
-  private record Target(NodeId node, Key key) {}
+  /** The replica checks only the lease that a transfer names. */
+  private record Target(NodeId node, Key key, long lease) {}
 
   /** The writes that need a transfer which begins later than the present one. */
   private static final class Waiting {
@@ -35,19 +36,15 @@ final class SharedWrites {
   /**
    * Transfers the entry, or waits for another transfer that begins after this call.
    *
-   * @param deadlineNanos the outcome fails then; the transfer may have the later deadline of
-   *     another write
+   * @param to the outcome fails at its deadline; the transfer may have the later one of another
+   *     write
    * @param transfer sends the present entry
    */
   void write(
-      NodeId node,
-      Key key,
-      long deadlineNanos,
-      Consumer<Consumer<Written>> transfer,
-      Consumer<Written> outcome) {
+      Destination to, Key key, Consumer<Consumer<Written>> transfer, Consumer<Written> outcome) {
     Waiter<Consumer<Written>> waiter = new Waiter<>(outcome);
-    requests.at(deadlineNanos, () -> waiter.end(open -> open.accept(Written.FAILED)));
-    Target target = new Target(node, key);
+    requests.at(to.deadlineNanos(), () -> waiter.end(open -> open.accept(Written.FAILED)));
+    Target target = new Target(to.node(), key, to.lease());
     boolean[] isFirst = {false};
     underWay.compute(
         target,

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import java.util.function.Consumer;
@@ -18,7 +19,15 @@ public enum Written {
   /** The replica has granted the slot's lease to another node since: it did nothing. */
   SUPERSEDED,
 
+  /** The connection broke before the reply. */
+  BROKEN,
+
   FAILED;
+
+  /** What the end of a request without a reply means. */
+  static Written of(Requests.Failure failure) {
+    return failure == Requests.Failure.BROKEN ? BROKEN : FAILED;
+  }
 
   /** What a replica means by a status. */
   static Written of(Status status) {
@@ -34,7 +43,7 @@ public enum Written {
 
   /** Whether the copy has it. */
   public boolean isDone() {
-    return this != SUPERSEDED && this != FAILED;
+    return this == YES || this == BESIDE_LEASE || this == BY_HOLDER;
   }
 
   /** Passes on whether the copy has it. */

@@ -23,9 +23,8 @@ class SharedWritesTest {
       List<String> ended = new ArrayList<>();
       for (int millis : new int[] {100, 200, 300}) {
         shared.write(
-            new NodeId(1),
+            new Destination(new NodeId(1), peers.requests.deadlineIn(millis)),
             TestPeers.key("k"),
-            peers.requests.deadlineIn(millis),
             transfers::add,
             Written.to(
                 Completions.of(

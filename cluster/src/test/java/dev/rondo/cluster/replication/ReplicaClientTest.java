@@ -1,0 +1,93 @@
+package dev.rondo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.key.Key;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A replica gets the present entry instead of a delta, and has to check the write's lease. */
+final class ReplicaClientTest {
+  private static final Key KEY = TestPeers.key("k");
+  private static final NodeId REPLICA = new NodeId(1);
+  private static final Entry ENTRY = TestPeers.written(TestPeers.SELF.actor(), 5, "v");
+  private static final long OLD_LEASE = 3;
+  private static final long NEW_LEASE = 4;
+
+  private final List<String> results = new ArrayList<>();
+  private TestPeers peers;
+  private ReplicaClient client;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    client = new ReplicaClient(peers, peers.replica, peers.requests);
+    CompletableFuture<Boolean> merged = new CompletableFuture<>();
+    client.mergeHere(
+        KEY,
+        ENTRY,
+        peers.requests.deadlineIn(1000),
+        Completions.of(merged::complete, merged::completeExceptionally));
+    assertThat(merged.join()).isTrue();
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  private void writeOwn(long lease) {
+    Destination to = new Destination(REPLICA, null, lease, peers.requests.deadlineIn(1000));
+    client.writeOwn(to, KEY, result -> results.add(lease + " " + result));
+  }
+
+  /** The replica has granted another node's lease between the old and the new one. */
+  private void answerWrites() {
+    while (!peers.sent.isEmpty()) {
+      TestPeers.Sent sent = peers.sent.remove(0);
+      boolean isOld = ((Message.Write) sent.message()).lease() == OLD_LEASE;
+      peers.answerWrite(sent, isOld ? Status.SUPERSEDED : Status.OK);
+    }
+  }
+
+  /** The next holder's version covers the write without containing it. */
+  @Test
+  void versionThatCoversAWriteIsNoConfirmation() {
+    EntryDelta recent = Objects.requireNonNull(EntryDelta.between(ENTRY, ENTRY));
+    peers.replica.recent().add(KEY, recent, 1 << 20);
+    writeOwn(OLD_LEASE);
+
+    peers.answerRead(peers.sent.remove(0), TestPeers.written(TestPeers.SELF.actor(), 6, "w"));
+    answerWrites();
+
+    assertThat(results).containsExactly(OLD_LEASE + " SUPERSEDED");
+  }
+
+  @Test
+  void writesUnderDifferentLeasesShareNoTransfer() {
+    writeOwn(NEW_LEASE);
+    writeOwn(OLD_LEASE);
+    writeOwn(NEW_LEASE);
+
+    answerWrites();
+
+    assertThat(results)
+        .containsExactlyInAnyOrder(
+            NEW_LEASE + " YES", OLD_LEASE + " SUPERSEDED", NEW_LEASE + " YES");
+  }
+}
