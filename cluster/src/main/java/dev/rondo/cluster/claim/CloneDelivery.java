@@ -186,9 +186,9 @@ public final class CloneDelivery {
               },
               cause -> requests.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
       if (node.equals(state.self())) {
-        unconfirmed.merged(key);
+        unconfirmed.doubt(key);
         offer.fetch(
-            local, key, clone, false, Completions.after(() -> unconfirmed.merged(key), fetched));
+            local, key, clone, false, Completions.after(() -> unconfirmed.doubt(key), fetched));
       } else {
         EncodedEntry row = new EncodedEntry(request.version(), offer.encode());
         client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));

@@ -82,6 +82,12 @@ record AppliedWrite<T extends @Nullable Object>(
     done.success(result);
   }
 
+  /** Ends without being sent, because this node may have lost the version. */
+  void giveUp() {
+    open.end(false);
+    fail("the disk has failed; the write may have been applied");
+  }
+
   void fail(String message) {
     done.failure(ClusterException.timeout(message));
   }

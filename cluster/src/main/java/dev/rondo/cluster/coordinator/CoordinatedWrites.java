@@ -24,6 +24,7 @@ import dev.rondo.cluster.replica.RowWrite;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
@@ -226,6 +227,7 @@ public final class CoordinatedWrites {
       Writes.Request request, @Nullable Lease lease, Update<T> update, Completion<T> done) {
     Key key = request.keys().get(0);
     UnconfirmedKeys.OpenWrite open = unconfirmed.begin(key, lease);
+    long failedCommits = local.store().failedCommits();
     local
         .writes()
         .apply(
@@ -251,16 +253,25 @@ public final class CoordinatedWrites {
                         lease,
                         open,
                         applied.result(),
-                        done));
+                        done),
+                    failedCommits);
                 end(update.turn());
               }
 
               @Override
               public void failure(Throwable cause) {
-                open.end(false);
+                abandon(key, open, cause);
                 done.failure(cause);
               }
             });
+  }
+
+  /** Ends a write that has failed here. A failed commit does not show which changes are lost. */
+  private void abandon(Key key, UnconfirmedKeys.OpenWrite open, Throwable cause) {
+    if (cause instanceof StoreException e && e.kind() == StoreException.Kind.IO) {
+      unconfirmed.doubt(key);
+    }
+    open.end(false);
   }
 
   /**
@@ -274,6 +285,7 @@ public final class CoordinatedWrites {
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       Runnable sent,
       Completion<T> done) {
+    long failedCommits = local.store().failedCommits();
     return new Completion<>() {
       @Override
       public void success(AppliedTransaction<T> applied) {
@@ -286,7 +298,7 @@ public final class CoordinatedWrites {
                 each.applied(entry.clock());
               }
             });
-        replicateAll(request, lease, applied, open, done);
+        replicateAll(request, lease, applied, open, failedCommits, done);
         if (!applied.written().isEmpty()) {
           sent.run();
         }
@@ -294,7 +306,7 @@ public final class CoordinatedWrites {
 
       @Override
       public void failure(Throwable cause) {
-        open.values().forEach(each -> each.end(false));
+        open.forEach((key, each) -> abandon(key, each, cause));
         done.failure(cause);
       }
     };
@@ -306,6 +318,7 @@ public final class CoordinatedWrites {
       @Nullable Lease lease,
       AppliedTransaction<T> applied,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
+      long failedCommits,
       Completion<T> done) {
     List<AppliedWrite.Part> parts = replication.partsOf(applied);
     AllOf<T> all = new AllOf<>(parts.size() + 1, applied.result(), done);
@@ -315,7 +328,8 @@ public final class CoordinatedWrites {
               .map(row -> open.getOrDefault(row.key(), UnconfirmedKeys.UNTRACKED))
               .toList();
       replication.replicate(
-          new AppliedWrite<>(part, request, lease, UnconfirmedKeys.together(ofRows), true, all));
+          new AppliedWrite<>(part, request, lease, UnconfirmedKeys.together(ofRows), true, all),
+          failedCommits);
     }
     List<Key> onlyRead = new ArrayList<>(request.keys());
     onlyRead.removeIf(applied.written()::containsKey);
@@ -353,29 +367,50 @@ public final class CoordinatedWrites {
       }
       return;
     }
-    List<Key> doubtful = unconfirmed.among(keys);
     Completion<T> honest =
         hasWritten
             ? Completions.of(done::success, cause -> done.failure(mayBeApplied(cause)))
             : done;
-    AllOf<T> all = new AllOf<>(doubtful.size(), result, honest);
-    for (Key key : doubtful) {
-      // a read of the holder waits for the same reason
-      reads.read(
-          new Reads.Request(key, false, Level.Named.QUORUM, request.deadlineNanos()),
-          Completions.<@Nullable Entry>then(
-              all,
-              stored -> {
-                // another holder may have written the key without the entry that the result is
-                // based on
-                if (writes.isRenewed(request, lease, lease.lastTime())
-                    || hasNoSuccessor(key, stored, lease)) {
-                  all.success(true);
-                } else {
-                  all.failure(new LeaseEndedException());
-                }
-              }));
+    AllOf<T> all = new AllOf<>(keys.size(), result, honest);
+    for (Key key : keys) {
+      if (unconfirmed.isListed(key)) {
+        awaitMajority(request, key, lease, all);
+      } else if (leases.isSettled(key.slot())) {
+        all.success(true);
+      } else {
+        local.stored(
+            key,
+            false,
+            Completions.<@Nullable Entry>then(
+                all,
+                mine -> {
+                  if (CoordinatorTakeover.isOnlyFetched(mine)) {
+                    awaitMajority(request, key, lease, all);
+                  } else {
+                    all.success(true);
+                  }
+                }));
+      }
     }
+  }
+
+  /** Ends when a majority has a key's present entry, as a read of the holder does. */
+  private void awaitMajority(
+      Writes.Request request, Key key, Lease lease, Completion<Boolean> done) {
+    reads.read(
+        new Reads.Request(key, false, Level.Named.QUORUM, request.deadlineNanos()),
+        Completions.<@Nullable Entry>then(
+            done,
+            stored -> {
+              // another holder may have written the key without the entry that the result is based
+              // on
+              if (writes.isRenewed(request, lease, lease.lastTime())
+                  || hasNoSuccessor(key, stored, lease)) {
+                done.success(true);
+              } else {
+                done.failure(new LeaseEndedException());
+              }
+            }));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.rondo.cluster.coordinator;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -91,16 +92,25 @@ public final class CoordinatorTakeover {
                     lease == null
                         ? mayMissWrites(slot, replicas) || mayHaveLostLease(slot, request.level())
                         : !leases.isSettled(slot));
-    if (mayMiss || (inherited != null && inherited.areDoubtful())) {
-      Level level = levelFor(request, replicas);
-      Loop.forEach(
-          request.keys(),
-          KEYS_AT_ONCE,
-          (key, merged) -> bringUpToDate(request, key, level, inherited, merged),
-          Completions.then(done, all -> write.accept(guard)));
-    } else {
+    if (!mayMiss && (inherited == null || !inherited.areDoubtful())) {
       write.accept(guard);
+      return;
     }
+    Level level = levelFor(request, replicas);
+    if (lease != null && isMajority(request.level(), replicas) && !isMajority(level, replicas)) {
+      // the lease outlasts a suspicion for a moment, and a replica that returns would confirm
+      done.failure(new LeaseEndedException("most replicas cannot be reached"));
+      return;
+    }
+    Loop.forEach(
+        request.keys(),
+        KEYS_AT_ONCE,
+        (key, merged) -> bringUpToDate(request, key, level, inherited, merged),
+        Completions.then(done, all -> write.accept(guard)));
+  }
+
+  private static boolean isMajority(Level level, List<NodeId> replicas) {
+    return 2 * level.required(replicas.size()) > replicas.size();
   }
 
   /** A node that got no lease from replicas that seem live may be cut off without knowing it. */
@@ -133,6 +143,11 @@ public final class CoordinatorTakeover {
     return new Level.Count(Math.max(1, isTransaction ? live : Math.min(majority, live)));
   }
 
+  /** Whether a takeover brings only this node's copy of an entry up to date, and no other one. */
+  static boolean isOnlyFetched(@Nullable Entry mine) {
+    return mine != null && mine.elements().weightBytes() >= LARGE_BYTES;
+  }
+
   private void bringUpToDate(
       Writes.Request request,
       Key key,
@@ -150,7 +165,7 @@ public final class CoordinatorTakeover {
                 inherited.comparing(key, Entry.clockOf(mine));
               }
               List<NodeId> others = others(request, level);
-              if (mine == null || mine.elements().weightBytes() < LARGE_BYTES || others.isEmpty()) {
+              if (!isOnlyFetched(mine) || others.isEmpty()) {
                 merge(request, key, level, done);
               } else {
                 // fetching the missed changes costs less than the whole entries
@@ -165,14 +180,18 @@ public final class CoordinatorTakeover {
 
   /**
    * The replicas whose versions are to be compared with this node's: with it a majority, or, if it
-   * may have missed writes, a majority without it. Fewer when not so many are live.
+   * may have missed writes, a majority without it. Fewer when not so many are live, and none if
+   * those are too few for the level.
    */
   private List<NodeId> others(Writes.Request request, Level level) {
     List<NodeId> replicas = state.replicas(request.slot());
     List<NodeId> others = state.readers(state.replicasOfLevel(request.level(), replicas));
     boolean counts = others.remove(state.self()) && state.isCaughtUp(state.self());
-    int needed = level.required(replicas.size()) - (counts ? 1 : 0);
-    return others.subList(0, Math.min(needed, others.size()));
+    int required = level.required(replicas.size());
+    if (!level.isLocal() && others.size() + 1 < required) {
+      return List.of();
+    }
+    return others.subList(0, Math.min(counts ? required - 1 : required, others.size()));
   }
 
   /**

@@ -107,15 +107,23 @@ public final class Replication {
     return byPlacement.values().stream().map(own -> new AppliedWrite.Part(record, own)).toList();
   }
 
-  /** Sends a write to the replicas of its keys, and answers it when it has reached its level. */
-  void replicate(AppliedWrite<?> write) {
+  /**
+   * Sends a write to the replicas of its keys, and answers it when it has reached its level.
+   *
+   * @param failedCommits of the store, before the write was applied
+   */
+  void replicate(AppliedWrite<?> write, long failedCommits) {
     int loop = iterations.currentLoop();
     if (loop == Iterations.NO_LOOP) {
       // a planned stop must see the write before it has a group
       PendingWrites.PendingWrite handOver = deliveries.begin(state.epoch());
       iterations.execute(
           () -> {
-            replicate(write);
+            if (client.local().store().failedCommits() == failedCommits) {
+              replicate(write, failedCommits);
+            } else {
+              write.giveUp();
+            }
             handOver.end();
           });
       return;

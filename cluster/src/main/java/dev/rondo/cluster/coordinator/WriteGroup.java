@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * <p>For an unreachable replica, a fallback node of its data centre takes the write with a hint; if
  * there is none, this node keeps the hint. So every replica receives the write in the end.
  *
- * <p>The answer of a fallback node counts only when too few replicas can be reached, because a
- * later quorum might not include that node. A lease shows that a majority could be reached a moment
- * ago, so a write under a lease waits for suspected replicas first. If it deletes, it needs a
- * majority of them.
+ * <p>The answer of a fallback node counts only when too few replicas are live, because a later
+ * quorum might not include that node. A lease shows that a majority could be reached a moment ago,
+ * so a write under a lease waits for suspected replicas first. It needs a majority of them if it
+ * deletes, or if one has refused its lease: fallback nodes do not know of another holder.
  */
 final class WriteGroup implements Outgoing {
   /** The pause before a replica that refused a valid lease, or was suspected, is asked again. */
@@ -153,7 +153,9 @@ final class WriteGroup implements Outgoing {
     }
     synchronized (this) {
       outstanding = 1; // this method, so that the group does not end before all are asked
-      hasIt(state.self());
+      if (placement.contains(state.self())) { // the slot may have moved during a pause
+        hasIt(state.self());
+      }
       live.forEach(this::asking);
     }
     others.removeAll(live);
@@ -180,9 +182,8 @@ final class WriteGroup implements Outgoing {
 
   /** Ends instead of starting, because this node could not commit the versions. */
   void giveUp() {
-    writes.forEach(write -> write.open().end(false));
     delivery.end();
-    writes.forEach(write -> write.fail("the disk has failed; the write may have been applied"));
+    writes.forEach(AppliedWrite::giveUp);
   }
 
   @Override
@@ -275,13 +276,18 @@ final class WriteGroup implements Outgoing {
       writeToFallback(replica);
       if (!state.isLive(replica)) {
         awaitReturn(replica);
-      } else if (placement.replicas().contains(replica)) {
+      } else if (placement.replicas().contains(replica) && !isWorthResending(result)) {
         ended();
       } else {
-        // it may know before this node that the plan is cancelled
+        // a node that is no replica may know before this node that the plan is cancelled
         requests.later(REFUSED_MILLIS, () -> awaitReturn(replica));
       }
     }
+  }
+
+  /** A connection may be closed for a suspicion that has ended, or fail with its relay. */
+  private boolean isWorthResending(Written result) {
+    return result == Written.BROKEN && first.lease() != null;
   }
 
   /** Counts a confirmation, and returns what is to be done without the lock. */
@@ -445,9 +451,7 @@ final class WriteGroup implements Outgoing {
     outstanding--;
     boolean isLast = outstanding == 0;
     boolean hasMajority = written > placement.replicas().size() / 2;
-    if (!kept.isEmpty()
-        && (isLast || (first.lease() == null && !canReachReplicas()))
-        && (hasMajority || !first.deletesUnderLease())) {
+    if (!kept.isEmpty() && (isLast || first.lease() == null) && countsFallbacks(hasMajority)) {
       kept.forEach(replica -> quorum.answered(replica, state));
       kept = List.of();
     }
@@ -480,6 +484,11 @@ final class WriteGroup implements Outgoing {
         complete(reached, lost);
       }
     };
+  }
+
+  private synchronized boolean countsFallbacks(boolean hasMajority) {
+    return !canReachReplicas()
+        && (hasMajority || (refused.isEmpty() && !first.deletesUnderLease()));
   }
 
   /** The holder does not answer: it must not serve reads any more when the client continues. */

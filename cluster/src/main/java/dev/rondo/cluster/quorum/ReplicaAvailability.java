@@ -64,10 +64,11 @@ public final class ReplicaAvailability {
     }
     List<NodeId> all = state.replicasOfLevel(level, placement.replicas());
     List<NodeId> reachable = state.live(all);
-    if (sloppy && reachable.size() < all.size()) {
+    Requirement requirement = requirement(level, all);
+    if (sloppy && !isMet(requirement, reachable)) {
       addFallbacks(slot, all, reachable);
     }
-    ClusterException refusal = enough(level, requirement(level, all), "write", all, reachable);
+    ClusterException refusal = enough(level, requirement, "write", all, reachable);
     List<NodeId> others = state.replicasOfLevel(level, placement.others());
     if (refusal != null || others.isEmpty() || placement.othersTakeHints()) {
       return refusal;

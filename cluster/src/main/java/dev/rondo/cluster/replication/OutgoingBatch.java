@@ -127,7 +127,7 @@ final class OutgoingBatch implements Requests.Outcome {
   @Override
   public void failed(Requests.Failure failure) {
     stream.ended(this, false, requests.deadlineIn(0));
-    groups.forEach(group -> group.answered(node, Written.FAILED));
+    groups.forEach(group -> group.answered(node, Written.of(failure)));
   }
 
   /** A slot has few replicas, so each is needed while it counts as live. */

@@ -165,8 +165,11 @@ public final class UnconfirmedKeys {
     return byKey.isEmpty() ? List.of() : keys.stream().filter(byKey::containsKey).toList();
   }
 
-  /** Another node is about to merge something into this node's entry, or has just done so. */
-  public void merged(Key key) {
+  /**
+   * This node's entry changes, or has just changed, without being sent to the other replicas:
+   * another node merges something into it, or the disk has failed during a write.
+   */
+  public void doubt(Key key) {
     if (!leases.isSettled(key.slot())) {
       return; // no reader relies on this node alone
     }

@@ -189,7 +189,7 @@ public final class WriteService {
         if (epoch > state.epoch() && !state.placement(slot).contains(state.self())) {
           earlyWrites.add(slot, epoch);
         }
-        unconfirmed.merged(row.key());
+        unconfirmed.doubt(row.key());
       }
       IncomingRow row = record.onlyRow();
       pauseMillis = row == null ? 0 : local.store().pauseMillis(row.key());
@@ -236,7 +236,7 @@ public final class WriteService {
     public void success(Boolean merged) {
       // again: the lease may have been granted, or this node may have got it, meanwhile
       for (IncomingRow row : record.rows()) {
-        unconfirmed.merged(row.key());
+        unconfirmed.doubt(row.key());
       }
       Status status = merged ? statusOfLeases() : Status.NEEDS_ENTRY;
       if (merged && pauseMillis > 0) {

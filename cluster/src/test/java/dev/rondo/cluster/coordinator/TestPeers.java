@@ -27,6 +27,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,8 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   /** The replicas of every key. */
   public List<NodeId> replicas = REPLICAS;
+
+  public List<NodeId> fallbacks = List.of();
 
   /** Which slots are changing hands. */
   public IntPredicate handedOver = slot -> false;
@@ -77,7 +81,17 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public long nowMillis;
   public Iterations iterations = new ImmediateIterations();
 
+  /** Those of a {@link #coordinator}. */
+  public SlotLeases leases = SlotLeases.NONE;
+
   public TestPeers(Path directory, InFlightLimits limits) {
+    this(directory, limits, store -> store);
+  }
+
+  /**
+   * @param asSeen makes the store that the replica uses of the real one
+   */
+  public TestPeers(Path directory, InFlightLimits limits, UnaryOperator<Store> asSeen) {
     InstantSource clock = InstantSource.system();
     // so large that no generation ends, which would move a write to another thread
     store =
@@ -85,7 +99,8 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
             new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 64 << 20, 1 << 20, 0, 1),
             clock,
             new Random(1));
-    replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+    replica =
+        new Replica(asSeen.apply(store), clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
     requests = new Requests(this, Translation.NONE, () -> nowMillis * 1_000_000, limits, () -> {});
   }
 
@@ -187,7 +202,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
 
   @Override
   public Iterable<NodeId> fallbacks(int slot) {
-    return List.of();
+    return fallbacks;
   }
 
   @Override
@@ -226,18 +241,18 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   }
 
   /** What merges the writes of other nodes here. */
-  public WriteService writeService(SlotLeases leases) {
+  public WriteService writeService(SlotLeases granted) {
     return new WriteService(
         this,
         replica,
         requests,
         (target, key, row) -> true,
         (slot, epoch) -> {},
-        leases,
-        new UnconfirmedKeys(replica, leases));
+        granted,
+        new UnconfirmedKeys(replica, granted));
   }
 
-  /** A coordinator on this node, without leases, fallback nodes and retries. */
+  /** A coordinator on this node, without retries. */
   public ReplicatedKeyspace coordinator(int replicaCount, int hedgePercent, InFlightLimits limits) {
     return new ReplicatedKeyspace(
         this,
@@ -248,9 +263,10 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
           throw new AssertionError("nothing is claimed here");
         },
         (target, key, row) -> hints.add(target + " " + key),
-        new RequestSettings(2000, false, hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
+        new RequestSettings(
+            2000, !fallbacks.isEmpty(), hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
         replicaCount,
-        SlotLeases.NONE,
-        new UnconfirmedKeys(replica, SlotLeases.NONE));
+        leases,
+        new UnconfirmedKeys(replica, leases));
   }
 }

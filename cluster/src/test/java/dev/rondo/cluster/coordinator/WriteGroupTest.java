@@ -20,6 +20,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,7 +92,8 @@ final class WriteGroupTest {
             new SlotLeases.Lease(1, 2, 0),
             UnconfirmedKeys.UNTRACKED,
             name,
-            Completions.of(answers::add, cause -> answers.add(name + " failed"))));
+            Completions.of(answers::add, cause -> answers.add(name + " failed"))),
+        peers.store.failedCommits());
   }
 
   @ParameterizedTest
@@ -131,6 +133,33 @@ final class WriteGroupTest {
     peers.answerWrite(peers.sent.get(0), Status.OK);
 
     assertThat(answers).containsExactly("held", "lost failed");
+  }
+
+  @Test
+  void recordIsSentAgainIfItsConnectionBreaksWhileTheReplicaIsLive() {
+    peers.takeSent();
+    peers.suspected = Set.of(C);
+    peers.requests.disconnected(C);
+    peers.requests.disconnected(B);
+
+    peers.pass(20);
+    peers.takeSent().forEach(write -> peers.answerWrite(write, Status.OK));
+
+    assertThat(answers).containsExactly("held", "lost failed");
+  }
+
+  @Test
+  void ownCopyDoesNotCountAfterItsSlotHasMovedAway() {
+    confirmAllAfter(0);
+    answers.clear();
+    peers.replicas = TestPeers.REPLICAS;
+    replicate("moved");
+    loop.commit();
+
+    peers.answerWrite(peers.sent.get(0), Status.OK);
+    assertThat(answers).isEmpty();
+    peers.answerWrite(peers.sent.get(1), Status.OK);
+    assertThat(answers).containsExactly("moved");
   }
 
   @Test

@@ -254,6 +254,11 @@ final class NetFixture implements AutoCloseable {
     final Deque<CommitListener> pending = new ArrayDeque<>();
 
     @Override
+    public long failedCommits() {
+      return 0;
+    }
+
+    @Override
     public Commit commit(CommitListener whenCommitted) {
       commits++;
       if (failure != null) {

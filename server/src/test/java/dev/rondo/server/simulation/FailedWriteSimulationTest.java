@@ -159,12 +159,46 @@ final class FailedWriteSimulationTest {
         });
   }
 
+  /** The holder has made the latest event, but not the value. */
+  @Test
+  void writeBesideTheHoldersTouchIsNotReadBeforeTheHolderHasIt() {
+    play(
+        s -> {
+          assertThat(s.reply(s.a, "EXPIRE {k}1 1000")).isEqualTo("1");
+          s.pass(100);
+          s.turnUpAt(s.b);
+          s.assertThatHolderAgreesWithReader();
+        });
+  }
+
   @Test
   void writeThatAReadRepairsIsNotReadBeforeTheHolderHasIt() {
     play(
         s -> {
           s.turnUpAt(s.b);
           s.assertThatHolderAgreesWithReader();
+        });
+  }
+
+  /** A has lost the record of its write in a crash, and keeps no hint. */
+  @Test
+  void memberOfALargeSetIsNotReportedAsPresentWithoutAMajority() {
+    play(
+        s -> {
+          Key set = new Key(0, SimCommand.bytes("{k}s"));
+          assertThat(s.reply(s.a, "SADD {k}s " + "x".repeat(20_000))).isEqualTo("1");
+          s.pass(100);
+          Entry before = s.b.applied(set);
+          assertThat(s.reply(s.a, "SADD {k}s new")).isEqualTo("1");
+          s.pass(100);
+          s.b.alter(set, before);
+          s.c.alter(set, before);
+          s.a.node().leases().unsettle(set.slot());
+
+          assertThat(s.reply(s.a, "SADD {k}s new")).isEqualTo("0");
+
+          s.a.vanish();
+          assertThat(s.reply(s.b, "SISMEMBER {k}s new")).isEqualTo("1");
         });
   }
 

@@ -203,6 +203,27 @@ final class LeaseSimulationTest {
         });
   }
 
+  /** A does not learn of B's lease from B, but only from the refusal of C. */
+  @Test
+  void fallbackNodeDoesNotCountForAWriteWhoseLeaseWasRefused() {
+    play(
+        5,
+        s -> {
+          Duration late = Duration.ofMillis(1200);
+          s.cluster.network.setQuality(s.a.machine, s.c.machine, new LinkQuality(late, late, 0, 0));
+          s.cluster.network.cut(s.a.machine, s.b.machine);
+          Operation stale = s.begin(s.a, Kind.INCR, "");
+          s.pass(5);
+          s.a.pause();
+          String next = s.done(s.b, Kind.INCR, "");
+          s.cluster.network.setQuality(s.a.machine, s.c.machine, LinkQuality.PERFECT);
+          s.a.resume();
+          s.a.disconnected(s.b.id(), s.b.machine.address());
+          s.simulation.runFor(LONG_ENOUGH);
+          assertThat(stale.reply()).isNotEqualTo(next);
+        });
+  }
+
   /** The next holder could supersede it, and a session would outlive its logout. */
   @Test
   void fallbackNodeDoesNotCountForADeletionUnderALease() {

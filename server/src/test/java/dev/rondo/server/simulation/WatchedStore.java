@@ -234,6 +234,11 @@ final class WatchedStore implements Store {
   }
 
   @Override
+  public long failedCommits() {
+    return real.failedCommits();
+  }
+
+  @Override
   public Commit commit(CommitListener whenCommitted) {
     return hangs
         ? Commit.PENDING

@@ -173,6 +173,16 @@ public final class CommitQueue implements AutoCloseable {
     }
   }
 
+  /** How many writes have failed since the store was opened. */
+  public int failures() {
+    return failures;
+  }
+
+  /** This thread has no uncommitted changes, so earlier failures do not fail its next commit. */
+  public void skipEarlierFailures() {
+    reportedFailures.set(failures);
+  }
+
   private void throwOnceAfterFailure() {
     int known = failures;
     if (known != 0 && reportedFailures.get() != known) {

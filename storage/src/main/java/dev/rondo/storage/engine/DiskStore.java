@@ -402,6 +402,7 @@ public final class DiskStore implements Store {
         T result;
         Commit commit;
         try {
+          parts.commits.skipEarlierFailures();
           result = work.run();
           commit =
               parts.commits.commit(
@@ -474,6 +475,11 @@ public final class DiskStore implements Store {
   @Override
   public Commit commit(CommitListener whenCommitted) {
     return parts.commits.commit(whenCommitted);
+  }
+
+  @Override
+  public long failedCommits() {
+    return parts.commits.failures();
   }
 
   @Override

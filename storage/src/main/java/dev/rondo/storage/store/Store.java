@@ -137,6 +137,12 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   Commit commit(CommitListener whenCommitted);
 
+  /**
+   * How often uncommitted changes were lost. A thread that takes over another one's change must
+   * compare this with the number before the change: its own commit may have reported the loss.
+   */
+  long failedCommits();
+
   /** The result of {@link #commit}. */
   enum Commit {
     /** Everything is durable now. */

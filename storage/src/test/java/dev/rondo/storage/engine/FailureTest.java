@@ -94,6 +94,19 @@ class FailureTest {
   }
 
   @Test
+  void failureOfAnotherThreadFailsNoWorkThatBeginsAfterTheRecovery() {
+    store.set("k", "v");
+    sink.failing = true;
+    assertThatThrownBy(store::commit).isInstanceOf(StoreException.class);
+    sink.failing = false;
+    store.store.parts().commits.tryAgain();
+
+    long count = store.exclusively(rows -> rows.mutate(key("n"), store.incrementing()));
+
+    assertThat(count).isOne();
+  }
+
+  @Test
   void aLostFlushDidNotHappen() {
     store.set("k", "v");
     store.commit();

@@ -280,6 +280,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
+  public long failedCommits() {
+    return 0;
+  }
+
+  @Override
   public Commit commit(CommitListener whenCommitted) {
     return Commit.DONE;
   }

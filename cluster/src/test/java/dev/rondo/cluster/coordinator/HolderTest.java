@@ -1,0 +1,217 @@
+package dev.rondo.cluster.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.node.ReplicatedKeyspace;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.SteppedIterations;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The holder of a lease, when its leases or its disk change between two steps of a request. */
+final class HolderTest {
+  private static final Key KEY = TestPeers.key("k");
+  private static final InFlightLimits LIMITS = new InFlightLimits(16, 1 << 20, 100, 1 << 24);
+  private static final NodeId B = new NodeId(1);
+  private static final NodeId C = new NodeId(2);
+
+  private final SteppedIterations loop = new SteppedIterations();
+  private final List<String> answers = new ArrayList<>();
+  private long failedCommits;
+  private boolean failsAfterChange;
+  private boolean isSettled = true;
+  private long heldSince;
+  private Consistency consistency = Consistency.QUORUM;
+
+  /** Runs as if on another thread, just before the lease is looked up. */
+  private Runnable beforeLookUp = () -> {};
+
+  private TestPeers peers;
+  private ReplicatedKeyspace coordinator;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    peers = new TestPeers(directory, LIMITS, this::failing);
+    peers.replicas = List.of(TestPeers.SELF, B, C);
+    peers.fallbacks = List.of(new NodeId(3), new NodeId(4));
+    peers.iterations = loop;
+    peers.leases = held();
+    coordinator = peers.coordinator(3, 0, LIMITS);
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  private Store failing(Store real) {
+    return proxy(
+        Store.class,
+        (self, method, arguments) -> {
+          if (method.getName().equals("mutate") && failsAfterChange) {
+            Completion<?> done = (Completion<?>) arguments[2];
+            StoreException failure = StoreException.io("a later batch", new IOException());
+            arguments[2] = Completions.of(result -> done.failure(failure), done::failure);
+          }
+          return method.getName().equals("failedCommits")
+              ? failedCommits
+              : method.invoke(real, arguments);
+        });
+  }
+
+  private SlotLeases held() {
+    return proxy(
+        SlotLeases.class,
+        (self, method, arguments) ->
+            switch (method.getName()) {
+              case "held", "renewed" -> {
+                beforeLookUp.run();
+                yield new SlotLeases.Lease(1, Long.MAX_VALUE, 0);
+              }
+              case "areUsed" -> true;
+              case "isSettled" -> isSettled;
+              case "heldSince" -> heldSince;
+              default -> method.invoke(SlotLeases.NONE, arguments);
+            });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private void update(Update<String> update) {
+    coordinator.update(
+        KEY, consistency, update, Completions.of(answers::add, cause -> answers.add("failed")));
+  }
+
+  private void set() {
+    update((current, now) -> Change.putString("set", new byte[1]));
+  }
+
+  private void delete() {
+    update((current, now) -> current == null ? Change.keep("absent") : Change.delete("deleted"));
+  }
+
+  @Test
+  void deletionThatFailedAfterItWasAppliedIsNotReportedWithoutAMajority() {
+    set();
+    loop.commit();
+    peers.takeSent().forEach(batch -> peers.answerWrite(batch, Message.Status.OK));
+    failsAfterChange = true;
+    delete();
+    failsAfterChange = false;
+
+    delete();
+
+    assertThat(answers).containsExactly("set", "failed");
+    assertThat(peers.sent).isNotEmpty().allMatch(sent -> sent.message() instanceof Message.Read);
+  }
+
+  @Test
+  void writeIsNotSentIfACommitFailsWhileItChangesThreads() {
+    loop.onOtherThread(this::set);
+    failedCommits++;
+
+    loop.commit();
+
+    assertThat(peers.sent).isEmpty();
+    assertThat(answers).containsExactly("failed");
+    assertThat(coordinator.isDeliveredBefore(Long.MAX_VALUE)).isTrue();
+  }
+
+  @Test
+  void writeToAnUnsettledSlotReadsAnotherReplicaEvenIfAllAreSuspected() {
+    isSettled = false;
+    peers.suspected = Set.of(B, C);
+
+    set();
+    loop.commit();
+    assertThat(peers.sent).isEmpty();
+
+    peers.suspected = Set.of(B);
+    peers.pass(50);
+    assertThat(peers.sent).isNotEmpty().allMatch(sent -> sent.message() instanceof Message.Read);
+  }
+
+  @Test
+  void fallbackNodesDoNotCountForLiveReplicasThatRefuseARecord() {
+    set();
+    loop.commit();
+
+    peers.takeSent().forEach(batch -> peers.answerWrite(batch, Message.Status.OVERLOADED));
+    peers.takeSent().forEach(kept -> peers.answerWrite(kept, Message.Status.OK));
+
+    assertThat(answers).containsExactly("failed");
+  }
+
+  @Test
+  void copiesInAnotherDataCentreDoNotLetFallbackNodesCount() {
+    peers.far = Set.of(new NodeId(5), new NodeId(6), new NodeId(7));
+    peers.replicas = Stream.concat(peers.replicas.stream(), peers.far.stream().sorted()).toList();
+    consistency = new Consistency(Level.Named.LOCAL_QUORUM, Level.Named.LOCAL_QUORUM);
+    set();
+    loop.commit();
+
+    for (TestPeers.Sent batch : peers.takeSent()) {
+      boolean isFar = peers.far.contains(batch.to());
+      peers.answerWrite(batch, isFar ? Message.Status.OK : Message.Status.OVERLOADED);
+    }
+    peers.takeSent().forEach(kept -> peers.answerWrite(kept, Message.Status.OK));
+
+    assertThat(answers).containsExactly("failed");
+  }
+
+  @Test
+  void writeIsRefusedIfItsOnlyOtherLiveReplicaIsFull() {
+    peers.suspected = Set.of(C);
+    while (peers.requests.hasRoomFor(B)) {
+      set();
+      loop.commit();
+      peers.takeSent().stream()
+          .filter(sent -> !sent.to().equals(B))
+          .forEach(kept -> peers.answerWrite(kept, Message.Status.OK));
+    }
+
+    set();
+    loop.commit();
+
+    assertThat(answers).containsExactly("failed");
+    assertThat(peers.sent).isEmpty();
+  }
+
+  @Test
+  void readAsksTheReplicasIfTheLeaseIsRegainedAfterTheRowWasRead() {
+    beforeLookUp = () -> heldSince = 1;
+
+    coordinator.read(
+        KEY,
+        true,
+        Consistency.QUORUM,
+        Completions.of(entry -> answers.add("read"), cause -> answers.add("failed")));
+
+    assertThat(answers).isEmpty();
+    assertThat(peers.sent).isNotEmpty();
+  }
+}
