@@ -28,7 +28,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -119,13 +119,13 @@ public final class CoordinatedWrites {
         true,
         done,
         (present, lease, guard, ended) -> {
-          Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
+          Map<Key, UnconfirmedKeys.OpenWrite> open = new LinkedHashMap<>();
           local
               .writes()
               .applyExclusively(
                   work,
                   authority(present, lease),
-                  new Changing(unconfirmed, state, open, lease),
+                  new UsedKeys(unconfirmed, state, open, lease),
                   replicating(present, lease, open, () -> end(work.turn()), ended));
         });
   }
@@ -205,7 +205,7 @@ public final class CoordinatedWrites {
       Transaction<T> work,
       Runnable sent,
       Completion<T> done) {
-    Map<Key, UnconfirmedKeys.OpenWrite> open = new HashMap<>();
+    Map<Key, UnconfirmedKeys.OpenWrite> open = new LinkedHashMap<>();
     request.keys().forEach(key -> open.put(key, unconfirmed.begin(key, lease)));
     local
         .writes()
@@ -277,7 +277,7 @@ public final class CoordinatedWrites {
   /**
    * A completion that sends what a transaction did to the other replicas.
    *
-   * @param open of the keys that it may have changed
+   * @param open of the keys that it may have read or changed
    */
   private <T extends @Nullable Object> Completion<AppliedTransaction<T>> replicating(
       Writes.Request request,
@@ -331,7 +331,7 @@ public final class CoordinatedWrites {
           new AppliedWrite<>(part, request, lease, UnconfirmedKeys.together(ofRows), true, all),
           failedCommits);
     }
-    List<Key> onlyRead = new ArrayList<>(request.keys());
+    List<Key> onlyRead = new ArrayList<>(open.keySet());
     onlyRead.removeIf(applied.written()::containsKey);
     answerConfirmed(request, onlyRead, lease, !parts.isEmpty(), true, all);
   }
@@ -431,19 +431,19 @@ public final class CoordinatedWrites {
   }
 
   /**
-   * Notes which keys an exclusive transaction changes.
+   * Notes which keys an exclusive transaction uses.
    *
    * @param open receives them
    */
-  private record Changing(
+  private record UsedKeys(
       UnconfirmedKeys unconfirmed,
       ClusterState state,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       @Nullable Lease lease)
       implements ChangeGuard {
     @Override
-    public void beforeChange(Key key) {
-      open.computeIfAbsent(key, changed -> unconfirmed.begin(changed, lease));
+    public void beforeUse(Key key) {
+      open.computeIfAbsent(key, used -> unconfirmed.begin(used, lease));
     }
 
     /** There are no hints for this. */

@@ -32,8 +32,8 @@ final class DataPath {
   final Leases leases;
   final ReplicatedKeyspace keyspace;
   final HintDelivery hintDelivery;
+  final UnconfirmedKeys unconfirmed;
 
-  private final UnconfirmedKeys unconfirmed;
   private final CopyComparison copies;
   private final ReadService reads;
   private final WriteService writes;

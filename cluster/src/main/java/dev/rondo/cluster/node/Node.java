@@ -204,6 +204,7 @@ public final class Node implements Inbox {
             world.hints(),
             local,
             requests,
+            data.unconfirmed,
             world.scheduler(),
             world.nanoClock(),
             settings.repair(),

@@ -108,7 +108,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     this.state = state;
     this.local = local;
     this.requests = requests;
-    this.client = new ReplicaClient(state, local, requests);
+    this.client = new ReplicaClient(state, local, requests, unconfirmed::doubt);
     this.replicas = replicas;
     this.availability = new ReplicaAvailability(state, requests, settings.sloppy());
     this.leases = leases;
@@ -227,7 +227,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     } else if (needsClaims(named, consistency.write(), work.kind())) {
       transactClaimed(named, consistency, Claims.Kind.COMMAND, work, done);
     } else if (named.size() == 1) {
-      coordinated.transact(requestOf(named, consistency), work, done);
+      coordinated.transact(requestOf(named, consistency, work), work, done);
     } else {
       transactAsCoordinator(named, consistency, work, done);
     }
@@ -289,12 +289,20 @@ public final class ReplicatedKeyspace implements Keyspace {
     } else if (other != null) {
       done.failure(new MovedException(other));
     } else {
-      coordinated.transact(requestOf(keys, consistency), work, done);
+      coordinated.transact(requestOf(keys, consistency, work), work, done);
     }
   }
 
-  private Writes.Request requestOf(List<Key> keys, Consistency consistency) {
-    return Writes.Request.of(keys, consistency.write(), waitPolicy.deadline());
+  private Writes.Request requestOf(List<Key> keys, Consistency consistency, Transaction<?> work) {
+    Level level = work.kind().onlyReads() ? levelOfSnapshot(consistency) : consistency.write();
+    return Writes.Request.of(keys, level, waitPolicy.deadline());
+  }
+
+  /** The level of writes chooses the coordinator, but must not weaken a read at a majority. */
+  private Level levelOfSnapshot(Consistency consistency) {
+    Level read = consistency.read();
+    boolean needsMajority = !read.isLocal() && read.orMajority(replicas).equals(read);
+    return needsMajority && !consistency.write().isLocal() ? read : consistency.write();
   }
 
   /** The node that coordinates a slot; null if that is this node, or none. */

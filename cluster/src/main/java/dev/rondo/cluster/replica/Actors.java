@@ -2,7 +2,6 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.bytes.SplitMix;
-import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
@@ -44,16 +43,17 @@ public record Actors(long own) {
 
   /**
    * Whether a version may show an actor's last write although a later event exists. A touch
-   * replaces no contents, new contents may leave the expiry, and no change of a collection replaces
-   * a {@linkplain #transacting transaction}.
+   * replaces no contents, and new contents may leave the expiry. No holder supersedes a clone or a
+   * {@linkplain #transacting transaction}.
    */
   private static boolean mayShow(Entry version, long actor, List<NodeId> replicas) {
     long time = version.clock().counterOf(actor);
     boolean isTouched = version.expiryHybridTime() == version.clock().latest();
     return (isTouched && time >= version.elements().latestHybridTime())
         || time == version.expiryHybridTime()
-        || (version.type() != DataType.STRING
-            && replicas.stream().anyMatch(node -> of(node).transacting() == actor));
+        || replicas.stream()
+            .map(Actors::of)
+            .anyMatch(node -> node.transacting() == actor || node.cloning() == actor);
   }
 
   /** For clones of large collections, which are stored long after they got their version. */

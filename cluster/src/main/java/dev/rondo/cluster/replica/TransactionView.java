@@ -94,6 +94,9 @@ final class TransactionView implements Transaction.View {
     if (repeated != null) {
       repeated.uses(key);
     }
+    if (changed != null) {
+      changed.guard().beforeUse(key);
+    }
     if (obstacle == null) {
       Claims claims = replica.claims();
       obstacle =
@@ -138,9 +141,6 @@ final class TransactionView implements Transaction.View {
   public <R extends @Nullable Object> R update(Key key, Update<R> update) {
     if (repeated != null) {
       repeated.updates(key);
-    }
-    if (changed != null) {
-      changed.guard().beforeChange(key);
     }
     VersionedUpdate<R> write =
         replica

@@ -43,8 +43,18 @@ public final class ReplicaClient {
   private final SharedWrites shared;
   private final SharedWrites fetches;
   private final MissedChanges missed;
+  private final Consumer<Key> doubt;
 
+  /** One that never repairs this node's copy. */
   public ReplicaClient(ClusterState state, Replica local, Requests requests) {
+    this(state, local, requests, key -> {});
+  }
+
+  /**
+   * @param doubt as {@link UnconfirmedKeys#doubt}, for the repair of this node's copy
+   */
+  public ReplicaClient(ClusterState state, Replica local, Requests requests, Consumer<Key> doubt) {
+    this.doubt = doubt;
     this.missed = new MissedChanges(local);
     this.state = state;
     this.local = local;
@@ -148,9 +158,11 @@ public final class ReplicaClient {
     Completion<Boolean> here =
         Completions.of(
             changed -> result.accept(Written.YES), cause -> result.accept(Written.FAILED));
+    doubt.accept(key);
+    Completion<Boolean> merged = Completions.after(() -> doubt.accept(key), here);
     local.runBySize(
         entry.bytes().length,
-        () -> mergeHere(key, entry.entry(), to.deadlineNanos(), here),
+        () -> mergeHere(key, entry.entry(), to.deadlineNanos(), merged),
         here::failure);
   }
 

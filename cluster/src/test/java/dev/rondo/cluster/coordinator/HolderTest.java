@@ -7,6 +7,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.node.ReplicatedKeyspace;
 import dev.rondo.cluster.peer.InFlightLimits;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -199,6 +201,48 @@ final class HolderTest {
 
     assertThat(answers).containsExactly("failed");
     assertThat(peers.sent).isEmpty();
+  }
+
+  @Test
+  void transactionOnAllKeysReturnsNoValueWithoutAMajority() {
+    peers.keepsTogether = true;
+    set();
+    CompletableFuture<Boolean> found = new CompletableFuture<>();
+    CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
+
+    coordinator.transactExclusively(
+        view -> hasRun.complete(true) && view.read(KEY) != null,
+        Completions.of(found::complete, found::completeExceptionally));
+    assertThat(hasRun.join()).isTrue();
+    awaitStore();
+
+    assertThat(found).isNotDone();
+    loop.commit();
+    peers.takeSent().forEach(batch -> peers.answerWrite(batch, Message.Status.OK));
+    assertThat(found.join()).isTrue();
+  }
+
+  /** The store has one thread. */
+  private void awaitStore() {
+    CompletableFuture<Boolean> idle = new CompletableFuture<>();
+    peers.store.execute(() -> true, Completions.of(idle::complete, idle::completeExceptionally));
+    assertThat(idle.join()).isTrue();
+  }
+
+  @Test
+  void snapshotWaitsForAMajorityWhateverTheLevelOfWrites() {
+    set();
+
+    coordinator.transact(
+        List.of(KEY, TestPeers.key("{k}2")),
+        new Consistency(Level.Named.QUORUM, Level.Named.ONE),
+        Transaction.of(Transaction.Kind.SNAPSHOT, view -> "found " + (view.read(KEY) != null)),
+        Completions.of(answers::add, cause -> answers.add("failed")));
+
+    assertThat(answers).isEmpty();
+    loop.commit();
+    peers.takeSent().forEach(batch -> peers.answerWrite(batch, Message.Status.OK));
+    assertThat(answers).containsExactlyInAnyOrder("set", "found true");
   }
 
   @Test

@@ -69,6 +69,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public Set<NodeId> far = Set.of();
 
   public Set<NodeId> suspected = Set.of();
+  public boolean keepsTogether;
 
   public final List<Sent> sent = new ArrayList<>();
 
@@ -193,6 +194,11 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   @Override
   public List<NodeId> replicas(int slot) {
     return replicas;
+  }
+
+  @Override
+  public boolean keepsTogether() {
+    return keepsTogether;
   }
 
   @Override

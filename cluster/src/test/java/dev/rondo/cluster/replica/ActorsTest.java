@@ -27,7 +27,7 @@ final class ActorsTest {
     "a touch of its own value,             STRING, false, 5, 7, 9, true",
     "a touch of another value,             STRING, false, 5, 5, 9, false",
     "a new value beside another expiry,    STRING, false, 5, 9, 5, false",
-    "a new value after a transaction,      STRING, true,  5, 9, 0, true",
+    "a new value after a transaction,      STRING, true,  5, 9, 0, false",
     "a removal that supersedes the former, SET,    false, 5, 3, 0, true",
     "a new member beside a transaction,    SET,    true,  5, 9, 0, false"
   })

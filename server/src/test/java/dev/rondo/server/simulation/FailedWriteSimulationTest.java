@@ -171,6 +171,25 @@ final class FailedWriteSimulationTest {
         });
   }
 
+  /** With more than three replicas, its source and the holder would be no majority. */
+  @Test
+  void writeThatAntiEntropyBringsToTheHolderIsNotReadFromItAlone() {
+    play(
+        s -> {
+          byte[] row = EntryCodec.encode(StoredRow.of(Objects.requireNonNull(s.failed.get(ONE))));
+          s.a.receive(
+              s.b.id(),
+              new Message.RepairRow(1, s.a.node().state().epoch(), 0, ONE, row),
+              reply -> {});
+          s.pass(10);
+
+          assertThat(s.reply(s.a, "GET {k}1")).isEqualTo("2");
+
+          s.a.vanish();
+          assertThat(s.reply(s.b, "GET {k}1")).isEqualTo("2");
+        });
+  }
+
   @Test
   void writeThatAReadRepairsIsNotReadBeforeTheHolderHasIt() {
     play(
