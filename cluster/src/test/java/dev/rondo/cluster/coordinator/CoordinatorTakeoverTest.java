@@ -12,12 +12,16 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,14 +32,31 @@ class CoordinatorTakeoverTest {
 
   @TempDir Path directory;
   private final List<String> answers = new ArrayList<>();
+  private Runnable beforeRead = () -> {};
   private TestPeers peers;
   private ReplicatedKeyspace coordinator;
 
   @BeforeEach
   void open() {
-    peers = new TestPeers(directory, LIMITS);
+    peers = new TestPeers(directory, LIMITS, this::watched);
     peers.replicas = List.of(new NodeId(1), TestPeers.SELF, new NodeId(2));
     coordinator = peers.coordinator(3, 0, LIMITS);
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  private Store watched(Store real) {
+    return TestPeers.proxy(
+        Store.class,
+        (self, method, arguments) -> {
+          if (method.getName().equals("read")) {
+            beforeRead.run();
+          }
+          return method.invoke(real, arguments);
+        });
   }
 
   private void set(String value) {
@@ -88,7 +109,6 @@ class CoordinatorTakeoverTest {
     // the other replica has not even received the first write
     answerWrites(answer(null));
     assertThat(answers).containsExactly("one", "two");
-    peers.close();
   }
 
   @Test
@@ -99,6 +119,20 @@ class CoordinatorTakeoverTest {
     List<TestPeers.Sent> writes = answer(TestPeers.written(2, 5, "missed"));
     assertThat(TestPeers.entryOf(writes.get(0)).clock().counterOf(2)).isEqualTo(5);
     answerWrites(writes);
-    peers.close();
+  }
+
+  @Test
+  void largeEntryIsNotWrittenAfterAComparisonWithTwoOfFiveReplicas() {
+    set("one");
+    answerWrites(answer(null));
+    peers.replicas = LongStream.of(1, TestPeers.SELF.actor(), 2, 3, 4).mapToObj(NodeId::new).toList();
+    // a majority is live when the write begins
+    beforeRead = () -> peers.suspected = Set.of(new NodeId(2), new NodeId(3), new NodeId(4));
+
+    set("two");
+
+    assertThat(peers.sent).noneMatch(sent -> sent.message() instanceof Message.ReadChanges);
+    peers.pass(3000);
+    assertThat(answers).hasSize(2).doesNotContain("two");
   }
 }

@@ -19,8 +19,6 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +67,7 @@ final class HolderTest {
   }
 
   private Store failing(Store real) {
-    return proxy(
+    return TestPeers.proxy(
         Store.class,
         (self, method, arguments) -> {
           if (method.getName().equals("mutate") && failsAfterChange) {
@@ -84,7 +82,7 @@ final class HolderTest {
   }
 
   private SlotLeases held() {
-    return proxy(
+    return TestPeers.proxy(
         SlotLeases.class,
         (self, method, arguments) ->
             switch (method.getName()) {
@@ -97,10 +95,6 @@ final class HolderTest {
               case "heldSince" -> heldSince;
               default -> method.invoke(SlotLeases.NONE, arguments);
             });
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   private void update(Update<String> update) {

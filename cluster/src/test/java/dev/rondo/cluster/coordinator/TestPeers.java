@@ -32,6 +32,8 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.VectorClock;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -103,6 +105,11 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
     replica =
         new Replica(asSeen.apply(store), clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
     requests = new Requests(this, Translation.NONE, () -> nowMillis * 1_000_000, limits, () -> {});
+  }
+
+  /** A store or leases in which a test changes a few methods. */
+  public static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   /** A string that a node wrote. */

@@ -16,7 +16,6 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.cluster.transport.SteppedIterations;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,9 +70,7 @@ final class WriteGroupTest {
               case "isSettled" -> isSettled;
               default -> method.invoke(SlotLeases.NONE, arguments);
             };
-    return (SlotLeases)
-        Proxy.newProxyInstance(
-            SlotLeases.class.getClassLoader(), new Class<?>[] {SlotLeases.class}, leases);
+    return TestPeers.proxy(SlotLeases.class, leases);
   }
 
   private void replicate(String name) {

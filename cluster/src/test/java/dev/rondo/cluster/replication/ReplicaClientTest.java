@@ -8,20 +8,24 @@ import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica gets the present entry instead of a delta, and has to check the write's lease. */
+/** A copy gets a whole entry: instead of a delta, or as a repair. */
 final class ReplicaClientTest {
   private static final Key KEY = TestPeers.key("k");
   private static final NodeId REPLICA = new NodeId(1);
@@ -89,5 +93,23 @@ final class ReplicaClientTest {
     assertThat(results)
         .containsExactlyInAnyOrder(
             NEW_LEASE + " YES", OLD_LEASE + " SUPERSEDED", NEW_LEASE + " YES");
+  }
+
+  /** A read of a majority that ends between the two would lift the first doubt. */
+  @Test
+  void ownCopyIsDoubtedBeforeAndAfterItsRepair() {
+    Entry failedWrite = TestPeers.written(REPLICA.actor(), 6, "w");
+    List<VectorClock> doubted = new ArrayList<>();
+    Completion<@Nullable Entry> note =
+        Completions.of(mine -> doubted.add(Entry.clockOf(mine)), Assertions::fail);
+    ReplicaClient repairing =
+        new ReplicaClient(peers, peers.replica, peers.requests, key -> client.readHere(key, note));
+    Destination self = new Destination(TestPeers.SELF, peers.requests.deadlineIn(1000));
+    CompletableFuture<Written> result = new CompletableFuture<>();
+
+    repairing.write(self, KEY, repairing.encode(failedWrite), result::complete);
+
+    assertThat(result.join()).isEqualTo(Written.YES);
+    assertThat(doubted).containsExactly(ENTRY.clock(), ENTRY.merge(failedWrite).clock());
   }
 }

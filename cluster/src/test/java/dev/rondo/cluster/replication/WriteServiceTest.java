@@ -17,7 +17,6 @@ import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.version.VectorClock;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,11 +56,7 @@ final class WriteServiceTest {
               case "holder" -> holder;
               default -> method.invoke(SlotLeases.NONE, arguments);
             };
-    service =
-        peers.writeService(
-            (SlotLeases)
-                Proxy.newProxyInstance(
-                    SlotLeases.class.getClassLoader(), new Class<?>[] {SlotLeases.class}, leases));
+    service = peers.writeService(TestPeers.proxy(SlotLeases.class, leases));
   }
 
   @AfterEach

@@ -9,6 +9,7 @@ import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class EntryDeltaTest {
@@ -86,6 +87,25 @@ class EntryDeltaTest {
     assertThat(EntryDelta.between(BEFORE, other)).isNull();
     assertThat(EntryDelta.between(StoredRow.ABSENT.entry(), AFTER)).isNull();
     assertThat(EntryDelta.between(AFTER, AFTER.asTombstone())).isNull();
+  }
+
+  @Test
+  void mostlyNewCollectionIsSentWholeOnlyIfItCanBeCopied() {
+    assertThat(deltaOfNewMembers(10)).isNull();
+
+    int tooMany = Math.toIntExact(MapElements.MAX_COPIED_BYTES >> 20) + 1;
+    assertThat(Objects.requireNonNull(deltaOfNewMembers(tooMany)).changed()).hasSize(tooMany);
+  }
+
+  /** Each weighs a megabyte. They share their value, so the test needs little memory. */
+  private static @Nullable EntryDelta deltaOfNewMembers(int count) {
+    byte[] megabyte = new byte[1 << 20];
+    ElementEdits edits = new ElementEdits();
+    for (int i = 0; i < count; i++) {
+      edits.put(bytes("new" + i), megabyte);
+    }
+    Elements grown = ((MapElements) BEFORE.elements()).edit(edits, new Dot(1, 9, 9));
+    return EntryDelta.between(BEFORE, entry(SECOND, grown));
   }
 
   /** The tombstone of an expired entry has that entry's version. */
