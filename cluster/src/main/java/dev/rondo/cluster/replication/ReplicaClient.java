@@ -158,12 +158,17 @@ public final class ReplicaClient {
     Completion<Boolean> here =
         Completions.of(
             changed -> result.accept(Written.YES), cause -> result.accept(Written.FAILED));
-    doubt.accept(key);
-    Completion<Boolean> merged = Completions.after(() -> doubt.accept(key), here);
+    Completion<Boolean> merged = doubting(key, here);
     local.runBySize(
         entry.bytes().length,
         () -> mergeHere(key, entry.entry(), to.deadlineNanos(), merged),
         here::failure);
+  }
+
+  /** Doubts a key before and after a merge: the other node may have it from a failed write. */
+  private Completion<Boolean> doubting(Key key, Completion<Boolean> merged) {
+    doubt.accept(key);
+    return Completions.after(() -> doubt.accept(key), merged);
   }
 
   /** Sends a record to another node by itself, which takes as long as it needs. */
@@ -275,19 +280,18 @@ public final class ReplicaClient {
             Completions.then(
                 done,
                 read -> {
-                  if (read.status() == Status.OK) {
-                    merge(node, key, read.row(), done);
-                  } else {
+                  byte[] missing = read.row();
+                  if (read.status() != Status.OK) {
                     done.failure(unavailable());
+                  } else if (missing == null) {
+                    done.success(true);
+                  } else {
+                    merge(node, key, missing, doubting(key, done));
                   }
                 })));
   }
 
-  private void merge(NodeId node, Key key, byte @Nullable [] bytes, Completion<Boolean> done) {
-    if (bytes == null) {
-      done.success(true);
-      return;
-    }
+  private void merge(NodeId node, Key key, byte[] bytes, Completion<Boolean> done) {
     IncomingRow row;
     try {
       row = IncomingRow.decode(key, bytes);

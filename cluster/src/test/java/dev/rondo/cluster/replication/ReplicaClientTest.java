@@ -10,7 +10,9 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.file.Path;
@@ -30,10 +32,12 @@ final class ReplicaClientTest {
   private static final Key KEY = TestPeers.key("k");
   private static final NodeId REPLICA = new NodeId(1);
   private static final Entry ENTRY = TestPeers.written(TestPeers.SELF.actor(), 5, "v");
+  private static final Entry FAILED_WRITE = TestPeers.written(REPLICA.actor(), 6, "w");
   private static final long OLD_LEASE = 3;
   private static final long NEW_LEASE = 4;
 
   private final List<String> results = new ArrayList<>();
+  private final List<VectorClock> doubted = new ArrayList<>();
   private TestPeers peers;
   private ReplicaClient client;
 
@@ -95,21 +99,45 @@ final class ReplicaClientTest {
             NEW_LEASE + " YES", OLD_LEASE + " SUPERSEDED", NEW_LEASE + " YES");
   }
 
+  /** A client that notes the version of this node's copy whenever it doubts it. */
+  private ReplicaClient doubting() {
+    Completion<@Nullable Entry> note =
+        Completions.of(mine -> doubted.add(Entry.clockOf(mine)), Assertions::fail);
+    return new ReplicaClient(
+        peers, peers.replica, peers.requests, key -> client.readHere(key, note));
+  }
+
   /** A read of a majority that ends between the two would lift the first doubt. */
   @Test
   void ownCopyIsDoubtedBeforeAndAfterItsRepair() {
-    Entry failedWrite = TestPeers.written(REPLICA.actor(), 6, "w");
-    List<VectorClock> doubted = new ArrayList<>();
-    Completion<@Nullable Entry> note =
-        Completions.of(mine -> doubted.add(Entry.clockOf(mine)), Assertions::fail);
-    ReplicaClient repairing =
-        new ReplicaClient(peers, peers.replica, peers.requests, key -> client.readHere(key, note));
     Destination self = new Destination(TestPeers.SELF, peers.requests.deadlineIn(1000));
     CompletableFuture<Written> result = new CompletableFuture<>();
 
-    repairing.write(self, KEY, repairing.encode(failedWrite), result::complete);
+    doubting().write(self, KEY, client.encode(FAILED_WRITE), result::complete);
 
     assertThat(result.join()).isEqualTo(Written.YES);
-    assertThat(doubted).containsExactly(ENTRY.clock(), ENTRY.merge(failedWrite).clock());
+    assertThat(doubted).containsExactly(ENTRY.clock(), ENTRY.merge(FAILED_WRITE).clock());
+  }
+
+  @Test
+  void ownCopyIsDoubtedOnlyIfAFetchBringsSomething() {
+    fetch(null);
+    assertThat(doubted).isEmpty();
+
+    fetch(EntryCodec.encode(StoredRow.of(FAILED_WRITE)));
+    assertThat(doubted).containsExactly(ENTRY.clock(), ENTRY.merge(FAILED_WRITE).clock());
+  }
+
+  private void fetch(byte @Nullable [] missing) {
+    CompletableFuture<Boolean> fetched = new CompletableFuture<>();
+    doubting()
+        .fetchMissed(
+            REPLICA,
+            KEY,
+            peers.requests.deadlineIn(1000),
+            Completions.of(fetched::complete, fetched::completeExceptionally));
+    Message.ReadChanges question = (Message.ReadChanges) peers.sent.remove(0).message();
+    peers.requests.replied(REPLICA, new Message.ReadReply(question.id(), Status.OK, missing));
+    assertThat(fetched.join()).isTrue();
   }
 }
