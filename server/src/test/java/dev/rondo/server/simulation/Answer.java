@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -35,7 +36,7 @@ record Answer(Outcome outcome, String text) {
 
   /** Reads a reply in RESP2. */
   static Answer of(byte[] reply) {
-    String text = shown(List.of(SimCommand.text(reply).split("\r\n", -1)).iterator());
+    String text = shown(linesOf(SimCommand.text(reply)));
     if (reply[0] != '-' || OF_REDIS.matcher(text).matches()) {
       return new Answer(Outcome.DONE, text);
     }
@@ -46,6 +47,15 @@ record Answer(Outcome outcome, String text) {
       return new Answer(Outcome.REFUSED, text);
     }
     throw new AssertionError("an error that no client expects: " + text);
+  }
+
+  /** Without a regular expression, which would take a hundredth of a simulation's time. */
+  private static Iterator<String> linesOf(String reply) {
+    List<String> lines = new ArrayList<>();
+    for (int start = 0, end; (end = reply.indexOf("\r\n", start)) >= 0; start = end + 2) {
+      lines.add(reply.substring(start, end));
+    }
+    return lines.iterator();
   }
 
   private static String shown(Iterator<String> lines) {

@@ -69,6 +69,11 @@ final class History {
     return inOrder;
   }
 
+  /** The operations on one of the {@link #keys}. */
+  List<Operation> of(Key key) {
+    return byKey.getOrDefault(key, List.of());
+  }
+
   /** The keys that anything was done with. */
   Set<Key> keys() {
     return new LinkedHashSet<>(byKey.keySet());

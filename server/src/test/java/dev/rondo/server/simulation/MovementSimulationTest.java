@@ -122,10 +122,8 @@ final class MovementSimulationTest {
       Set<String> answers = new HashSet<>();
       int done = 0;
       int won = 0;
-      for (Operation operation : cluster.history.operations()) {
-        if (operation.command.key().equals(key)
-            && operation.command.kind() != Kind.GET
-            && operation.outcome() != Answer.Outcome.REFUSED) {
+      for (Operation operation : cluster.history.of(key)) {
+        if (operation.command.kind() != Kind.GET && operation.outcome() != Answer.Outcome.REFUSED) {
           assertThat(operation.isDone()).as("%s", operation).isTrue();
           done++;
           answers.add(operation.reply());

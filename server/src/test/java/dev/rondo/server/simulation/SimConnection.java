@@ -50,7 +50,7 @@ final class SimConnection implements ClientConnection {
 
     @Override
     public void deliver(Reply reply) {
-      ReplyBuffer buffer = ReplyBuffer.pooled();
+      ReplyBuffer buffer = ReplyBuffer.onHeap();
       reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
       Answer answer = Answer.of(buffer.takeBytes());
       buffer.release();
