@@ -166,12 +166,27 @@ class ClusterTest {
               () -> client.sendCommand(() -> bytes("AT"), "R=1", "W=3", "SET", "lenient", "w"))
           .hasMessageStartingWith("CLUSTERDOWN write=3");
       assertThat(client.get("lenient")).isEqualTo("v");
+      onlyScriptsThatMayWriteReadAtTheLevelOfWrites(client);
     } finally {
       try (Jedis client = connect(0)) {
         client.configSet("consistency-pattern", "");
         client.configSet("consistency-user", "");
       }
     }
+  }
+
+  /** One node is down. */
+  private static void onlyScriptsThatMayWriteReadAtTheLevelOfWrites(Jedis client) {
+    assertThat(at(client, "R=QUORUM W=ALL EVAL_RO return(7) 1 k")).isEqualTo(7L);
+    assertThat(at(client, "R=ALL W=QUORUM EVAL return(7) 1 k")).isEqualTo(7L);
+    assertThatThrownBy(() -> at(client, "R=ALL W=QUORUM EVAL_RO return(7) 1 k"))
+        .hasMessageStartingWith("CLUSTERDOWN read=ALL");
+    assertThatThrownBy(() -> at(client, "R=ALL W=QUORUM MGET {k}1 {k}2"))
+        .hasMessageStartingWith("CLUSTERDOWN read=ALL");
+  }
+
+  private static Object at(Jedis client, String arguments) {
+    return client.sendCommand(() -> bytes("AT"), arguments.split(" "));
   }
 
   @Test

@@ -316,7 +316,8 @@ public final class ClaimService {
 
   private Writes.Request requestOf(Claimant claimant, Key key, boolean isTarget, long bytes) {
     long deadlineNanos = waitPolicy.deadline() + Math.min(MAX_MORE_NANOS, bytes * NANOS_PER_BYTE);
-    return new Writes.Request(List.of(key), null, claimant.level(), isTarget, deadlineNanos);
+    Writes.Mode mode = isTarget ? Writes.Mode.STRICT : Writes.Mode.SLOPPY;
+    return new Writes.Request(List.of(key), null, claimant.level(), mode, deadlineNanos);
   }
 
   /**

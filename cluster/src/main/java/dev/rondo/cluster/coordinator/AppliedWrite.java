@@ -52,7 +52,9 @@ record AppliedWrite<T extends @Nullable Object>(
   }
 
   boolean allowsFallbacks() {
-    return !flushes() && !request.isStrict() && request.level() != Level.Named.SERIAL;
+    return !flushes()
+        && request.mode() == Writes.Mode.SLOPPY
+        && request.level() != Level.Named.SERIAL;
   }
 
   /** Without a majority, the next holder could supersede such a write, and the key would return. */

@@ -97,8 +97,11 @@ public final class CoordinatorTakeover {
       return;
     }
     Level level = levelFor(request, replicas);
-    if (lease != null && isMajority(request.level(), replicas) && !isMajority(level, replicas)) {
-      // the lease outlasts a suspicion for a moment, and a replica that returns would confirm
+    // the lease outlasts a suspicion for a moment, and a replica that returns would confirm
+    boolean needsMajority = lease != null || request.mode() == Writes.Mode.READ;
+    if (needsMajority
+        && request.level().isMajorityOf(replicas.size())
+        && !level.isMajorityOf(replicas.size())) {
       done.failure(new LeaseEndedException("most replicas cannot be reached"));
       return;
     }
@@ -107,10 +110,6 @@ public final class CoordinatorTakeover {
         KEYS_AT_ONCE,
         (key, merged) -> bringUpToDate(request, key, level, inherited, merged),
         Completions.then(done, all -> write.accept(guard)));
-  }
-
-  private static boolean isMajority(Level level, List<NodeId> replicas) {
-    return 2 * level.required(replicas.size()) > replicas.size();
   }
 
   /** A node that got no lease from replicas that seem live may be cut off without knowing it. */
@@ -136,7 +135,7 @@ public final class CoordinatorTakeover {
   private Level levelFor(Writes.Request request, List<NodeId> replicasOfLevel) {
     int majority = replicasOfLevel.size() / 2 + 1;
     int live = state.live(replicasOfLevel).size();
-    if (request.level().isLocal()) {
+    if (replicasOfLevel.size() < state.replicas(request.slot()).size()) {
       return live < majority ? Level.Named.LOCAL_ONE : Level.Named.LOCAL_QUORUM;
     }
     boolean isTransaction = request.keys().size() > 1;

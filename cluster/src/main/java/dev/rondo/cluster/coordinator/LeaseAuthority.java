@@ -29,8 +29,7 @@ record LeaseAuthority(
 
   @Override
   public long supersedesUpTo() {
-    int replicas = state.replicas(request.slot()).size();
-    return 2 * request.level().required(replicas) > replicas ? lease.number() : 0;
+    return request.level().isMajorityOf(state.replicas(request.slot()).size()) ? lease.number() : 0;
   }
 
   @Override

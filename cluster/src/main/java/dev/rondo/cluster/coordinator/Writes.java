@@ -53,17 +53,26 @@ public final class Writes {
     this.waitPolicy = waitPolicy;
   }
 
+  /** Which nodes count for the level of a request. */
+  public enum Mode {
+    /** Fallback nodes may count for replicas that are not live. */
+    SLOPPY,
+    /** Only replicas confirm the write. */
+    STRICT,
+    /** It changes nothing, and needs the replicas that a read needs. */
+    READ
+  }
+
   /**
    * One write.
    *
    * @param keys those that are named; none when it may use all
    * @param slots of the keys, ascending; null if they have the same one. Several slots need a ring
    *     that {@linkplain ClusterState#keepsTogether keeps them together}
-   * @param isStrict whether fallback nodes do not count
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Request(
-      List<Key> keys, int @Nullable [] slots, Level level, boolean isStrict, long deadlineNanos) {
+      List<Key> keys, int @Nullable [] slots, Level level, Mode mode, long deadlineNanos) {
     private static final int[] ALL_SLOTS = IntStream.range(0, Slots.COUNT).toArray();
 
     /** A write of some keys. */
@@ -72,17 +81,22 @@ public final class Writes {
       Arrays.setAll(slots, i -> keys.get(i).slot());
       Arrays.sort(slots);
       boolean isOne = slots[0] == slots[slots.length - 1];
-      return new Request(keys, isOne ? null : slots, level, false, deadlineNanos);
+      return new Request(keys, isOne ? null : slots, level, Mode.SLOPPY, deadlineNanos);
     }
 
     /** A write that may use all keys. */
     public static Request ofAll(Level level, long deadlineNanos) {
-      return new Request(List.of(), ALL_SLOTS, level, false, deadlineNanos);
+      return new Request(List.of(), ALL_SLOTS, level, Mode.SLOPPY, deadlineNanos);
     }
 
     /** The same with another deadline. */
     Request until(long nanos) {
-      return new Request(keys, slots, level, isStrict, nanos);
+      return new Request(keys, slots, level, mode, nanos);
+    }
+
+    /** A read of the same keys at one moment. */
+    public Request asRead(Level read) {
+      return new Request(keys, slots, read, Mode.READ, deadlineNanos);
     }
 
     /** One of the slots. */
@@ -212,7 +226,10 @@ public final class Writes {
     }
     List<NodeId> replicas = state.replicas(slot);
     List<NodeId> replicasOfLevel = state.replicasOfLevel(request.level(), replicas);
-    ClusterException obstacle = availability.writers(slot, request.level());
+    ClusterException obstacle =
+        request.mode() == Mode.READ
+            ? availability.readers(request.level(), replicasOfLevel)
+            : availability.writers(slot, request.level());
     if (obstacle != null) {
       return waitPolicy.isWorthWaiting(obstacle, replicasOfLevel, request.deadlineNanos())
           ? new Decision.Wait(WaitPolicy.RECHECK_MILLIS, obstacle)

@@ -85,6 +85,11 @@ public sealed interface Level {
     return false;
   }
 
+  /** Whether this level needs more than half of so many replicas. */
+  default boolean isMajorityOf(int replicas) {
+    return 2 * required(replicas) > replicas;
+  }
+
   /** This level, or a majority of its replicas if it needs fewer. */
   default Level orMajority(int replicas) {
     Level majority = isLocal() ? Named.LOCAL_QUORUM : Named.QUORUM;

@@ -33,6 +33,8 @@ public interface Transaction<T extends @Nullable Object> {
     READS,
     /** It changes nothing, and sees keys with one coordinator at one moment. */
     SNAPSHOT,
+    /** As {@link #SNAPSHOT}, but at the level of writes, because one may be based on it. */
+    PREPARES,
     /** It may change keys. */
     WRITES,
     /**
@@ -50,7 +52,7 @@ public interface Transaction<T extends @Nullable Object> {
 
     /** Whether the work changes nothing. */
     public boolean onlyReads() {
-      return this == READS || this == SNAPSHOT;
+      return this == READS || this == SNAPSHOT || this == PREPARES;
     }
   }
 

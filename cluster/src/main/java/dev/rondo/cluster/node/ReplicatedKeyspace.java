@@ -211,7 +211,8 @@ public final class ReplicatedKeyspace implements Keyspace {
   public <T extends @Nullable Object> void update(
       Key key, Consistency consistency, Update<T> update, Completion<T> done) {
     coordinated.update(
-        new Writes.Request(List.of(key), null, consistency.write(), false, waitPolicy.deadline()),
+        new Writes.Request(
+            List.of(key), null, consistency.write(), Writes.Mode.SLOPPY, waitPolicy.deadline()),
         update,
         done);
   }
@@ -263,7 +264,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   private boolean needsSnapshot(List<Key> keys, Consistency consistency, Transaction<?> work) {
-    return work.kind() == Transaction.Kind.SNAPSHOT
+    return work.kind() != Transaction.Kind.READS
         && keys.size() > 1
         && haveOneCoordinator(keys)
         && state.readsSnapshots(keys.get(0).slot(), consistency);
@@ -293,16 +294,18 @@ public final class ReplicatedKeyspace implements Keyspace {
     }
   }
 
+  /** A read has its own level, unless that needs one replica or has another coordinator. */
   private Writes.Request requestOf(List<Key> keys, Consistency consistency, Transaction<?> work) {
-    Level level = work.kind().onlyReads() ? levelOfSnapshot(consistency) : consistency.write();
-    return Writes.Request.of(keys, level, waitPolicy.deadline());
-  }
-
-  /** The level of writes chooses the coordinator, but must not weaken a read at a majority. */
-  private Level levelOfSnapshot(Consistency consistency) {
-    Level read = consistency.read();
-    boolean needsMajority = !read.isLocal() && read.orMajority(replicas).equals(read);
-    return needsMajority && !consistency.write().isLocal() ? read : consistency.write();
+    Writes.Request write = Writes.Request.of(keys, consistency.write(), waitPolicy.deadline());
+    if (!work.kind().onlyReads() || work.kind() == Transaction.Kind.PREPARES) {
+      return write;
+    }
+    List<NodeId> all = state.replicas(keys.get(0).slot());
+    int readers = state.replicasOfLevel(consistency.read(), all).size();
+    boolean hasOwnLevel =
+        consistency.read().required(readers) > 1
+            && readers == state.replicasOfLevel(consistency.write(), all).size();
+    return hasOwnLevel ? write.asRead(consistency.read()) : write;
   }
 
   /** The node that coordinates a slot; null if that is this node, or none. */

@@ -56,6 +56,13 @@ public final class ReplicaAvailability {
     return enough(level, requirement, "read", all, live);
   }
 
+  /** Why some replicas are too few for a read; null when they are enough. */
+  public @Nullable ClusterException readers(Level level, List<NodeId> all) {
+    return areAllReady(level, all)
+        ? null
+        : readers(level, requirement(level, all), all, state.live(all));
+  }
+
   /** Why a write of a slot cannot begin; null when it can. Changes nothing. */
   public @Nullable ClusterException writers(int slot, Level level) {
     Placement placement = state.placement(slot);

@@ -125,7 +125,8 @@ class CoordinatorTakeoverTest {
   void largeEntryIsNotWrittenAfterAComparisonWithTwoOfFiveReplicas() {
     set("one");
     answerWrites(answer(null));
-    peers.replicas = LongStream.of(1, TestPeers.SELF.actor(), 2, 3, 4).mapToObj(NodeId::new).toList();
+    peers.replicas =
+        LongStream.of(1, TestPeers.SELF.actor(), 2, 3, 4).mapToObj(NodeId::new).toList();
     // a majority is live when the write begins
     beforeRead = () -> peers.suspected = Set.of(new NodeId(2), new NodeId(3), new NodeId(4));
 

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The holder of a lease, when its leases or its disk change between two steps of a request. */
 final class HolderTest {
@@ -223,20 +225,56 @@ final class HolderTest {
     assertThat(idle.join()).isTrue();
   }
 
-  @Test
-  void snapshotWaitsForAMajorityWhateverTheLevelOfWrites() {
-    set();
-
+  private void look(Transaction.Kind kind, Level read, Level write) {
     coordinator.transact(
         List.of(KEY, TestPeers.key("{k}2")),
-        new Consistency(Level.Named.QUORUM, Level.Named.ONE),
-        Transaction.of(Transaction.Kind.SNAPSHOT, view -> "found " + (view.read(KEY) != null)),
-        Completions.of(answers::add, cause -> answers.add("failed")));
+        new Consistency(read, write),
+        Transaction.of(kind, view -> "found " + (view.read(KEY) != null)),
+        Completions.of(answers::add, cause -> answers.add(cause.getMessage())));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"QUORUM, ONE", "TWO, ONE", "LOCAL_QUORUM, ONE", "QUORUM, LOCAL_ONE"})
+  void snapshotWaitsForAMajorityWhateverTheLevelOfWrites(Level.Named read, Level.Named write) {
+    set();
+
+    look(Transaction.Kind.SNAPSHOT, read, write);
 
     assertThat(answers).isEmpty();
     loop.commit();
     peers.takeSent().forEach(batch -> peers.answerWrite(batch, Message.Status.OK));
     assertThat(answers).containsExactlyInAnyOrder("set", "found true");
+  }
+
+  @Test
+  void fallbackNodesDoNotCountForASnapshot() {
+    peers.leases = SlotLeases.NONE;
+    coordinator = peers.coordinator(3, 0, LIMITS);
+    peers.suspected = Set.of(B, C);
+
+    look(Transaction.Kind.SNAPSHOT, Level.Named.QUORUM, Level.Named.QUORUM);
+    peers.pass(2000);
+
+    assertThat(answers)
+        .containsExactly("read=QUORUM cannot be met: 1 of 3 replicas can be reached");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SNAPSHOT, QUORUM, ALL,    found false",
+    "SNAPSHOT, ALL,    QUORUM, read=ALL cannot be met: 2 of 3 replicas can be reached",
+    "PREPARES, QUORUM, ALL,    write=ALL cannot be met: 2 of 3 replicas can be reached",
+    "PREPARES, ALL,    QUORUM, found false"
+  })
+  void snapshotHasTheLevelOfReadsUnlessItPreparesAWrite(
+      Transaction.Kind kind, Level.Named read, Level.Named write, String answer) {
+    peers.suspected = Set.of(C);
+    peers.fallbacks = List.of();
+
+    look(kind, read, write);
+    peers.pass(2000);
+
+    assertThat(answers).containsExactly(answer);
   }
 
   @Test

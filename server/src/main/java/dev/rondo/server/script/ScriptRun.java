@@ -222,13 +222,15 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
           declared.forEach(key -> entries.put(key, view.hold(key)));
           return new Snapshot(entries, view.nowMillis());
         };
+    Transaction.Kind kind =
+        work.kind().onlyReads() ? Transaction.Kind.SNAPSHOT : Transaction.Kind.PREPARES;
     Snapshot snapshot =
         await(
             completion ->
                 keyspace.transact(
                     declared,
                     consistency,
-                    Transaction.of(Transaction.Kind.SNAPSHOT, read),
+                    Transaction.of(kind, read),
                     Completions.of(
                         completion::success,
                         cause -> {

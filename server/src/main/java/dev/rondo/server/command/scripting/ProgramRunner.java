@@ -94,11 +94,13 @@ final class ProgramRunner {
     if (refusesData && program.declaresFlags()) {
       throw new CommandException(DataLimit.REFUSAL);
     }
-    Rights rights = new Rights(readOnly || !mayWrite, refusesData, inCluster, oneSlot, keys);
+    boolean onlyReads = readOnly || !mayWrite;
+    Rights rights = new Rights(onlyReads, refusesData, inCluster, oneSlot, keys);
+    Transaction<Ended> work = view -> runOn(view, call, program, keyCount, rights);
     onScriptThread(
         call,
         keys,
-        view -> runOn(view, call, program, keyCount, rights),
+        onlyReads ? Transaction.of(Transaction.Kind.SNAPSHOT, work) : work,
         (ended, out) -> answer(call, ended, out));
   }
 
