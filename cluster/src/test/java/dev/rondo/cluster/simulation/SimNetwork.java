@@ -13,10 +13,11 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,34 +27,58 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNetwork {
   /** A direction from one node to another. */
-  private record Link(NodeId from, NodeId to) implements Comparable<Link> {
-    @Override
-    public int compareTo(Link other) {
-      int order = from.compareTo(other.from);
-      return order != 0 ? order : to.compareTo(other.to);
+  private static final class Link {
+    final SimNode from;
+    final SimNode to;
+    final Link back;
+    final String name;
+
+    /** One for each event loop. */
+    private final Map<ConnectionClass, List<Stream>> streams = new EnumMap<>(ConnectionClass.class);
+
+    boolean isCut;
+    boolean isOpen;
+    @Nullable LinkQuality quality;
+
+    /** Makes the other direction, too, unless it is given. */
+    Link(SimNode from, SimNode to, @Nullable Link back) {
+      this.from = from;
+      this.to = to;
+      this.name = from.id() + " -> " + to.id();
+      this.back = back != null ? back : from == to ? this : new Link(to, from, this);
+      for (ConnectionClass each : ConnectionClass.values()) {
+        streams.put(
+            each,
+            IntStream.range(0, SimNode.LOOPS).mapToObj(i -> new Stream(this, each, i)).toList());
+      }
+    }
+
+    Stream stream(ConnectionClass connectionClass, int loop) {
+      return Objects.requireNonNull(streams.get(connectionClass)).get(loop);
     }
   }
 
   /** One ordered stream of a direction. */
-  private record Stream(ConnectionClass connectionClass, int loop) {}
+  private static final class Stream {
+    final Link link;
+    final ConnectionClass connectionClass;
+    final int loop;
+    private final Map<Class<?>, String> labels = new HashMap<>();
+    long lastArrivalNanos;
 
-  /** What is kept of a direction. */
-  private static final class Wire {
-    final String name;
-    final Map<Stream, Long> lastArrivalNanos = new HashMap<>();
-    final Map<ConnectionClass, Map<Class<?>, String>> labels = new EnumMap<>(ConnectionClass.class);
-    @Nullable LinkQuality quality;
-
-    Wire(Link link) {
-      this.name = link.from() + " -> " + link.to();
+    Stream(Link link, ConnectionClass connectionClass, int loop) {
+      this.link = link;
+      this.connectionClass = connectionClass;
+      this.loop = loop;
     }
 
-    String label(ConnectionClass connectionClass, Message message) {
-      return labels
-          .computeIfAbsent(connectionClass, first -> new HashMap<>())
-          .computeIfAbsent(
-              message.getClass(),
-              type -> name + " " + connectionClass + " " + type.getSimpleName());
+    String label(Message message) {
+      String label = labels.get(message.getClass());
+      if (label == null) {
+        label = link.name + " " + connectionClass + " " + message.getClass().getSimpleName();
+        labels.put(message.getClass(), label);
+      }
+      return label;
     }
   }
 
@@ -67,10 +92,9 @@ public final class SimNetwork {
   private final RandomGenerator random;
   private final UnaryOperator<Message> codec;
   private final Map<NodeId, SimNode> nodes = new TreeMap<>();
-  private final Map<NodeAddress, SimNode> byAddress = new HashMap<>();
-  private final TreeSet<Link> cuts = new TreeSet<>();
-  private final TreeSet<Link> open = new TreeSet<>();
-  private final Map<Link, Wire> wires = new HashMap<>();
+
+  /** By sender and receiver. */
+  private final Map<SimNode, Map<NodeAddress, Link>> links = new HashMap<>();
 
   /** Cut off from nodes that are added later, too. */
   private final List<SimNode> isolated = new ArrayList<>();
@@ -90,8 +114,15 @@ public final class SimNetwork {
   /** Adds a node that is yet to be started. */
   public SimNode addNode(NodeId id, NodeAddress address) {
     SimNode node = new SimNode(simulation, this, id, address);
-    if (nodes.putIfAbsent(id, node) != null || byAddress.putIfAbsent(address, node) != null) {
+    if (nodes.values().stream().anyMatch(other -> other.address().equals(address))
+        || nodes.putIfAbsent(id, node) != null) {
       throw new IllegalArgumentException("there is a node " + id + " or one at " + address);
+    }
+    links.put(node, new HashMap<>());
+    for (SimNode other : nodes.values()) {
+      Link link = new Link(node, other, null);
+      linksOf(node).put(other.address(), link);
+      linksOf(other).put(address, link.back);
     }
     isolated.forEach(other -> cut(node, other));
     return node;
@@ -108,13 +139,13 @@ public final class SimNetwork {
 
   /** Sets the quality of one direction. */
   public void setQuality(SimNode from, SimNode to, LinkQuality newQuality) {
-    wire(new Link(from.id(), to.id())).quality = newQuality;
+    link(from, to).quality = newQuality;
   }
 
   /** Nothing that one node sends reaches the other any more. */
   public void cutOneWay(SimNode from, SimNode to) {
     simulation.trace("cut " + from.id() + " -> " + to.id(), 0);
-    cuts.add(new Link(from.id(), to.id()));
+    link(from, to).isCut = true;
   }
 
   /** Nothing passes between the two any more. */
@@ -135,67 +166,62 @@ public final class SimNetwork {
 
   /** Ends all cuts. */
   public void heal() {
+    List<Link> cuts = allLinks().stream().filter(link -> link.isCut).toList();
     simulation.trace("heal", cuts.size());
-    cuts.clear();
+    cuts.forEach(link -> link.isCut = false);
     isolated.clear();
   }
 
   /** Breaks what is connected between two nodes; both notice, as far as they run. */
   public void breakConnections(SimNode one, SimNode other) {
-    breakConnection(new Link(one.id(), other.id()));
-    breakConnection(new Link(other.id(), one.id()));
+    breakConnection(link(one, other));
+    breakConnection(link(other, one));
   }
 
   /** Breaks all connections of a node. */
   public void breakConnectionsOf(SimNode node) {
-    for (Link link : List.copyOf(open)) {
-      if (link.from().equals(node.id()) || link.to().equals(node.id())) {
+    for (Link link : allLinks()) {
+      if (link.from == node || link.to == node) {
         breakConnection(link);
       }
     }
   }
 
   private void breakConnection(Link link) {
-    if (!open.remove(link)) {
-      return;
+    boolean isNoticed = link.isOpen && !link.back.isCut;
+    link.isOpen = false;
+    if (isNoticed) {
+      simulation.after(
+          delayNanos(link),
+          "disconnected " + link.name,
+          () -> link.from.withInbox(inbox -> inbox.disconnected(link.to.id(), link.to.address())));
     }
-    SimNode from = node(link.from());
-    SimNode to = node(link.to());
-    if (cuts.contains(new Link(link.to(), link.from()))) {
-      return; // the notice of the broken connection does not get through
-    }
-    simulation.after(
-        delayNanos(link),
-        "disconnected " + link.from() + " -> " + link.to(),
-        () -> from.withInbox(inbox -> inbox.disconnected(to.id(), to.address())));
   }
 
   Transport transportOf(SimNode from) {
+    Map<NodeAddress, Link> outgoing = linksOf(from);
     return new Transport() {
       @Override
       public boolean send(NodeAddress address, ConnectionClass connectionClass, Message message) {
         taps.forEach(tap -> tap.sent(from, address, connectionClass, message));
-        SimNode to = byAddress.get(address);
-        if (to == null || !from.isRunning()) {
+        Link link = outgoing.get(address);
+        if (link == null || !from.isRunning()) {
           return false;
         }
-        if (!to.isRunning()) {
+        if (!link.to.isRunning()) {
           // as far as the sender knows its connection lasts, if the machine vanished
-          return open.contains(new Link(from.id(), to.id()));
+          return link.isOpen;
         }
         int loop = connectionClass == ConnectionClass.DATA ? from.loop() : 0;
-        transmit(from, to, new Stream(connectionClass, loop), message);
+        transmit(link.stream(connectionClass, loop), message);
         return true;
       }
 
       @Override
       public @Nullable Contact contact(NodeAddress address) {
-        SimNode to = byAddress.get(address);
-        return to != null
-                && to.isRunning()
-                && !cuts.contains(new Link(from.id(), to.id()))
-                && !cuts.contains(new Link(to.id(), from.id()))
-            ? Contact.with(to.id())
+        Link link = outgoing.get(address);
+        return link != null && link.to.isRunning() && !link.isCut && !link.back.isCut
+            ? Contact.with(link.to.id())
             : null;
       }
 
@@ -206,57 +232,54 @@ public final class SimNetwork {
 
       @Override
       public void forget(NodeAddress address) {
-        SimNode to = byAddress.get(address);
-        if (to != null) {
-          open.remove(new Link(from.id(), to.id()));
+        Link link = outgoing.get(address);
+        if (link != null) {
+          link.isOpen = false;
         }
       }
     };
   }
 
-  private void transmit(SimNode from, SimNode to, Stream stream, Message message) {
-    Link link = new Link(from.id(), to.id());
-    LinkQuality of = quality(link);
-    if (cuts.contains(link) || random.nextDouble() < of.loss()) {
-      simulation.trace(
-          "lost " + wire(link).label(stream.connectionClass(), message), contents(message));
+  private void transmit(Stream stream, Message message) {
+    LinkQuality of = quality(stream.link);
+    if (stream.link.isCut || random.nextDouble() < of.loss()) {
+      simulation.trace("lost " + stream.label(message), contents(message));
       return;
     }
-    deliver(link, stream, message);
+    deliver(stream, message);
     if (random.nextDouble() < of.duplication()) {
-      deliver(link, stream, message);
+      deliver(stream, message);
     }
   }
 
-  private void deliver(Link link, Stream stream, Message message) {
+  private void deliver(Stream stream, Message message) {
     Message arriving = codec.apply(message);
-    Map<Stream, Long> last = wire(link).lastArrivalNanos;
-    long at = Math.max(last.getOrDefault(stream, 0L) + 1, simulation.nowNanos() + delayNanos(link));
-    last.put(stream, at);
-    String label = wire(link).label(stream.connectionClass(), message);
-    int life = node(link.to()).life();
+    long now = simulation.nowNanos();
+    stream.lastArrivalNanos = Math.max(stream.lastArrivalNanos + 1, now + delayNanos(stream.link));
+    String label = stream.label(message);
+    int life = stream.link.to.life();
     simulation.after(
-        at - simulation.nowNanos(), label, () -> arrive(link, stream, arriving, label, life));
+        stream.lastArrivalNanos - now, label, () -> arrive(stream, arriving, label, life));
   }
 
-  private void arrive(Link link, Stream stream, Message message, String label, int life) {
-    SimNode from = node(link.from());
-    SimNode to = node(link.to());
-    if (cuts.contains(link) || !to.isRunning() || to.life() != life) {
+  private void arrive(Stream stream, Message message, String label, int life) {
+    Link link = stream.link;
+    SimNode from = link.from;
+    SimNode to = link.to;
+    if (link.isCut || !to.isRunning() || to.life() != life) {
       return;
     }
     simulation.trace(label, contents(message));
-    open.add(link);
+    link.isOpen = true;
     int fromLife = from.life();
     Inbox.ReplyTo replyTo =
         reply -> {
           if (from.isRunning() && from.life() == fromLife && to.isRunning()) {
-            taps.forEach(tap -> tap.sent(to, from.address(), stream.connectionClass(), reply));
-            transmit(to, from, stream, reply);
+            taps.forEach(tap -> tap.sent(to, from.address(), stream.connectionClass, reply));
+            transmit(link.back.stream(stream.connectionClass, stream.loop), reply);
           }
         };
-    to.onLoop(
-        stream.loop(), () -> to.withInbox(inbox -> inbox.receive(from.id(), message, replyTo)));
+    to.onLoop(stream.loop, () -> to.withInbox(inbox -> inbox.receive(from.id(), message, replyTo)));
   }
 
   private long delayNanos(Link link) {
@@ -265,24 +288,26 @@ public final class SimNetwork {
   }
 
   private LinkQuality quality(Link link) {
-    LinkQuality own = wire(link).quality;
-    return own == null ? quality : own;
+    return link.quality == null ? quality : link.quality;
   }
 
-  private Wire wire(Link link) {
-    return wires.computeIfAbsent(link, Wire::new);
+  private Map<NodeAddress, Link> linksOf(SimNode from) {
+    return Objects.requireNonNull(links.get(from));
+  }
+
+  private Link link(SimNode from, SimNode to) {
+    return Objects.requireNonNull(linksOf(from).get(to.address()));
+  }
+
+  /** In the order of the nodes, so that a seed replays. */
+  private List<Link> allLinks() {
+    return nodes.values().stream()
+        .flatMap(from -> nodes.values().stream().map(to -> link(from, to)))
+        .toList();
   }
 
   /** A number that distinguishes messages in the trace, if their bytes are available. */
   private static long contents(Message message) {
     return message instanceof Message.Gossip gossip ? Arrays.hashCode(gossip.packet()) : 0;
-  }
-
-  private SimNode node(NodeId id) {
-    SimNode node = nodes.get(id);
-    if (node == null) {
-      throw new IllegalStateException("no node " + id);
-    }
-    return node;
   }
 }
