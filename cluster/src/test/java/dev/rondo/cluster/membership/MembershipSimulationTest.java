@@ -236,12 +236,19 @@ final class MembershipSimulationTest {
     switch (random.nextInt(8)) {
       case 0 -> one.node.crash();
       case 1 -> one.node.vanish();
-      case 2 -> one.node.pause();
+      case 2 -> pause(one);
       case 3 -> cluster.network.cutOneWay(one.node, other.node);
       case 4 -> cluster.network.cut(one.node, other.node);
       case 5 -> one.node.setClockRate(0.9 + 0.2 * random.nextDouble());
       case 6 -> one.node.jumpWallClock(Duration.ofSeconds(random.nextInt(-3600, 3600)));
       default -> revive(one);
+    }
+  }
+
+  /** A process that has ended would begin its next life paused. */
+  private static void pause(Peer peer) {
+    if (peer.node.isRunning()) {
+      peer.node.pause();
     }
   }
 
