@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,11 +141,12 @@ final class SlotFetch {
     }
   }
 
+  /** The node that gives the slots away, and then their other replicas. */
   private List<NodeId> senders(Movement run) {
-    Predicate<NodeId> lost = gone::contains;
-    Optional<NodeId> from = run.from().filter(lost.negate());
-    return from.map(List::of)
-        .orElseGet(() -> run.holders().stream().filter(lost.negate()).toList());
+    return Stream.concat(run.from().stream(), run.holders().stream())
+        .distinct()
+        .filter(node -> !gone.contains(node))
+        .toList();
   }
 
   /**
@@ -220,9 +221,7 @@ final class SlotFetch {
   /** A node that cannot read all its rows of this run is skipped, if others have them. */
   private void withoutSender(Part part) {
     List<NodeId> others =
-        part.run().holders().stream()
-            .filter(node -> !node.equals(part.sender()) && !gone.contains(node))
-            .toList();
+        senders(part.run()).stream().filter(node -> !node.equals(part.sender())).toList();
     again(others.isEmpty() ? part : Part.of(part.run(), others));
   }
 

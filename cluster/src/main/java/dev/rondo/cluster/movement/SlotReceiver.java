@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * Lost slots are dropped some time after the plan is done, as are new slots of a cancelled plan.
  * Thread-safe.
  *
- * <p>A slot is fetched from the node that gives it away. This node then replaces that node in each
- * quorum, so every write that was on enough replicas before is on enough replicas afterwards. When
- * that node is lost, all other replicas are asked, and their rows are merged.
+ * <p>A slot is fetched from all its replicas, and their rows are merged. The node that gives it
+ * away is not enough: clearing drops writes that this node has confirmed in PREPARE, and such a
+ * write may reach that node after the fetch. Its coordinator is a replica, and has it before.
  */
 public final class SlotReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(SlotReceiver.class);

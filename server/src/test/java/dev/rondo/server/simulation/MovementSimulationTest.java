@@ -2,22 +2,29 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.node.PlanRefusedException;
-import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Slots that move while clients go on: nodes that join, leave, are replaced and weighed anew. */
@@ -84,7 +91,8 @@ final class MovementSimulationTest {
           SimCluster cluster = formed(new SimCluster(simulation, 3, false, 0));
           SimMember joining = cluster.add();
           joining.start();
-          simulation.runUntil("slots move", MOVED_WITHIN, () -> isMoving(cluster.member(0)));
+          simulation.runUntil(
+              "slots move", MOVED_WITHIN, () -> isIn(Phase.MOVE, cluster.member(0)));
           List<Answer> answers = new ArrayList<>();
           joining.node().admin().cancelPlan();
           for (int i = 0; i < 20; i++) {
@@ -98,11 +106,65 @@ final class MovementSimulationTest {
         });
   }
 
-  private static boolean isMoving(SimMember member) {
+  /**
+   * A new replica confirms a write, and then clears the slot. The node that gives the slot away
+   * gets the write after it has sent its rows, and the third replica misses it.
+   */
+  @Test
+  void writeSurvivesThatArrivesAfterItsSlotWasFetched() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = formed(new SimCluster(simulation, 4, false, 0));
+          SimMember holder = cluster.member(0);
+          SimMember staying = cluster.member(1);
+          SimMember leaving = cluster.member(2);
+          String key = firstKeyOf(holder, staying, leaving);
+          simulation.runFor(Duration.ofMillis(2000 + simulation.newRandom().nextInt(250)));
+          holder.node().admin().leave(leaving.id());
+          cluster.left.add(leaving);
+          simulation.runUntil(
+              "all prepare",
+              MOVED_WITHIN,
+              () -> cluster.members.stream().allMatch(member -> isIn(Phase.PREPARE, member)));
+          Duration late = Duration.ofMillis(1500);
+          cluster.network.setQuality(
+              holder.machine, leaving.machine, new LinkQuality(late, late, 0, 0));
+          cluster.network.cutOneWay(holder.machine, staying.machine);
+          List<Answer> answers = new ArrayList<>();
+          holder
+              .connect(Witness.NONE, Level.Named.QUORUM)
+              .send(List.of("SET " + key + " v"), answers::add);
+          simulation.runFor(Duration.ofMillis(3));
+          cluster.network.setQuality(holder.machine, leaving.machine, LinkQuality.PERFECT);
+          cluster.network.heal();
+          cluster.awaitService(MOVED_WITHIN);
+          assertThat(answers).extracting(Answer::text).containsExactly("OK");
+
+          holder.crash();
+
+          assertThat(cluster.ask(staying, "GET " + key).text()).isEqualTo("v");
+        });
+  }
+
+  /** A key with these replicas, in a slot that is fetched early. */
+  private static String firstKeyOf(SimMember... replicas) {
+    Ring ring = Objects.requireNonNull(replicas[0].node().ring());
+    List<NodeId> ids = Stream.of(replicas).map(SimMember::id).toList();
+    return IntStream.range(0, 1000)
+        .mapToObj(i -> "k" + i)
+        .filter(key -> ring.preferenceList(slotOf(key)).equals(ids))
+        .min(Comparator.comparingInt(MovementSimulationTest::slotOf))
+        .orElseThrow();
+  }
+
+  private static int slotOf(String key) {
+    return Slots.of(SimCommand.bytes(key));
+  }
+
+  private static boolean isIn(Phase phase, SimMember member) {
     Topology topology = member.node().topology();
-    return topology != null
-        && topology.plan() != null
-        && topology.plan().phase() == Plan.Phase.MOVE;
+    return topology != null && topology.plan() != null && topology.plan().phase() == phase;
   }
 
   private static void leave(SimCluster cluster, SimMember leaving, RandomGenerator random) {
