@@ -218,11 +218,14 @@ final class SlotFetch {
         reply);
   }
 
-  /** A node that cannot read all its rows of this run is skipped, if others have them. */
+  /** A node that cannot read all its rows of this run is skipped, if another one sends them. */
   private void withoutSender(Part part) {
-    List<NodeId> others =
-        senders(part.run()).stream().filter(node -> !node.equals(part.sender())).toList();
-    again(others.isEmpty() ? part : Part.of(part.run(), others));
+    Part next = part.after(ScanPage.END);
+    if (part.kind() == ReadKind.VERSION) {
+      fetch(next);
+    } else {
+      again(Part.of(part.run(), next.senders().isEmpty() ? senders(part.run()) : next.senders()));
+    }
   }
 
   private void again(Part part) {

@@ -12,8 +12,7 @@ import java.util.Optional;
  * @param lastSlot the highest slot, included
  * @param from the node that loses them; empty when there is one replica more than before
  * @param to the node that gets them; empty when there is one replica less
- * @param holders the replicas before the change, the owner first: each can send the data if {@code
- *     from} is lost
+ * @param holders the replicas before the change, the owner first
  */
 public record Movement(
     int firstSlot, int lastSlot, Optional<NodeId> from, Optional<NodeId> to, List<NodeId> holders) {

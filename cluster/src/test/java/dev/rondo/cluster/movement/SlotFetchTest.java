@@ -1,0 +1,99 @@
+package dev.rondo.cluster.movement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.KeptInMemory;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.ring.Movement;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.store.ScanPage;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which of the replicas 1, 2 and 3 are asked for slots that node 2 gives away. */
+class SlotFetchTest {
+  private static final Movement RUN =
+      new Movement(
+          0, 9, Optional.of(new NodeId(2)), Optional.of(TestPeers.SELF), TestPeers.REPLICAS);
+
+  @TempDir Path directory;
+  private TestPeers peers;
+  private SlotFetch fetch;
+
+  @BeforeEach
+  void start() {
+    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    SlotReceiver.Dependencies dependencies =
+        new SlotReceiver.Dependencies(
+            peers,
+            peers.store,
+            peers.replica,
+            peers.requests,
+            (delayMillis, task) -> {
+              task.run();
+              return () -> {};
+            },
+            new KeptInMemory(),
+            new KeptInMemory(),
+            1 << 20);
+    fetch = new SlotFetch(dependencies, () -> true, 1, List.of(RUN), List.of());
+    fetch.start();
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  /** Answers the only open request, and returns its node and kind. */
+  private String answer(Status status) {
+    List<TestPeers.Sent> sent = peers.takeSent();
+    assertThat(sent).hasSize(1);
+    NodeId asked = sent.get(0).to();
+    Message.FetchRows request = (Message.FetchRows) sent.get(0).message();
+    peers.requests.replied(
+        asked, new Message.FetchRowsReply(request.id(), status, ScanPage.END, new byte[0]));
+    return asked.actor() + " " + request.kind();
+  }
+
+  private void assertCompletes() {
+    assertThat(peers.takeSent()).isEmpty();
+    Awaitility.await().until(fetch::isComplete);
+  }
+
+  @Test
+  void rowsComeFromTheGivingNodeAndVersionsFromTheOthers() {
+    assertThat(answer(Status.OK)).isEqualTo("2 FULL_OR_OFFER");
+    assertThat(answer(Status.OK)).isEqualTo("1 VERSION");
+    assertThat(answer(Status.OK)).isEqualTo("3 VERSION");
+    assertCompletes();
+  }
+
+  @Test
+  void damagedReplicasAreSkipped() {
+    assertThat(answer(Status.OK)).isEqualTo("2 FULL_OR_OFFER");
+    assertThat(answer(Status.FAILED)).isEqualTo("1 VERSION");
+    assertThat(answer(Status.FAILED)).isEqualTo("3 VERSION");
+    assertCompletes();
+  }
+
+  @Test
+  void oneReplicaMustSendAllRows() {
+    assertThat(answer(Status.FAILED)).isEqualTo("2 FULL_OR_OFFER");
+    assertThat(answer(Status.FAILED)).isEqualTo("1 FULL_OR_OFFER");
+    assertThat(answer(Status.FAILED)).isEqualTo("3 FULL_OR_OFFER");
+    assertThat(answer(Status.FAILED)).isEqualTo("2 FULL_OR_OFFER");
+    assertThat(answer(Status.OK)).isEqualTo("1 FULL_OR_OFFER");
+    assertThat(answer(Status.OK)).isEqualTo("3 VERSION");
+    assertCompletes();
+  }
+}
