@@ -38,35 +38,28 @@ final class Readiness {
     }
     return switch (plan.phase()) {
       case PREPARE -> receiver.isCleared(topology) && isDelivered(topology);
-      case MOVE -> receiver.isComplete(topology) && areUpAndHaveAll(topology);
+      case MOVE -> receiver.isComplete(topology) && isDelivered(topology) && areUp(topology);
       case SWITCH -> true;
     };
   }
 
   /**
-   * Whether all writes from before the plan have arrived at their replicas. A write that reached a
-   * slot's old replica after its rows were fetched would be missing on the new one.
+   * Whether all writes from before the phase have arrived at their replicas. A new replica may miss
+   * a write that reaches an old one after the fetch, so the others must have it.
    */
   private boolean isDelivered(Topology topology) {
     return coordinator.isDeliveredBefore(topology.epoch())
         && topology.participants().stream().noneMatch(replay::keepsAnyFor);
   }
 
-  /** Whether all nodes that will be read are up, and this node has no hints for them. */
-  private boolean areUpAndHaveAll(Topology topology) {
+  /** Whether all nodes that will be read are up. */
+  private boolean areUp(Topology topology) {
     MembershipView view = membership.view();
-    return topology.target().nodes().stream()
-        .map(RingNode::id)
-        .allMatch(node -> isUp(view, node) && hasAll(topology, node));
+    return topology.target().nodes().stream().map(RingNode::id).allMatch(node -> isUp(view, node));
   }
 
   private static boolean isUp(MembershipView view, NodeId node) {
     Member member = view.member(node);
     return member != null && view.isLive(node) && member.state() == MemberState.UP;
-  }
-
-  /** Hints for nodes that get no slots do not matter, and are expensive to find. */
-  private boolean hasAll(Topology topology, NodeId node) {
-    return !replay.keepsAnyFor(node) || topology.toBeGained(node).isEmpty();
   }
 }

@@ -140,6 +140,7 @@ final class MovementSimulationTest {
           cluster.network.heal();
           cluster.awaitService(MOVED_WITHIN);
           assertThat(answers).extracting(Answer::text).containsExactly("OK");
+          assertThat(cluster.copies(new Key(0, SimCommand.bytes(key)))).doesNotContainNull();
 
           holder.crash();
 
