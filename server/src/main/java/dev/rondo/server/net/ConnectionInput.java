@@ -86,6 +86,7 @@ final class ConnectionInput implements RequestSink {
 
   /** Takes bytes from the socket, and runs the requests that they complete. */
   void receive(ByteBuf bytes) {
+    output.requestsArrive();
     if (session.closing()) {
       bytes.release();
     } else if (decoding || stopped || !flow.mayRunMore()) {
@@ -260,8 +261,10 @@ final class ConnectionInput implements RequestSink {
     reply.place = place;
     reply.failedCommits = output.failedCommits();
     reply.weight = flow.opened(command);
-    output.awaitExec(command.is(CommandFlag.ENDS_TRANSACTION));
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
+    if (command.is(CommandFlag.BLOCKING)) {
+      output.endGathering();
+    }
   }
 
   private void refuse(ProtocolException e) {
@@ -407,7 +410,6 @@ final class ConnectionInput implements RequestSink {
           replies.give(reply, !always && session.replyMode() != ReplyMode.ON);
         } else {
           session.activity().active(context.clock().millis());
-          output.awaitExec(false);
           flow.answered(weight);
           order.end(Objects.requireNonNull(open));
           replies.give(place, reply);

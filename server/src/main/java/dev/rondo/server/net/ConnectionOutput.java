@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,15 +19,18 @@ import org.slf4j.LoggerFactory;
  * Decides when the replies and pushed messages of one client leave: it takes them from the {@link
  * ReplyQueue}, through the {@link CommitGate}, to the {@link ReplySender}.
  *
+ * <p>The replies to a pipeline come from several nodes, one after the other, and sending costs as
+ * much as a SET. So the first ones wait for the rest: they are <i>gathered</i>.
+ *
  * <p>Used only on the connection's event loop, except for pushes and {@link #unsentBytes}.
  */
 final class ConnectionOutput {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionOutput.class);
 
-  /** Replies of up to this length wait for that of an EXEC, and for how long. */
-  private static final long FEW_BYTES = 1 << 10;
+  /** Longer replies gain little by waiting for more. */
+  static final long MAX_GATHERED_BYTES = 48 << 10;
 
-  private static final long MAX_EXEC_WAIT_MILLIS = 2;
+  static final long MAX_GATHERING_MILLIS = 10;
 
   private final Connection connection;
   private final NetworkContext context;
@@ -43,11 +47,10 @@ final class ConnectionOutput {
 
   private boolean atGate;
 
-  /** Whether earlier replies wait for that of an EXEC under way. */
-  private boolean awaitsExec;
+  private boolean gathers;
 
-  /** Whether the end of that wait is scheduled. */
-  private boolean isWaitBounded;
+  /** Scheduled while replies are gathered. */
+  private @Nullable ScheduledFuture<?> gatheringEnd;
 
   private boolean closeWhenSent;
 
@@ -102,9 +105,10 @@ final class ConnectionOutput {
       if (atGate) {
         return; // another sender has started a command of this client, which needs the next commit
       }
-      if (awaitsExec && !closeWhenSent && replies.readableBytes() <= FEW_BYTES) {
-        waitForExec();
+      if (mayGather()) {
+        gather();
       } else if (channel.isActive()) {
+        cancelGatheringEnd();
         sender.take(replies.buffer());
         send();
       }
@@ -112,6 +116,7 @@ final class ConnectionOutput {
 
     @Override
     public CommitGate.Held hold() {
+      cancelGatheringEnd();
       ReplyQueue.Chunk chunk = sender.waitAtGate(replies.take());
       return new CommitGate.Held() {
         @Override
@@ -131,30 +136,49 @@ final class ConnectionOutput {
     }
   }
 
-  /** Notes whether the reply that comes next is that of an EXEC under way. */
-  void awaitExec(boolean awaits) {
-    awaitsExec = awaits;
-  }
-
   /**
-   * Lets the replies to the commands of a transaction leave with that of EXEC, if it comes soon:
-   * sending twice costs as much as a SET.
+   * More bytes of requests have arrived. A client that sends while it misses replies shares its
+   * connection between callers, and each of them wants its reply at once.
    */
-  private void waitForExec() {
-    if (!isWaitBounded) {
-      isWaitBounded = true;
-      ScheduledFuture<?> unused =
-          channel
-              .eventLoop()
-              .schedule(this::endWaitForExec, MAX_EXEC_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+  void requestsArrive() {
+    if (replies.pending() == 0) {
+      gathers = true;
+    } else {
+      endGathering();
     }
   }
 
-  private void endWaitForExec() {
-    isWaitBounded = false;
-    if (awaitsExec) {
-      awaitsExec = false;
+  private boolean mayGather() {
+    return gathers
+        && replies.pending() > 0
+        && replies.readableBytes() <= MAX_GATHERED_BYTES
+        && !replies.isStreaming()
+        && flow.mayRunMore();
+  }
+
+  private void gather() {
+    flow.account();
+    if (gatheringEnd == null && replies.readableBytes() > 0) {
+      gatheringEnd =
+          channel
+              .eventLoop()
+              .schedule(this::endGathering, MAX_GATHERING_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Lets the replies to the open requests leave as they come. */
+  void endGathering() {
+    gathers = false;
+    if (gatheringEnd != null) {
+      cancelGatheringEnd();
       enterGate();
+    }
+  }
+
+  private void cancelGatheringEnd() {
+    if (gatheringEnd != null) {
+      gatheringEnd.cancel(false);
+      gatheringEnd = null;
     }
   }
 
@@ -245,6 +269,7 @@ final class ConnectionOutput {
       return;
     }
     push.run();
+    endGathering();
     enterGate();
     if (context.pushLimit(session).isExceededBy(unsentBytes())) {
       context.traffic().outputLimitExceeded();
@@ -261,6 +286,7 @@ final class ConnectionOutput {
   }
 
   void release() {
+    cancelGatheringEnd();
     replies.release();
     sender.release();
   }

@@ -155,6 +155,11 @@ final class NetFixture implements AutoCloseable {
     call.session().connection().closeAfterReplies();
   }
 
+  /** The reply of a command that answers a text. */
+  static String bulk(String text) {
+    return "$" + text.length() + "\r\n" + text + "\r\n";
+  }
+
   /** One more client. */
   Client connect() {
     return new Client();
