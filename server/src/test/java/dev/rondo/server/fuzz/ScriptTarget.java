@@ -1,5 +1,6 @@
 package dev.rondo.server.fuzz;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Bytes;
@@ -10,6 +11,8 @@ import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Scripts that call whatever a script can reach, with extreme arguments. The input chooses the
@@ -35,19 +38,20 @@ final class ScriptTarget implements FuzzTarget {
       return names
       """;
 
-  private static final String HELPERS =
+  /** A script gets those that it names: compiling all takes longer than most calls. */
+  private static final List<String> HELPERS =
       """
-      local r
-      local function list(n, v) local t = {} for i = 1, n do t[i] = v or i end return t end
-      local function nested(n) local t = {} for i = 1, n do t = {t} end return t end
-      local function cycle() local t = {} t[1], t.a, t.map = t, t, t return setmetatable(t, t) end
-      local function holes() local t = {1, 2, 3} for i = 0, 29 do t[3 * 2 ^ i] = 1 end return t end
-      local function all(f) return setmetatable({}, {__index = f, __newindex = f, __call = f,
-        __concat = f, __tostring = f, __lt = f, __eq = f, __mode = 'kv'}) end
-      local function deep(n, f) if n == 0 then return f() end return pcall(deep, n - 1, f) end
-      local function high(n, f) if n == 0 then return f() end return (high(n - 1, f)) end
-      local function many(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, ...) return ... end
-      """;
+      list(n, v) local t = {} for i = 1, n do t[i] = v or i end return t
+      nested(n) local t = {} for i = 1, n do t = {t} end return t
+      cycle() local t = {} t[1], t.a, t.map = t, t, t return setmetatable(t, t)
+      holes() local t = {1, 2, 3} for i = 0, 29 do t[3 * 2 ^ i] = 1 end return t
+      magic(f) return setmetatable({}, {__index = f, __newindex = f, __call = f, __concat = f, \
+      __tostring = f, __lt = f, __eq = f, __mode = 'kv'})
+      deep(n, f) if n == 0 then return f() end return pcall(deep, n - 1, f)
+      high(n, f) if n == 0 then return f() end return (high(n - 1, f))
+      many(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, ...) return ..."""
+          .lines()
+          .toList();
 
   /** No pattern here backtracks much: as in Redis, a single match cannot be interrupted. */
   private static final List<String> VALUES =
@@ -142,9 +146,9 @@ final class ScriptTarget implements FuzzTarget {
       nested(9000)
       cycle()
       holes()
-      all(error)
-      all(function(t) return t.x end)
-      all(coroutine.yield)
+      magic(error)
+      magic(function(t) return t.x end)
+      magic(coroutine.yield)
       _G
       string
       getmetatable('')
@@ -168,21 +172,27 @@ final class ScriptTarget implements FuzzTarget {
           .lines()
           .toList();
 
-  /** Where a call stands. */
+  /**
+   * Where a call stands, for each value of a byte. The expensive places are rare: a coroutine needs
+   * a new interpreter afterwards, and a handler that fails runs 200 times. The last two bring the
+   * stacks of C and of Lua to each depth near their ends.
+   */
   private static final List<String> PLACES =
-      List.of(
-          "r = select(2, pcall(function() return %s end))",
-          "r = {pcall(function() return %s end)}",
-          "r = %s",
-          "pcall(function() r = (%s)() end)",
-          "pcall(function() local t = {} for i = 1, 30 do t[i] = {%s} end r = t end)",
-          "r = select(2, coroutine.resume(coroutine.create(function() return %s end)))",
-          "xpcall(error, function() r = %s end)",
-          "for n = 190, 200 do deep(n, function() return %s end) end",
-          "for n = 16370, 16384, 2 do pcall(high, n, function() return %s end) end",
-          "pcall(string.gsub, 'ab', '.', function() return %s end)");
+      Stream.of(
+              nCopies(46, "r = select(2, pcall(function() return %s end))"),
+              nCopies(46, "r = {pcall(function() return %s end)}"),
+              nCopies(46, "r = %s"),
+              nCopies(32, "pcall(function() r = (%s)() end)"),
+              nCopies(32, "pcall(string.gsub, 'ab', '.', function() return %s end)"),
+              nCopies(12, "pcall(function() local t = {} for i = 1, 30 do t[i] = {%s} end r = t end)"),
+              nCopies(10, "r = select(2, coroutine.resume(coroutine.create(function() return %s end)))"),
+              nCopies(6, "xpcall(error, function() r = %s end)"),
+              atDepths(190, 200, "deep(%d, function() return %%s end)"),
+              atDepths(16370, 16384, "pcall(high, %d, function() return %%s end)"))
+          .flatMap(List::stream)
+          .toList();
 
-  private final LimitedScripts scripts = new LimitedScripts(4 << 20, 50);
+  private final LimitedScripts scripts = new LimitedScripts(2 << 20, 30);
   private final List<LuaData> functions =
       ((LuaData.Table) ((LuaOutcome.Returned) scripts.run(FUNCTIONS)).value()).list();
 
@@ -206,13 +216,13 @@ final class ScriptTarget implements FuzzTarget {
       LuaData function = choose(functions, choices);
       String place = choose(PLACES, choices);
       List<String> arguments = new ArrayList<>();
-      for (int left = Math.floorMod(choices.read(), MAX_ARGUMENTS + 1); left > 0; left--) {
+      for (int left = next(choices) % (MAX_ARGUMENTS + 1); left > 0; left--) {
         arguments.add(choose(VALUES, choices));
       }
       script.append(place.replace("%s", function + "(" + String.join(", ", arguments) + ")"));
       script.append(";\n");
     }
-    LuaOutcome outcome = scripts.run(HELPERS + script + "return r", Bytes.text(input));
+    LuaOutcome outcome = scripts.run(withHelpers(script.toString()), Bytes.text(input));
     if (outcome instanceof LuaOutcome.Failed failed) {
       assertThat(failed.error()).as(script::toString).doesNotContain("java.");
     } else if (((LuaOutcome.Returned) outcome).value() instanceof LuaData.Str text) {
@@ -223,8 +233,27 @@ final class ScriptTarget implements FuzzTarget {
         .isEqualTo(new LuaOutcome.Returned(LuaData.of(6)));
   }
 
+  private static List<String> atDepths(int least, int most, String place) {
+    return IntStream.rangeClosed(least, most).mapToObj(place::formatted).toList();
+  }
+
+  private static String withHelpers(String calls) {
+    StringBuilder script = new StringBuilder("local r\n");
+    for (String helper : HELPERS) {
+      if (calls.contains(helper.substring(0, helper.indexOf('(')))) {
+        script.append("local function ").append(helper).append(" end\n");
+      }
+    }
+    return script.append(calls).append("return r").toString();
+  }
+
   private static <T> T choose(List<T> all, ByteArrayInputStream choices) {
-    return all.get(Math.floorMod(choices.read(), all.size()));
+    return all.get(next(choices) % all.size());
+  }
+
+  /** After the end of the input the first of each list is chosen, which is cheap. */
+  private static int next(ByteArrayInputStream choices) {
+    return Math.max(0, choices.read());
   }
 
   @Override
