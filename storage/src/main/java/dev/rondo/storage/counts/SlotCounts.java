@@ -7,6 +7,7 @@ import dev.rondo.storage.store.ScanPage;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public final class SlotCounts {
    * continues.
    */
   static final int MIN_TRACES = 64;
+
+  private static final int PART_SHIFT = Integer.SIZE - 6;
+  private static final long ALL_PARTS = -1L;
 
   private static final int UNKNOWN = 0;
 
@@ -49,18 +53,26 @@ public final class SlotCounts {
     /** Whether the first number is known: {@link #UNKNOWN}, {@link #WANTED}, {@link #KNOWN}. */
     private final AtomicIntegerArray states = new AtomicIntegerArray(Slots.COUNT);
 
+    /**
+     * A bit for each of the 64 parts of a slot, by the first bits of the hash: whether it may have
+     * rows. The first row of an empty slot clears the other bits.
+     */
+    private final AtomicLongArray parts = new AtomicLongArray(Slots.COUNT);
+
     private volatile boolean anyWanted;
 
     private OfDatabase(boolean isEmpty) {
-      if (isEmpty) {
-        for (int slot = 0; slot < Slots.COUNT; slot++) {
-          states.set(slot, KNOWN);
-        }
+      for (int slot = 0; slot < Slots.COUNT; slot++) {
+        states.set(slot, isEmpty ? KNOWN : UNKNOWN);
+        parts.set(slot, isEmpty ? 0 : ALL_PARTS);
       }
     }
 
-    private void add(int slot, int added) {
+    private void add(int slot, int hash, int added) {
       changes.incrementAndGet(slot);
+      if (added >= 0) {
+        parts.set(slot, (isEmpty(slot) ? 0 : parts.get(slot)) | 1L << (hash >>> PART_SHIFT));
+      }
       live.addAndGet(slot, added);
       if (added < 0) {
         traces.addAndGet(slot, -added);
@@ -82,6 +94,25 @@ public final class SlotCounts {
         slot++;
       }
       return slot;
+    }
+
+    /**
+     * The first position from one on at which the database may have a row.
+     *
+     * @param from see {@link ScanPage#cursorAt}
+     * @return the position after the last slot if there is none
+     */
+    public long firstUsedPosition(long from) {
+      int slot = ScanPage.slotOf(from);
+      long wanted = ALL_PARTS << ((int) from >>> PART_SHIFT);
+      for (; slot < Slots.COUNT; slot++, wanted = ALL_PARTS) {
+        long used = isEmpty(slot) ? 0 : parts.get(slot) & wanted;
+        if (used != 0) {
+          return Math.max(
+              from, ScanPage.cursorAt(slot, Long.numberOfTrailingZeros(used) << PART_SHIFT));
+        }
+      }
+      return ScanPage.cursorAt(Slots.COUNT, 0);
     }
 
     /** The next slot after one at which a scan should not continue, but skip to another. */
@@ -196,8 +227,9 @@ public final class SlotCounts {
       database = databases.get(id);
     }
     if (database != null) {
-      database.add(change.key().slot(), live);
+      database.add(change.key().slot(), change.key().hash(), live);
       if (change.before().isUnreadable()) {
+        database.parts.set(change.key().slot(), ALL_PARTS);
         database.states.set(change.key().slot(), UNKNOWN); // it may have been counted otherwise
       }
     }

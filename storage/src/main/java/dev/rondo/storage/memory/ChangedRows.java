@@ -59,7 +59,9 @@ public final class ChangedRows {
     long position = from.length == 0 ? 0 : RowKey.position(from);
     group.clear();
     lastRange = ChangedNames.rangeOf(ScanPage.cursorAt(lastSlot, 0));
-    enter(ChangedNames.rangeOf(position));
+    if (range != ChangedNames.rangeOf(position) || entries.length == 0) {
+      enter(ChangedNames.rangeOf(position));
+    }
     long first = ChangedNames.groupAt(position) << RowTable.NAME_BITS;
     int found = Arrays.binarySearch(entries, first);
     nextEntry = found < 0 ? -found - 1 : found;

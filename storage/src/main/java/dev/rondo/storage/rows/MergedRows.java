@@ -55,8 +55,17 @@ final class MergedRows {
    * As {@link #seek}, for a position after all rows that were passed. It seeks only if it has to.
    */
   boolean skipTo(byte[] from) {
-    boolean isThere = isPositioned && Arrays.compareUnsigned(rowKey, from) >= 0;
-    return isThere ? current != null || tableHasRow : seek(from);
+    if (!isPositioned) {
+      return seek(from);
+    }
+    if (Arrays.compareUnsigned(rowKey, from) >= 0) {
+      return current != null || tableHasRow;
+    }
+    if (tableHasRow && Arrays.compareUnsigned(walk().rowKey(), from) < 0) {
+      tableHasRow = walk().seek(from);
+    }
+    changed.seek(from, lastSlot);
+    return selectNext();
   }
 
   /** Moves to the next row; false when there is none. */

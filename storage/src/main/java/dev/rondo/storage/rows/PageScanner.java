@@ -19,14 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads pages of rows in the order of slots and hashes. Only versions are decoded. A scan of one
- * database skips the slots in which it has no rows, or only deleted ones.
+ * database skips the slots, and the parts of slots, in which it has no rows or only deleted ones.
  */
 public final class PageScanner {
   /** After skipping so many rows, a page ends even if it is not full. */
   public static final int MAX_PASSED_ROWS = 10_000;
-
-  /** A seek costs about as much as passing so many rows. */
-  private static final int SEEK_ROWS = 3;
 
   private final RowScanner scanner;
   private final SlotCounts slots;
@@ -170,15 +167,13 @@ public final class PageScanner {
     return addChangedBefore(null, changed, page);
   }
 
-  /** Moves on; to the next slot of the database if those of others are in the way. */
+  /** Moves on; to the database's next part of a slot if rows of others are in the way. */
   private static boolean next(MergedRows rows, Page page) {
     SlotCounts.OfDatabase database = page.usedSlots;
-    if (database != null && page.passedInARow >= SEEK_ROWS) {
-      int slot = ScanPage.slotOf(page.lastPosition);
-      int used = database.firstUsed(slot);
-      if (used > slot) {
-        page.passedInARow = 0;
-        return used < Slots.COUNT && rows.seek(RowKey.firstAt(ScanPage.cursorAt(used, 0)));
+    if (database != null && page.hasPassedLast) {
+      long used = database.firstUsedPosition(page.lastPosition);
+      if (used > page.lastPosition) {
+        return used < page.range.end() && rows.skipTo(RowKey.firstAt(used));
       }
     }
     return rows.next();
@@ -209,7 +204,7 @@ public final class PageScanner {
     private final List<ScanPage.Row> rows = new ArrayList<>();
     private long lastPosition = -1;
     private int passed;
-    private int passedInARow;
+    private boolean hasPassedLast;
 
     /** Null if no slot may be skipped. */
     private SlotCounts.@Nullable OfDatabase usedSlots;
@@ -227,7 +222,7 @@ public final class PageScanner {
     void pass(long position) {
       lastPosition = position;
       passed++;
-      passedInARow++;
+      hasPassedLast = true;
     }
 
     void add(long position, Key key, StoredRow row) {
@@ -236,7 +231,7 @@ public final class PageScanner {
         return;
       }
       lastPosition = position;
-      passedInARow = 0;
+      hasPassedLast = false;
       int database = range.databaseOf().applyAsInt(key.database());
       rows.add(new ScanPage.Row(key.inDatabase(database), row.entry().unloaded()));
     }

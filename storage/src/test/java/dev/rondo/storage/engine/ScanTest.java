@@ -13,9 +13,11 @@ import dev.rondo.storage.table.Table;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,6 +59,31 @@ class ScanTest {
       assertThat(keys(page.rows())).containsExactlyInAnyOrderElementsOf(few);
       assertThat(page.nextCursor()).isEqualTo(ScanPage.END);
       store.writeTable();
+    }
+  }
+
+  @Test
+  void databasesThatShareSlotsAreScannedWhileTheirKeysComeAndGo() {
+    Random random = new Random(1);
+    Set<Key> present = new HashSet<>();
+    for (int round = 0; round < 40; round++) {
+      for (int i = 0; i < 60; i++) {
+        int database = random.nextInt(10) == 0 ? 0 : 1;
+        int number = random.nextInt(database == 0 ? 3 : 300);
+        Key key = key(database, "{" + random.nextInt(4) + "}" + number);
+        if (present.add(key)) {
+          store.set(key, "v");
+        } else {
+          present.remove(key);
+          store.mutate(key, TestStore.purging());
+        }
+      }
+      if (round % 7 == 6) {
+        store.writeTable();
+      }
+      List<Key> found = keys(store.scan(0, 1 + round % 5));
+      found = Stream.concat(found.stream(), keys(store.scan(1, 50)).stream()).toList();
+      assertThat(found).containsExactlyInAnyOrderElementsOf(present);
     }
   }
 
@@ -126,14 +153,16 @@ class ScanTest {
 
   @Test
   void aPageEndsAfterManyRowsOfOtherDatabases() {
-    // all in one slot, because scans skip slots without rows of their database
+    // all in one slot, and after a restart, because scans skip what has no rows of their database
     Key last = key("{t}");
     for (int i = 0; i < PageScanner.MAX_PASSED_ROWS + 500; i++) {
       store.set(key(1, "{t}" + i), "v");
       last = position(key("{t}" + i)) > position(last) ? key("{t}" + i) : last;
     }
     store.set(last, "v");
-    store.commit();
+    assertThat(keys(store.page(0, ScanPage.END, 10).rows())).containsExactly(last);
+    store.close();
+    store = TestStore.open(directory);
     ScanPage page = store.page(0, ScanPage.END, 10);
     assertThat(page.rows()).isEmpty();
     assertThat(page.nextCursor()).isNotEqualTo(ScanPage.END);
