@@ -191,7 +191,6 @@ class ScriptTest extends AgainstEachServer {
   @Test
   void repliesAndMessagesCountAsMemory() {
     skipOnRedis("it does not limit the memory of scripts");
-    skipOnACluster("the messages would keep all nodes busy");
     try (RawClient client = server().connect()) {
       client.call("SET", "one", "m".repeat(1 << 20));
       for (String script :
@@ -200,6 +199,21 @@ class ScriptTest extends AgainstEachServer {
               "local s = ('m'):rep(200000) while true do redis.call('publish', 'c', s) end")) {
         assertThat(eval(client, script, "1", "one")).as(script).contains("not enough memory");
       }
+    }
+  }
+
+  @Test
+  void messagesOfAllScriptsOfATransactionCountTogether() {
+    skipOnRedis("it does not limit the memory of scripts");
+    try (RawClient client = server().connect()) {
+      client.call("MULTI");
+      for (int i = 0; i < 100; i++) {
+        eval(
+            client,
+            "local s = ('m'):rep(2^20) for i = 1, 9 do redis.call('publish', 'c', s) end",
+            "0");
+      }
+      assertThat(client.call("EXEC").encode()).contains("node-memory has no room");
     }
   }
 

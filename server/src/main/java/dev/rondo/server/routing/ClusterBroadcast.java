@@ -31,6 +31,12 @@ public final class ClusterBroadcast implements Broadcast {
         missed -> {});
   }
 
+  /** Any cheap question will do: it is answered after the messages before it. */
+  @Override
+  public void whenArrived(Runnable task) {
+    peers.tell(peers.state().liveOthers(), new ForwardRequest.Time(), missed -> task.run());
+  }
+
   @Override
   public void countSubscribers(
       SubscriptionKind kind, List<String> names, Completion<Map<String, Long>> done) {

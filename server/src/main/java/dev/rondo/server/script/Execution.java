@@ -53,7 +53,7 @@ public final class Execution {
   private final Runnable onPoll;
 
   // State of the current attempt.
-  private final List<Runnable> afterCommit = new ArrayList<>();
+  private final AfterCommit afterCommit;
   private final List<Runnable> whenDone = new ArrayList<>();
   private final Map<Class<?>, Object> attached = new HashMap<>();
   private boolean done;
@@ -70,7 +70,8 @@ public final class Execution {
    * @param mayUse whether an interpreter may use the given number of bytes
    * @param onPoll runs regularly while a script runs, on its thread
    */
-  Execution(LongPredicate mayUse, Runnable onPoll) {
+  Execution(LongPredicate mayUse, Runnable onPoll, AfterCommit afterCommit) {
+    this.afterCommit = afterCommit;
     this.mayUse = mayUse;
     this.onPoll = onPoll;
   }
@@ -81,7 +82,7 @@ public final class Execution {
       startedNanos = nowNanos;
       begun = true;
     }
-    afterCommit.clear();
+    afterCommit.discard();
     whenDone.clear();
     attached.clear();
   }
@@ -142,9 +143,14 @@ public final class Execution {
     applying = isApplying;
   }
 
-  /** Runs a task when the script's changes are applied. */
-  public void afterCommit(Runnable task) {
-    afterCommit.add(task);
+  /**
+   * Runs a task when the script's changes are applied.
+   *
+   * @param bytes the memory that it holds until then
+   * @throws CommandException when there is no room
+   */
+  public void afterCommit(Runnable task, long bytes) {
+    afterCommit.add(task, bytes);
   }
 
   /** Runs a task when the attempt has succeeded, whether it has changed anything or not. */
@@ -156,13 +162,23 @@ public final class Execution {
     }
   }
 
-  /** To be called when the attempt has succeeded. */
-  void done() {
+  /**
+   * To be called when the attempt has succeeded.
+   *
+   * @param answer runs after all tasks
+   */
+  void done(Runnable answer) {
     done = true;
     whenDone.forEach(Runnable::run);
-    if (stopped == null) {
-      afterCommit.forEach(Runnable::run);
+    if (stopped != null) {
+      afterCommit.discard();
     }
+    afterCommit.run(answer);
+  }
+
+  /** To be called when the transaction has failed. */
+  void failed() {
+    afterCommit.discard();
   }
 
   /** The object of this type that belongs to this attempt; null for none. */

@@ -55,6 +55,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
       Replica versions,
       long maxLuaBytes,
       LongPredicate memory,
+      AfterCommit afterCommit,
       Keyspace keyspace,
       List<Key> keys,
       Consistency consistency,
@@ -72,7 +73,9 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
     this.done = done;
     this.execution =
         new Execution(
-            used -> scriptThreads.mayUse(used, maxLuaBytes), () -> scriptThreads.checkIfSlow(this));
+            used -> scriptThreads.mayUse(used, maxLuaBytes),
+            () -> scriptThreads.checkIfSlow(this),
+            afterCommit);
   }
 
   void start() {
@@ -95,7 +98,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
 
   @Override
   public void refuse(RuntimeException why) {
-    end(() -> done.failure(why));
+    fail(why);
   }
 
   /** One attempt, on a script thread. */
@@ -107,7 +110,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
     try {
       attempt();
     } catch (RuntimeException | Error e) {
-      end(() -> done.failure(e));
+      fail(e);
     }
   }
 
@@ -146,11 +149,12 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
   }
 
   private void succeed(T result) {
-    end(
-        () -> {
-          execution.done();
-          done.success(result);
-        });
+    end(() -> execution.done(() -> done.success(result)));
+  }
+
+  private void fail(Throwable cause) {
+    execution.failed();
+    end(() -> done.failure(cause));
   }
 
   private void apply(ScratchView view, T result) {
@@ -175,7 +179,7 @@ final class ScriptRun<T extends @Nullable Object> implements ScriptQueue.Task {
             },
             cause -> {
               view.close();
-              end(() -> done.failure(cause));
+              fail(cause);
             });
     if (view.isExclusive()) {
       keyspace.transactExclusively(apply, applied);

@@ -8,6 +8,7 @@ import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +24,22 @@ public final class ScriptTransactions implements TransactionRunner {
   private final Replica versions;
   private final long maxLuaBytes;
   private final LongPredicate memory;
+  private final Consumer<Runnable> whenArrived;
 
   /**
    * @param versions gives entries their versions
    * @param maxLuaBytes how much memory an interpreter may take
-   * @param memory holds the changes of all scripts: reserves bytes, or releases them if negative;
-   *     returns false, and reserves nothing, if there is no room
+   * @param memory holds the changes and messages of all scripts: reserves bytes, or releases them
+   *     if negative; returns false, and reserves nothing, if there is no room
+   * @param whenArrived runs a task when the other nodes have the messages that were published
    */
   public ScriptTransactions(
-      ScriptThreads scriptThreads, Replica versions, long maxLuaBytes, LongPredicate memory) {
+      ScriptThreads scriptThreads,
+      Replica versions,
+      long maxLuaBytes,
+      LongPredicate memory,
+      Consumer<Runnable> whenArrived) {
+    this.whenArrived = whenArrived;
     this.scriptThreads = scriptThreads;
     this.versions = versions;
     this.maxLuaBytes = maxLuaBytes;
@@ -70,6 +78,7 @@ public final class ScriptTransactions implements TransactionRunner {
             versions,
             maxLuaBytes,
             memory,
+            new AfterCommit(new ScriptMemory(memory), whenArrived),
             keyspace,
             keys,
             consistency,

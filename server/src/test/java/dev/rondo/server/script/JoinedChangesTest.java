@@ -194,7 +194,7 @@ class JoinedChangesTest {
     try (Node one = new Node(directory.resolve("one"), deletions);
         Node other = new Node(directory.resolve("other"), deletions)) {
       ScriptTransactions scripts =
-          new ScriptTransactions(scriptThreads, one.replica, 1 << 20, bytes -> true);
+          new ScriptTransactions(scriptThreads, one.replica, 1 << 20, bytes -> true, Runnable::run);
       for (int round = 0; round < 60; round++) {
         long roundSeed = seed + round;
         Transaction<Boolean> work = changes(roundSeed, 1 + new Random(roundSeed).nextInt(60));

@@ -62,7 +62,8 @@ class ScriptTransactionsTest {
             new Random(1));
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     scriptThreads = new ScriptThreads(2, () -> new Dialect("7.2.5"), nanos::get, () -> 60_000L);
-    transactions = new ScriptTransactions(scriptThreads, replica, 1 << 20, bytes -> true);
+    transactions =
+        new ScriptTransactions(scriptThreads, replica, 1 << 20, bytes -> true, Runnable::run);
   }
 
   @AfterEach

@@ -18,6 +18,11 @@ public interface Broadcast {
    */
   void toOtherNodes(SubscriptionKind kind, byte[] channel, byte[] message);
 
+  /** Runs a task when the other nodes have received, or missed, what this thread sent before. */
+  default void whenArrived(Runnable task) {
+    task.run();
+  }
+
   /**
    * Counts subscribers on all other nodes.
    *

@@ -2,6 +2,7 @@ package dev.rondo.server.command.scripting;
 
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.AccessLog.Context;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
@@ -39,6 +40,8 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       "ERR Write commands are not allowed from read-only scripts.";
   private static final String NOT_LOCAL =
       "ERR Script attempted to access a non local key in a cluster node";
+  private static final String NO_ROOM =
+      "ERR not enough memory: node-memory has no room for the messages of the script";
   private static final int MESSAGE_BYTES = 256;
   private static final int VERBOSE = 1;
   private static final int NOTICE = 2;
@@ -172,7 +175,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
         MESSAGE_BYTES + Arrays.stream(command.arguments()).mapToLong(each -> each.length).sum();
     budget.take(messageBytes + bytes);
     messageBytes += bytes;
-    execution.afterCommit(
+    Runnable publish =
         () ->
             call.dispatcher()
                 .run(
@@ -180,7 +183,12 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
                     session,
                     call.dispatcher().keyspace(),
                     call.consistency(),
-                    reply -> {}));
+                    reply -> {});
+    try {
+      execution.afterCommit(publish, bytes);
+    } catch (CommandException noRoom) {
+      throw refused(command.spec(), NO_ROOM);
+    }
     SubscriptionKind kind =
         command.spec().hasKeys() ? SubscriptionKind.SHARD_CHANNEL : SubscriptionKind.CHANNEL;
     return LuaData.of(subscriptions.receivers(kind, command.arguments()[1]));

@@ -63,7 +63,7 @@ final class SeenLibraries {
 
   private Draft draft(Execution execution) {
     Draft draft = libraries.draft();
-    execution.afterCommit(() -> exchange.show(libraries.take(draft), () -> {}));
+    execution.afterCommit(() -> exchange.show(libraries.take(draft), () -> {}), 0);
     return draft;
   }
 }
