@@ -74,7 +74,7 @@ record NodeData(DiskStore store, Replica replica, ExpiredKeys expired, Libraries
     boolean hasOtherNodes =
         ring == null
             ? !config.get(ClusterSettings.SEEDS).isEmpty()
-            : TopologyCodec.decode(ring).participants().size() > 1;
+            : TopologyCodec.decode(ring).ring().nodes().size() > 1;
     return hasOtherNodes && config.get(ClusterSettings.REPLICAS) > 1;
   }
 

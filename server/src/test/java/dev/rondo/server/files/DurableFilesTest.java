@@ -2,10 +2,12 @@ package dev.rondo.server.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +32,13 @@ final class DurableFilesTest {
         .containsExactly(directory, directory.resolve("a"));
     assertThat(inner).isDirectory();
     assertThat(ForcedPaths.of(() -> DurableFiles.createDirectories(inner))).isEmpty();
+  }
+
+  @Test
+  void aNewDataDirectoryIsForcedWithAllAboveAndBelowIt() throws IOException {
+    Path data = directory.resolve("a").resolve("data");
+    assertThat(ForcedPaths.of(() -> CommandHarness.open(data, List.of()).close()))
+        .contains(directory, directory.resolve("a"), data, data.resolve("log"));
   }
 
   @Test
