@@ -205,6 +205,10 @@ final class Gossiper {
     return become(table.self().member().withSentinelPort(port), nowNanos);
   }
 
+  List<Outgoing> setFull(boolean isFull, long nowNanos) {
+    return become(table.self().member().withFull(isFull), nowNanos);
+  }
+
   private List<Outgoing> become(Member self, long nowNanos) {
     if (!self.equals(table.self().member())) {
       rewriteSelf(self);

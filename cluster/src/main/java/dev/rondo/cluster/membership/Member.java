@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
  * @param protocolVersion the messages that it knows, 0 to 255; see {@link #PROTOCOL_VERSION}
  * @param tlsPort where it listens for clients that use TLS; 0 if it does not
  * @param sentinelPort where it answers as a Sentinel; 0 while no clients should be sent to it
+ * @param isFull whether it refuses new data because of their limit, or did so seconds ago
  */
 public record Member(
     NodeId id,
@@ -37,7 +38,8 @@ public record Member(
     int loadPermille,
     int protocolVersion,
     int tlsPort,
-    int sentinelPort) {
+    int sentinelPort,
+    boolean isFull) {
 
   /** The version of the messages between nodes that this release speaks; see {@code GOSSIP.md}. */
   public static final int PROTOCOL_VERSION = 9;
@@ -131,6 +133,25 @@ public record Member(
     return with(incarnation, heartbeat, state, address, loadPermille, sentinelPort);
   }
 
+  /** The same member, which is full or not. */
+  public Member withFull(boolean full) {
+    return new Member(
+        id,
+        incarnation,
+        heartbeat,
+        state,
+        busAddress,
+        clientAddress,
+        rack,
+        dataCentre,
+        weight,
+        loadPermille,
+        protocolVersion,
+        tlsPort,
+        sentinelPort,
+        full);
+  }
+
   Member withLoad(int newLoadPermille) {
     return with(incarnation, heartbeat, state, clientAddress, newLoadPermille, sentinelPort);
   }
@@ -156,6 +177,7 @@ public record Member(
         newLoad,
         protocolVersion,
         tlsPort,
-        newSentinelPort);
+        newSentinelPort,
+        isFull);
   }
 }

@@ -137,6 +137,11 @@ public final class Membership {
     act(() -> gossiper.setSentinelPort(port, nanoClock.getAsLong()));
   }
 
+  /** Changes this node's {@link Member#isFull}, and notifies some other members at once. */
+  public void setFull(boolean isFull) {
+    act(() -> gossiper.setFull(isFull, nanoClock.getAsLong()));
+  }
+
   /**
    * Declares that another member has left permanently. If it returns nevertheless, it learns of
    * that and refutes it with a higher incarnation.

@@ -16,6 +16,7 @@ final class ReportCodec {
   static final int MAX_CONTENTS_BYTES = 5632;
 
   private static final int SUSPICION_BYTES = 16;
+  private static final byte FULL = 1;
 
   private ReportCodec() {}
 
@@ -34,11 +35,15 @@ final class ReportCodec {
       into.putLong(suspicion.incarnation());
     }
     into.put((byte) member.protocolVersion());
-    if (member.tlsPort() > 0 || member.sentinelPort() > 0) {
+    boolean hasMore = member.sentinelPort() > 0 || member.isFull();
+    if (member.tlsPort() > 0 || hasMore) {
       into.putShort((short) member.tlsPort());
     }
-    if (member.sentinelPort() > 0) {
+    if (hasMore) {
       into.putShort((short) member.sentinelPort());
+    }
+    if (member.isFull()) {
+      into.put(FULL);
     }
     byte[] contents = new byte[into.position()];
     into.flip().get(contents);
@@ -90,7 +95,8 @@ final class ReportCodec {
             loadPermille,
             from.hasRemaining() ? Byte.toUnsignedInt(from.get()) : 0,
             readOptionalPort(from),
-            readOptionalPort(from));
+            readOptionalPort(from),
+            from.hasRemaining() && (from.get() & FULL) != 0);
     return Report.received(member, suspicions, contents);
   }
 

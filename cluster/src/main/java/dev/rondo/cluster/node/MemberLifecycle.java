@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   UP          -> CATCHING_UP  this node was suspected and refuted that, or a node was removed from
  *                               the ring without a plan: this node may have missed writes; or its
  *                               store is stuck, refuses writes or may have lost some, for as
- *                               long as that lasts; or it is about to stop
+ *                               long as that lasts; or it is full while the others have room;
+ *                               or it is about to stop
  *   UP, CATCHING_UP -> JOINING  another ring won, and this node is not in it
  *   any         -> LEFT         a plan removed this node, and it has answered open requests; or the
  *                               others declared it lost while it was unreachable
@@ -45,6 +46,7 @@ final class MemberLifecycle {
   private final long heardByAllNanos;
   private final WarmUp warmUp;
   private final Set<NodeId> delivered = new HashSet<>();
+  private final DataLimitState dataLimit = new DataLimitState();
   private long beganNanos;
   private long becameUpNanos;
 
@@ -142,6 +144,16 @@ final class MemberLifecycle {
     isStopping = true;
   }
 
+  /**
+   * Notes whether this node refuses new data because of their limit; called regularly.
+   *
+   * @return whether it counts as full
+   */
+  synchronized boolean refusesData(boolean refuses, long nowNanos) {
+    dataLimit.refuses(refuses, nowNanos);
+    return dataLimit.isFull();
+  }
+
   /** The state that follows from the situation; called regularly. */
   synchronized MemberState next(Situation now, long nowNanos) {
     MemberState state = now.state();
@@ -161,8 +173,10 @@ final class MemberLifecycle {
     if (state == MemberState.JOINING && topology.ring().contains(now.self())) {
       isCold = false; // no founder of a ring is warmer than the others
     }
+    // a full node misses no writes, so it can be up for the whole of a plan
     boolean yields =
-        isStopping
+        (dataLimit.yields(now.members(), topology.ring(), nowNanos) && !isChanging(now, topology))
+            || isStopping
             || now.isStoreStuck()
             || now.mayHaveLostWrites()
             || yieldsForItsDisk(now, topology, nowNanos);
@@ -188,18 +202,19 @@ final class MemberLifecycle {
    * for some seconds at a time, as long as it misses no writes.
    */
   private boolean yieldsForItsDisk(Situation now, Topology topology, long nowNanos) {
-    if (!now.refusesWrites()) {
-      return false;
-    }
-    boolean isChanging =
-        topology.plan() != null
-            || now.members().live().stream()
-                .anyMatch(
-                    member ->
-                        member.state() == MemberState.JOINING
-                            && topology.ring().hasRoomFor(RingKeeper.ringNode(member)));
-    return !isChanging
-        || (now.state() == MemberState.UP && nowNanos - becameUpNanos > UP_FOR_PLAN_NANOS);
+    return now.refusesWrites()
+        && (!isChanging(now, topology)
+            || (now.state() == MemberState.UP && nowNanos - becameUpNanos > UP_FOR_PLAN_NANOS));
+  }
+
+  /** Whether a plan is under way, or a new node waits for one. */
+  private static boolean isChanging(Situation now, Topology topology) {
+    return topology.plan() != null
+        || now.members().live().stream()
+            .anyMatch(
+                member ->
+                    member.state() == MemberState.JOINING
+                        && topology.ring().hasRoomFor(RingKeeper.ringNode(member)));
   }
 
   /** Whether the other nodes of the ring are a majority of all replicas, and all of them are up. */

@@ -305,6 +305,13 @@ public final class Node implements Inbox {
     ringPart.announceStop();
   }
 
+  /**
+   * Whether this node refuses new data because of their limit; to be called several times a second.
+   */
+  public void refusesData(boolean refuses) {
+    ringPart.refusesData(refuses);
+  }
+
   /** Sets this node's {@link Member#sentinelPort}. */
   public void offerSentinelPort(int port) {
     membership.setSentinelPort(port);

@@ -146,6 +146,13 @@ final class RingPart {
     updateState();
   }
 
+  void refusesData(boolean refuses) {
+    boolean isFull = lifecycle.refusesData(refuses, now());
+    if (isFull != membership.view().self().isFull()) {
+      membership.setFull(isFull);
+    }
+  }
+
   /** Other members had suspected this node, so it may have missed writes. */
   void wasSuspected() {
     enter(lifecycle.refuted(membership.view().self().state(), now()));

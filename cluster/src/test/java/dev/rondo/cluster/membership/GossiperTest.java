@@ -132,7 +132,8 @@ final class GossiperTest {
             0,
             version,
             0,
-            0),
+            0,
+            false),
         List.of());
   }
 

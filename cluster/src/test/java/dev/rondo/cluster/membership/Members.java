@@ -25,7 +25,8 @@ final class Members {
         0,
         Member.PROTOCOL_VERSION,
         0,
-        0);
+        0,
+        false);
   }
 
   static Member member(long actor, long incarnation, long heartbeat) {

@@ -36,7 +36,8 @@ final class PacketCodecTest {
         1000,
         8,
         port,
-        0);
+        0,
+        false);
   }
 
   private static final String DELTA_HEX =
@@ -171,6 +172,16 @@ final class PacketCodecTest {
   }
 
   @Test
+  void flagsFollowThePorts() {
+    String longer = DELTA_HEX.replace("0029" + "04", "002e" + "04") + "00000000" + "01";
+    Member member = MEMBER.withFull(true);
+    List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));
+    assertThat(hex(new Delta(List.of(Report.of(member, suspicions))))).isEqualTo(longer);
+    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().get(0).member())
+        .isEqualTo(member);
+  }
+
+  @Test
   void unknownContentsAreForwarded() {
     String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "beef";
     GossipPacket read = PacketCodec.decode(bytes(longer));
@@ -273,7 +284,8 @@ final class PacketCodecTest {
             0,
             Member.PROTOCOL_VERSION,
             1,
-            1);
+            1,
+            false);
     List<Suspicion> suspicions =
         LongStream.rangeClosed(1, Report.MAX_SUSPICIONS)
             .mapToObj(actor -> new Suspicion(new NodeId(actor), 1))

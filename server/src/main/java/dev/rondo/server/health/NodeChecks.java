@@ -62,7 +62,7 @@ final class NodeChecks {
               "");
       case CATCHING_UP -> {
         // otherwise another finding has the reason
-        if (survey.isWritable(node) && !survey.isRecovering(node)) {
+        if (survey.isWritable(node) && !survey.isFull(node) && !survey.isRecovering(node)) {
           found(
               Check.NODE_CATCHING_UP,
               name + " is catching up, or is about to stop.",

@@ -39,6 +39,12 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
     return own == null || own.disk().isWritable();
   }
 
+  /** Whether a node's data have reached their limit, as far as is known. */
+  boolean isFull(Node node) {
+    Facts own = facts.get(node.id());
+    return own != null && own.memory().fullDatabases() != null;
+  }
+
   /** Whether a node does not count, because it may have lost writes. */
   boolean isRecovering(Node node) {
     Facts own = facts.get(node.id());

@@ -69,7 +69,8 @@ public record Verdict(
       findings.add(minReplicasUnmet(survey.minReplicas(), belowMinimum));
     }
     layout.nodes().forEach(node -> NodeChecks.run(survey, node, findings::add));
-    if (lost == 0 && belowMinimum == 0 && atRisk > 0) {
+    // a single node cannot meet min-replicas-to-write for that very reason
+    if (lost == 0 && atRisk > 0 && (belowMinimum == 0 || layout.nodes().size() == 1)) {
       findings.add(
           noSpareReplica(layout, atRisk, quorums.slotsLost(layout.ids(node -> true), 1) > 0));
     }
@@ -81,8 +82,8 @@ public record Verdict(
     boolean writesFail =
         belowMinimum > 0
             || majorities.slotsLost(writable, 0) > 0
-            || survey.facts().values().stream()
-                .anyMatch(own -> own.memory().fullDatabases() != null);
+            || layout.nodes().stream()
+                .anyMatch(node -> survey.isFull(node) && survey.stateOf(node) != State.CATCHING_UP);
     return new Verdict(
         status,
         atRisk == 0 && !writesFail,

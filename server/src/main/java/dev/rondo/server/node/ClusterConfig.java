@@ -45,7 +45,8 @@ final class ClusterConfig {
         Member.PROTOCOL_VERSION,
         ClusterSettings.announced(
             config, ClusterSettings.ANNOUNCE_TLS_PORT, config.get(TlsSettings.PORT)),
-        0);
+        0,
+        false);
   }
 
   static NodeSettings node(Config config, NodeAddresses addresses) {

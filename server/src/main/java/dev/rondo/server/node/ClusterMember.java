@@ -231,6 +231,11 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
+  public void refusesData(boolean refuses) {
+    node.refusesData(refuses);
+  }
+
+  @Override
   public boolean spreadsSlots() {
     return !node.state().keepsTogether();
   }

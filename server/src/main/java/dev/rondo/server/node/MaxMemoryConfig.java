@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ final class MaxMemoryConfig {
 
   private final Config config;
   private final Store store;
+  private final OtherNodes others;
   private final MaxMemory maxMemory;
   private final StateFile confirmation;
   private volatile boolean isActive;
@@ -57,6 +59,7 @@ final class MaxMemoryConfig {
       NodeBase base, OtherNodes others, ClientPause pause, ServerStatistics statistics) {
     this.config = base.config();
     this.store = base.store();
+    this.others = others;
     this.confirmation = WholeFile.maxmemory(base.directory());
     this.maxMemory =
         new MaxMemory(
@@ -136,10 +139,10 @@ final class MaxMemoryConfig {
   /**
    * Counts CONFIG SET of a limit as its confirmation, also with the present value.
    *
-   * @param others notified of the changes afterwards
+   * @param shared notified of the changes afterwards
    * @param background writes the file
    */
-  SharedSettings confirmedBy(SharedSettings others, Executor background) {
+  SharedSettings confirmedBy(SharedSettings shared, Executor background) {
     return (changes, done) -> {
       boolean confirms =
           !isActive
@@ -152,10 +155,10 @@ final class MaxMemoryConfig {
         background.execute(
             () -> {
               confirm();
-              others.changed(changes, done);
+              shared.changed(changes, done);
             });
       } else {
-        others.changed(changes, done);
+        shared.changed(changes, done);
       }
     };
   }
@@ -170,6 +173,19 @@ final class MaxMemoryConfig {
       isActive = true;
     }
     enforceLimits();
+  }
+
+  /** To be called ten times a second, on one thread. */
+  void tick() {
+    maxMemory.tick();
+    others.refusesData(maxMemory.isSet() && fullDatabases() > 0);
+  }
+
+  /** How many databases refuse new data. */
+  long fullDatabases() {
+    return IntStream.range(0, config.get(StorageSettings.DATABASES))
+        .filter(maxMemory::refuses)
+        .count();
   }
 
   MaxMemory maxMemory() {

@@ -109,10 +109,7 @@ final class NodeFacts implements Supplier<Facts> {
         refuses ? data.maxmemory() : 0,
         history.lastMinute(History.Sample::reads),
         history.lastMinute(History.Sample::diskReads),
-        unlessZero(
-            IntStream.range(0, config.get(StorageSettings.DATABASES))
-                .filter(limits::refuses)
-                .count()));
+        unlessZero(parts.dataLimits().fullDatabases()));
   }
 
   private static @Nullable Long unlessZero(long number) {

@@ -52,6 +52,9 @@ interface OtherNodes {
    */
   boolean coordinates(int slot);
 
+  /** Notes whether this node refuses new data because of their limit; called regularly. */
+  default void refusesData(boolean refuses) {}
+
   /** Whether slots have different coordinators, so that a script must stay within one. */
   boolean spreadsSlots();
 

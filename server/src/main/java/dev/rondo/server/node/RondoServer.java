@@ -90,12 +90,7 @@ public final class RondoServer {
             parts.base().store()::lend);
     clients
         .housekeeping()
-        .start(
-            ports::tick,
-            lent::tick,
-            report::sample,
-            doctor::tick,
-            parts.dataLimits().maxMemory()::tick);
+        .start(ports::tick, lent::tick, report::sample, doctor::tick, parts.dataLimits()::tick);
     // a stop begins with these, while all other parts still work
     resources.add(parts.others(), OtherNodes::handOver);
     resources.add(ports, ClientPorts::finish);

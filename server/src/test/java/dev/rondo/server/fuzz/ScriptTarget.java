@@ -184,8 +184,11 @@ final class ScriptTarget implements FuzzTarget {
               nCopies(46, "r = %s"),
               nCopies(32, "pcall(function() r = (%s)() end)"),
               nCopies(32, "pcall(string.gsub, 'ab', '.', function() return %s end)"),
-              nCopies(12, "pcall(function() local t = {} for i = 1, 30 do t[i] = {%s} end r = t end)"),
-              nCopies(10, "r = select(2, coroutine.resume(coroutine.create(function() return %s end)))"),
+              nCopies(
+                  12, "pcall(function() local t = {} for i = 1, 30 do t[i] = {%s} end r = t end)"),
+              nCopies(
+                  10,
+                  "r = select(2, coroutine.resume(coroutine.create(function() return %s end)))"),
               nCopies(6, "xpcall(error, function() r = %s end)"),
               atDepths(190, 200, "deep(%d, function() return %%s end)"),
               atDepths(16370, 16384, "pcall(high, %d, function() return %%s end)"))

@@ -312,7 +312,8 @@ class DoctorTest {
       node.send("CONFIG SET maxmemory-policy volatile-lru min-replicas-to-write 1 maxmemory 100");
       assertThat(verdict(node).findings())
           .extracting(Finding::finding)
-          .startsWith("min-replicas-unmet", "maxmemory-reached");
+          .startsWith("min-replicas-unmet", "maxmemory-reached")
+          .contains("no-spare-replica");
     }
   }
 

@@ -26,7 +26,8 @@ final class Nodes {
             0,
             Member.PROTOCOL_VERSION,
             0,
-            0)
+            0,
+            false)
         .withSentinelPort(26_379);
   }
 

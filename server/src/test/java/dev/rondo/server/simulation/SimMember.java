@@ -306,7 +306,8 @@ final class SimMember implements Inbox {
         0,
         protocolVersion,
         0,
-        0);
+        0,
+        false);
   }
 
   /** Begins a commit when a message leaves, and remembers the writes that are under way. */

@@ -65,7 +65,8 @@ final class ClusterFixture {
         0,
         Member.PROTOCOL_VERSION,
         0,
-        0);
+        0,
+        false);
   }
 
   ClusterReport report() {
