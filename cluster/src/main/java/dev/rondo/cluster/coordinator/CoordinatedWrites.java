@@ -7,6 +7,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
@@ -37,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that this node coordinates. Each waits until {@link Writes} allows it, for its
- * client's earlier writes, and for claims on its keys. Then it is applied to this node's copy, and
- * the result is sent to the other replicas. Thread-safe.
+ * client's earlier writes, and for claims and marks on its keys. Then it is applied to this node's
+ * copy, and the result is sent to the other replicas. Thread-safe.
  */
 public final class CoordinatedWrites {
   /** A write that waits longer for its turn starts again: a change of the ring may wait for it. */
@@ -62,6 +63,7 @@ public final class CoordinatedWrites {
   private final LeaseAuthority.Holder holder;
   private final Writes writes;
   private final Replication replication;
+  private final MarkedException.Waiting marks;
 
   public CoordinatedWrites(
       ClusterState state,
@@ -71,7 +73,9 @@ public final class CoordinatedWrites {
       UnconfirmedKeys unconfirmed,
       WaitPolicy waitPolicy,
       Writes writes,
-      Replication replication) {
+      Replication replication,
+      MarkedException.Waiting marks) {
+    this.marks = marks;
     this.state = state;
     this.local = local;
     this.requests = requests;
@@ -92,7 +96,7 @@ public final class CoordinatedWrites {
         update.turn(),
         update.needsElements(),
         done,
-        (present, lease, guard, ended) ->
+        (present, lease, ended) ->
             local
                 .writes()
                 .apply(
@@ -113,7 +117,7 @@ public final class CoordinatedWrites {
     writes.run(
         request,
         done,
-        (lease, guard, ended) -> {
+        (lease, ended) -> {
           if (lease == null) {
             ended.failure(ClusterException.unavailable("most replicas cannot be reached"));
           } else {
@@ -127,14 +131,47 @@ public final class CoordinatedWrites {
   /** Runs a transaction on the keys of a request. */
   public <T extends @Nullable Object> void transact(
       Writes.Request request, Transaction<T> work, Completion<T> done) {
+    transact(request, work.turn(), hasLease -> work, () -> {}, done);
+  }
+
+  /** A transaction that depends on whether this node holds the lease of its slots. */
+  public interface Work<T extends @Nullable Object> {
+    Transaction<T> choose(boolean hasLease);
+  }
+
+  /**
+   * As the other method.
+   *
+   * @param sent runs when its changes are applied here and on their way to the replicas
+   */
+  public <T extends @Nullable Object> void transact(
+      Writes.Request request,
+      WriteOrder.@Nullable Turn turn,
+      Work<T> work,
+      Runnable sent,
+      Completion<T> done) {
+    Runnable applied =
+        () -> {
+          sent.run();
+          end(turn);
+        };
     run(
         request,
         request.deadlineNanos(),
-        work.turn(),
+        turn,
         true,
         done,
-        (present, lease, guard, ended) ->
-            transactAllowed(present, lease, guard, work, () -> end(work.turn()), ended));
+        (present, lease, ended) -> {
+          Map<Key, UnconfirmedKeys.OpenWrite> open = new LinkedHashMap<>();
+          present.keys().forEach(key -> open.put(key, unconfirmed.begin(key, lease)));
+          local
+              .writes()
+              .applyAll(
+                  present.keys(),
+                  work.choose(lease != null),
+                  authority(present, lease),
+                  replicating(present, lease, open, applied, ended));
+        });
   }
 
   /** Runs a transaction on all keys. */
@@ -146,7 +183,7 @@ public final class CoordinatedWrites {
         work.turn(),
         true,
         done,
-        (present, lease, guard, ended) -> {
+        (present, lease, ended) -> {
           Map<Key, UnconfirmedKeys.OpenWrite> open = new LinkedHashMap<>();
           local
               .writes()
@@ -159,7 +196,7 @@ public final class CoordinatedWrites {
   }
 
   private interface Allowed<T extends @Nullable Object> {
-    void run(Writes.Request request, @Nullable Lease lease, ChangeGuard guard, Completion<T> done);
+    void run(Writes.Request request, @Nullable Lease lease, Completion<T> done);
   }
 
   /**
@@ -181,10 +218,15 @@ public final class CoordinatedWrites {
                 needsElements,
                 then,
                 write);
-    Completion<T> repeating = local.claims().repeating(done, waitUntilNanos, again);
+    Completion<T> repeating =
+        Completions.orElseOn(
+            MarkedException.class,
+            local.claims().repeating(done, waitUntilNanos, again),
+            marked ->
+                marks.await(
+                    marked, waitUntilNanos, Completions.then(done, ended -> again.accept(done))));
     if (turn == null || turn.isDue()) {
-      writes.run(
-          request, repeating, (lease, guard, ended) -> write.run(request, lease, guard, ended));
+      writes.run(request, repeating, (lease, ended) -> write.run(request, lease, ended));
       return;
     }
     request.keys().forEach(key -> local.preload(key, needsElements));
@@ -192,8 +234,7 @@ public final class CoordinatedWrites {
         request,
         Completions.orElseOn(
             EarlyException.class, repeating, early -> turn.whenDue(() -> again.accept(done))),
-        (lease, guard, ended) ->
-            inTurn(turn, () -> write.run(request, lease, guard, ended), ended));
+        (lease, ended) -> inTurn(turn, () -> write.run(request, lease, ended), ended));
   }
 
   private void inTurn(WriteOrder.Turn turn, Runnable write, Completion<?> ended) {
@@ -219,30 +260,6 @@ public final class CoordinatedWrites {
     if (turn != null) {
       turn.end();
     }
-  }
-
-  /**
-   * Runs a transaction that {@link Writes} has allowed.
-   *
-   * @param sent runs when its changes are applied here and on their way to the replicas
-   */
-  public <T extends @Nullable Object> void transactAllowed(
-      Writes.Request request,
-      @Nullable Lease lease,
-      ChangeGuard guard,
-      Transaction<T> work,
-      Runnable sent,
-      Completion<T> done) {
-    Map<Key, UnconfirmedKeys.OpenWrite> open = new LinkedHashMap<>();
-    request.keys().forEach(key -> open.put(key, unconfirmed.begin(key, lease)));
-    local
-        .writes()
-        .applyAll(
-            request.keys(),
-            work,
-            authority(request, lease),
-            guard,
-            replicating(request, lease, open, sent, done));
   }
 
   private Authority authority(Writes.Request request, @Nullable Lease lease) {
@@ -289,7 +306,7 @@ public final class CoordinatedWrites {
       replication.replicate(
           new AppliedWrite<>(
               AppliedWrite.Part.all(record),
-              applied.isWriteBack() ? request.strict() : request,
+              applied.isWriteBack() ? request.in(Writes.Mode.STRICT) : request,
               lease,
               isLeased(request, lease),
               open,
@@ -397,7 +414,7 @@ public final class CoordinatedWrites {
       replication.replicate(
           new AppliedWrite<>(
               part,
-              onlyWritesBack ? request.strict() : request,
+              onlyWritesBack ? request.in(Writes.Mode.STRICT) : request,
               lease,
               isLeased(request, lease),
               UnconfirmedKeys.together(ofRows),

@@ -11,7 +11,6 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.read.Reads;
-import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.storage.Completion;
@@ -23,7 +22,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,40 +71,21 @@ public final class CoordinatorTakeover {
    * Runs a write once this node may coordinate it, usually at once.
    *
    * @param lease of the slot; null without one
-   * @param write receives the guard that a transaction has to use
    * @param done receives the failure if the copies cannot be read; the write does not run then
    */
-  <T extends @Nullable Object> void run(
-      Writes.Request request,
-      @Nullable Lease lease,
-      BiConsumer<ChangeGuard, Completion<T>> write,
-      Completion<T> done) {
+  void run(Writes.Request request, @Nullable Lease lease, Runnable write, Completion<?> done) {
     if (request.keys().isEmpty()) {
-      write.accept(ChangeGuard.NONE, done); // it has waited until this node has everything
+      write.run(); // it has waited until this node has everything
     } else if (lease == null) {
-      runWithoutLease(request, () -> write.accept(ChangeGuard.NONE, done), done);
+      runWithoutLease(request, write, done);
     } else if (request.isForAny(slot -> !leases.isSettled(slot))) {
       readAndRun(request, write, done);
-    } else if (isGuarded(request)) {
-      write.accept(
-          new InheritedKeys(request.keys(), leases),
-          Completions.orElseOn(
-              InheritedKeys.UncomparedException.class,
-              done,
-              old -> readAndRun(request, write, done)));
     } else {
-      write.accept(ChangeGuard.NONE, done);
+      write.run();
     }
   }
 
-  private boolean isGuarded(Writes.Request request) {
-    return request.keys().size() > 1 && request.isLeased(state);
-  }
-
-  private <T extends @Nullable Object> void readAndRun(
-      Writes.Request request, BiConsumer<ChangeGuard, Completion<T>> write, Completion<T> done) {
-    InheritedKeys inherited = new InheritedKeys(request.keys(), leases);
-    ChangeGuard guard = isGuarded(request) ? inherited : ChangeGuard.NONE;
+  private void readAndRun(Writes.Request request, Runnable write, Completion<?> done) {
     Loop.forEach(
         request.keys(),
         KEYS_AT_ONCE,
@@ -115,19 +94,13 @@ public final class CoordinatorTakeover {
                 key,
                 false,
                 Completions.<@Nullable Entry>then(
-                    merged,
-                    mine -> readFirst(request, key, Entry.clockOf(mine), inherited, merged))),
-        Completions.then(done, all -> write.accept(guard, done)));
+                    merged, mine -> readFirst(request, key, Entry.clockOf(mine), merged))),
+        Completions.then(done, all -> write.run()));
   }
 
   /** A version of this term was made after a majority had been read. */
   private void readFirst(
-      Writes.Request request,
-      Key key,
-      VectorClock mine,
-      InheritedKeys inherited,
-      Completion<Boolean> done) {
-    inherited.comparing(key, mine);
+      Writes.Request request, Key key, VectorClock mine, Completion<Boolean> done) {
     int slot = key.slot();
     if (mine.madeBy(state.leasedActor(state.self().actor())) >= leases.term(slot)) {
       done.success(true);
@@ -143,12 +116,8 @@ public final class CoordinatorTakeover {
       done.failure(new LeaseEndedException("most replicas cannot be reached"));
       return;
     }
-    // A replica that is catching up may be new, and empty. The rows of a former transaction may
-    // have arrived at a single replica, and different majorities for its keys would yield a part.
-    int wanted =
-        request.keys().size() > 1
-            ? granters.size()
-            : state.isCaughtUp(state.self()) ? needed : needed + 1;
+    // a replica that is catching up may be new, and empty
+    int wanted = state.isCaughtUp(state.self()) ? needed : needed + 1;
     fetch(key, granters, wanted, Math.min(needed, granters.size()), request.deadlineNanos(), done);
   }
 

@@ -11,7 +11,6 @@ import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
 import dev.rondo.cluster.quorum.WaitPolicy;
-import dev.rondo.cluster.replica.ChangeGuard;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -60,6 +59,9 @@ public final class Writes {
     SLOPPY,
     /** Only replicas confirm the write. */
     STRICT,
+    /** As STRICT, and it is refused without the lease. */
+    LEASED,
+
     /** It changes nothing, and needs the replicas that a read needs. */
     READ
   }
@@ -95,9 +97,9 @@ public final class Writes {
       return new Request(keys, slots, level, mode, nanos);
     }
 
-    /** The same without fallback nodes. */
-    Request strict() {
-      return new Request(keys, slots, level, Mode.STRICT, deadlineNanos);
+    /** The same in another mode. */
+    public Request in(Mode other) {
+      return new Request(keys, slots, level, other, deadlineNanos);
     }
 
     /** A read of the same keys at one moment. */
@@ -111,7 +113,7 @@ public final class Writes {
     }
 
     /** Whether it needs a majority, and so the lease while one can be reached. */
-    boolean isLeased(ClusterState state) {
+    public boolean isLeased(ClusterState state) {
       return state.isLeased(level, state.replicas(slot()));
     }
 
@@ -142,9 +144,8 @@ public final class Writes {
      * Carries it out.
      *
      * @param lease of the slot; null without one
-     * @param guard for a transaction over several keys
      */
-    void run(@Nullable Lease lease, ChangeGuard guard, Completion<T> done);
+    void run(@Nullable Lease lease, Completion<T> done);
   }
 
   /** Whether a write may run now. */
@@ -165,10 +166,7 @@ public final class Writes {
     if (decision instanceof Decision.Run run) {
       Completion<T> ended = open.endedBy(repeatingWithoutLease(request, done, write));
       takeover.run(
-          request,
-          run.lease(),
-          (guard, then) -> runLeased(request, run.lease(), guard, write, then),
-          ended);
+          request, run.lease(), () -> runLeased(request, run.lease(), write, ended), ended);
       return;
     }
     open.end();
@@ -188,17 +186,13 @@ public final class Writes {
    * shows whether the lease has ended meanwhile, but a transaction also reads.
    */
   private <T extends @Nullable Object> void runLeased(
-      Request request,
-      @Nullable Lease lease,
-      ChangeGuard guard,
-      Coordinated<T> write,
-      Completion<T> done) {
+      Request request, @Nullable Lease lease, Coordinated<T> write, Completion<T> done) {
     boolean hasEnded =
         lease != null && request.keys().size() > 1 && !isRenewed(request, lease, lease.lastTime());
     if (hasEnded) {
       done.failure(new LeaseEndedException());
     } else {
-      write.run(lease, guard, done);
+      write.run(lease, done);
     }
   }
 
@@ -347,14 +341,12 @@ public final class Writes {
           ClusterException.unavailable("the slot's lease was not granted in time"));
     }
 
+    if (request.mode() == Mode.LEASED) {
+      return new Decision.Refuse(cutOff);
+    }
     return level == Level.Named.SERIAL
         ? new Decision.Refuse(ClusterException.unavailable("write=SERIAL needs the slot's lease"))
         : new Decision.Run(null);
-  }
-
-  /** Whether a change of the ring may be waiting for open writes. */
-  public boolean isSwitching() {
-    return state.isSwitching();
   }
 
   /** Whether a write could not run now, but may later. */

@@ -26,6 +26,10 @@ public class FieldReader {
     return bytes[at++] & 0xFF;
   }
 
+  public boolean flag() {
+    return varint(1) == 1;
+  }
+
   public int u16() {
     return u8() << 8 | u8();
   }

@@ -28,6 +28,10 @@ public final class FieldWriter {
     return this;
   }
 
+  public FieldWriter flag(boolean value) {
+    return u8(value ? 1 : 0);
+  }
+
   public FieldWriter u16(int value) {
     return u8(value >>> 8).u8(value);
   }

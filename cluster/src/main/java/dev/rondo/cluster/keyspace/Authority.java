@@ -25,6 +25,11 @@ public interface Authority {
   /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */
   long since();
 
+  /** Whether this node holds the lease. Only then does a write wait for the end of a mark. */
+  default boolean hasLease() {
+    return this != WITHOUT_LEASE;
+  }
+
   /** Whether the write needs a majority, and so has a ballot; if not, it is a weak write. */
   default boolean isLeased() {
     return false;

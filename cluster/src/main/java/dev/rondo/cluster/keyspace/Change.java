@@ -5,6 +5,8 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.StringParts;
+import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -83,6 +85,20 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
 
   /** The key keeps its contents and gets this expiry, or none with {@link Entry#NO_EXPIRY}. */
   public record Expire(long expireAtMillis) implements Effect {}
+
+  /**
+   * The key gets a mark, or loses it. Nothing changes that clients see.
+   *
+   * @param flushedUpTo when the key's database was last emptied; a missing row counts as deleted
+   *     then
+   */
+  public record SetMark(@Nullable Mark mark, long flushedUpTo) implements Effect {}
+
+  /**
+   * An effect that was decided on an earlier version. The weak writes since then are concurrent to
+   * it, so their elements stay.
+   */
+  public record Concurrent(Effect effect, VectorClock seen) implements Effect {}
 
   /** The same change with another result. */
   public <R extends @Nullable Object> Change<R> answering(R other) {

@@ -131,7 +131,6 @@ public final class Claims {
     private final Age age;
     private final Set<Key> keys = new LinkedHashSet<>();
     private volatile boolean isClosed;
-    private volatile boolean isWriting;
 
     private Claim(Kind kind, Age age) {
       this.kind = kind;
@@ -165,9 +164,9 @@ public final class Claims {
       keys.add(line.key);
     }
 
-    /** The command has all its keys and changes one, so readers of the others have to wait. */
-    public void beginWriting() {
-      isWriting = true;
+    /** Whether it has a key. */
+    public boolean has(Key key) {
+      return ownerOf(key) == this;
     }
 
     /** Passes a key on; those that wait may run on this thread. */
@@ -229,12 +228,6 @@ public final class Claims {
     return owner == null || owner == own || (!changes && owner.kind == Kind.OPTIMISTIC)
         ? null
         : new ClaimedException(key, own);
-  }
-
-  /** The failure of a read that would see a part of a command on this node; null if it may run. */
-  public @Nullable RuntimeException obstacleToRead(Key key) {
-    Claim owner = ownerOf(key);
-    return owner != null && owner.isWriting ? new ClaimedException(key, null) : null;
   }
 
   private @Nullable Claim ownerOf(Key key) {

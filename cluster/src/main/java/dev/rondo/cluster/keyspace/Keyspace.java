@@ -106,6 +106,11 @@ public interface Keyspace {
     transact(keys, consistency, work, done);
   }
 
+  /** Whether {@link #transactExclusively} can be used for work that reads or changes keys. */
+  default boolean canLockAll() {
+    return true;
+  }
+
   /** Runs a transaction on all keys; nothing else changes meanwhile. */
   <T extends @Nullable Object> void transactExclusively(Transaction<T> work, Completion<T> done);
 

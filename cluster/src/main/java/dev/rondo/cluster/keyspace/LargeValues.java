@@ -1,31 +1,21 @@
 package dev.rondo.cluster.keyspace;
 
-import dev.rondo.storage.key.Key;
 
 /**
  * From which sizes a command builds a collection in steps, because doing it under the locks of its
  * keys would delay other clients.
  *
  * @param restoreBytes of the payload of a RESTORE
- * @param bytesInSlot of a collection that is cloned for another key of its slot
- * @param bytesBetweenSlots the same for another slot
+ * @param cloneBytes of a collection that is cloned for another key
  * @param needsOtherNodes whether the replicas build a clone, and not the command's thread
  */
-public record LargeValues(
-    long restoreBytes, long bytesInSlot, long bytesBetweenSlots, boolean needsOtherNodes) {
+public record LargeValues(long restoreBytes, long cloneBytes, boolean needsOtherNodes) {
 
-  public static final LargeValues ONE_NODE =
-      new LargeValues(128 << 10, 512 << 10, 512 << 10, false);
+  public static final LargeValues ONE_NODE = new LargeValues(128 << 10, 512 << 10, false);
 
-  /** Higher, because each step needs messages. Within a slot, a small clone is a single write. */
-  public static final LargeValues CLUSTER = new LargeValues(1 << 20, 8 << 20, 1 << 20, true);
+  /** Higher, because each step needs messages, and only a smaller clone is atomic. */
+  public static final LargeValues CLUSTER = new LargeValues(1 << 20, 8 << 20, true);
 
   /** For commands that must be a single step, as in a transaction or script. */
-  public static final LargeValues NEVER =
-      new LargeValues(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, false);
-
-  /** The size from which a collection is cloned in steps. */
-  public long cloneBytes(Key source, Key target) {
-    return source.slot() == target.slot() ? bytesInSlot : bytesBetweenSlots;
-  }
+  public static final LargeValues NEVER = new LargeValues(Long.MAX_VALUE, Long.MAX_VALUE, false);
 }

@@ -7,8 +7,8 @@ import dev.rondo.storage.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on several keys as one transaction. It runs to its end without waiting. An exception changes
- * nothing and is passed to the caller.
+ * Work on several keys as one transaction. It runs to its end without waiting, and may be run
+ * again: only its last run takes effect. An exception changes nothing and is passed to the caller.
  *
  * @param <T> the type of the result
  */
@@ -29,30 +29,26 @@ public interface Transaction<T extends @Nullable Object> {
 
   /** What a cluster has to know of the work before it runs. */
   enum Kind {
-    /** It changes nothing, and may see each key at another moment. */
+    /** It changes nothing. */
     READS,
-    /** It changes nothing, and sees keys with one coordinator at one moment. */
-    SNAPSHOT,
-    /** As {@link #SNAPSHOT}, but at the level of writes, because one may be based on it. */
-    PREPARES,
+
+    /** It changes nothing, and reads at the level of writes, as EXEC does. */
+    READS_AS_WRITER,
+
     /** It may change keys. */
     WRITES,
     /**
-     * It takes something from its first key to another one. It runs on the first key's coordinator,
-     * and that key changes last.
+     * It takes something from its first key to another one. Without marks, that key changes last.
      */
     MOVES,
     /** It may change keys, and runs on this node whichever nodes coordinate them. */
     BOUND_HERE,
-    /**
-     * No other client may see a part of it, as in EXEC and scripts. In a cluster its keys need a
-     * common coordinator; otherwise it is refused.
-     */
+    /** As in EXEC and scripts: it is refused where other clients could see a part of it. */
     ISOLATED;
 
     /** Whether the work changes nothing. */
     public boolean onlyReads() {
-      return this == READS || this == SNAPSHOT || this == PREPARES;
+      return this == READS || this == READS_AS_WRITER;
     }
   }
 

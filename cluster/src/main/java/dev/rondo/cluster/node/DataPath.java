@@ -1,7 +1,6 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.claim.ClaimService;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.ForwardReceiver;
 import dev.rondo.cluster.forward.PeerForwarder;
@@ -16,6 +15,7 @@ import dev.rondo.cluster.replication.RangeService;
 import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
+import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -50,7 +50,7 @@ final class DataPath {
     long timeoutMillis = settings.requestTimeoutMillis();
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
     this.forwarder = new PeerForwarder(state, requests, world.iterations(), timeoutMillis);
-    this.forwarded = new ForwardReceiver(requests, world.iterations(), withClaims(forwards));
+    this.forwarded = new ForwardReceiver(requests, world.iterations(), withTransactions(forwards));
 
     this.leases =
         new Leases(
@@ -85,12 +85,12 @@ final class DataPath {
     this.ranges = new RangeService(local, world.nanoClock());
   }
 
-  private ForwardHandler withClaims(ForwardHandler commands) {
+  private ForwardHandler withTransactions(ForwardHandler commands) {
     return new ForwardHandler() {
       @Override
       public void run(byte[] request, int timeoutMillis, long lateMillis, Completion<byte[]> done) {
-        if (ClaimService.isRequest(request)) {
-          keyspace.claims().answer(request, done);
+        if (Transactions.isRequest(request)) {
+          keyspace.transactions().answer(request, done);
         } else {
           commands.run(request, timeoutMillis, lateMillis, done);
         }
@@ -103,11 +103,9 @@ final class DataPath {
     };
   }
 
-  /** The slots with open writes or claims, whose leases this node must not return. */
+  /** The slots with open writes, whose leases this node must not return. */
   private BitSet slotsInUse() {
-    BitSet slots = unconfirmed.slotsBeingWritten();
-    keyspace.claims().addClaimedSlots(slots);
-    return slots;
+    return unconfirmed.slotsBeingWritten();
   }
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
@@ -143,8 +141,12 @@ final class DataPath {
     keyspace.tick(nowNanos);
   }
 
-  /** Ends the snapshots that are not read any more; called several times a second. */
+  /**
+   * Ends the snapshots that are not read any more, and old transactions; called several times a
+   * second.
+   */
   void expire() {
     ranges.tick();
+    keyspace.transactions().sweep();
   }
 }

@@ -228,7 +228,8 @@ public final class Node implements Inbox {
             world.nanoClock(),
             settings.repair(),
             rings::members,
-            ringPart::isMoving);
+            ringPart::isMoving,
+            data.keyspace.transactions()::resolve);
     this.handlers = handlers();
   }
 

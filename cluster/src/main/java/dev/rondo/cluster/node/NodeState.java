@@ -144,14 +144,6 @@ final class NodeState implements ClusterState {
   }
 
   @Override
-  public boolean isSeparatingSlots() {
-    Topology topology = rings.topology();
-    return topology != null
-        && topology.origin().keepsTogether()
-        && !topology.ring().keepsTogether();
-  }
-
-  @Override
   public boolean isSwitching() {
     Topology topology = rings.topology();
     return topology != null && topology.isSwitching();

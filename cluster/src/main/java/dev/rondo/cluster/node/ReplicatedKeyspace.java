@@ -3,12 +3,7 @@ package dev.rondo.cluster.node;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.claim.Admission;
-import dev.rondo.cluster.claim.ClaimClient;
-import dev.rondo.cluster.claim.ClaimService;
-import dev.rondo.cluster.claim.ClaimedTransaction;
-import dev.rondo.cluster.claim.CloneDelivery;
-import dev.rondo.cluster.claim.MajorityRead;
+import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.CoordinatorTakeover;
 import dev.rondo.cluster.coordinator.Replication;
@@ -23,11 +18,10 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LargeValues;
 import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.NewCollection;
-import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -42,6 +36,8 @@ import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.ReplicaStreams;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.transaction.Parts;
+import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
@@ -54,27 +50,24 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The keyspace of a cluster. It chooses the way of each request:
  *
  * <ul>
- *   <li>Any node reads any key ({@link Reads}), and keys without one coordinator ({@link
- *       MajorityRead}).
+ *   <li>Any node reads any key ({@link Reads}).
  *   <li>A key is changed only by the coordinator of its slot ({@link CoordinatedWrites}), to which
- *       the server module forwards the command.
- *   <li>Moves, and writes over several slots, claim their keys at the coordinators ({@link
- *       ClaimedTransaction}).
+ *       the server module forwards the command. It also reads several of its keys at one moment,
+ *       and makes weak writes of several.
+ *   <li>All other work on several keys goes to {@link Transactions}.
  * </ul>
  */
 public final class ReplicatedKeyspace implements Keyspace {
-  /** About a tenth of a second of work for a small cluster. */
-  private static final int MAX_CLAIMED_KEYS = 512;
 
   private final ClusterState state;
   private final Replica local;
+
   private final Requests requests;
   private final ReplicaClient client;
   private final int replicas;
@@ -86,11 +79,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   private final CloneDelivery cloneDelivery;
   private final Replication replication;
   private final CoordinatedWrites coordinated;
-  private final ClaimService claimService;
-  private final ClaimClient claimClient;
-
-  private final Admission admission = new Admission(MAX_CLAIMED_KEYS);
-  private final ClaimedTransaction.Dependencies forClaims;
+  private final Transactions transactions;
 
   /**
    * @param replicas N
@@ -110,6 +99,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     this.state = state;
     this.local = local;
     this.requests = requests;
+
     this.client = new ReplicaClient(state, local, requests);
     this.replicas = replicas;
     this.availability = new ReplicaAvailability(state, requests, settings.sloppy());
@@ -124,7 +114,7 @@ public final class ReplicatedKeyspace implements Keyspace {
             client,
             availability,
             leases,
-            new HolderReads(state, local, leases, unconfirmed, this::writeBack),
+            new HolderReads(state, local, leases, unconfirmed, this::writeBack, this::awaitMark),
             settings,
             waitPolicy);
     this.writes =
@@ -148,13 +138,30 @@ public final class ReplicatedKeyspace implements Keyspace {
             this::restate);
     this.coordinated =
         new CoordinatedWrites(
-            state, requests, local, leases, unconfirmed, waitPolicy, writes, replication);
+            state,
+            requests,
+            local,
+            leases,
+            unconfirmed,
+            waitPolicy,
+            writes,
+            replication,
+            this::awaitMark);
     this.cloneDelivery = new CloneDelivery(state, requests, client, availability, waitPolicy);
-    this.claimService = new ClaimService(local, requests, waitPolicy, reads, writes, coordinated);
-    this.claimClient = new ClaimClient(state, local, requests, forwarder, claimService);
-    this.forClaims =
-        new ClaimedTransaction.Dependencies(
-            state, local, requests, waitPolicy, availability, reads, claimClient, cloneDelivery);
+    this.transactions =
+        new Transactions(
+            new Parts(
+                state,
+                local,
+                requests,
+                forwarder,
+                waitPolicy,
+                availability,
+                leases,
+                reads,
+                writes,
+                coordinated,
+                cloneDelivery));
   }
 
   @Override
@@ -167,17 +174,8 @@ public final class ReplicatedKeyspace implements Keyspace {
   @Override
   public void read(
       Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
-    long deadline = waitPolicy.deadline();
-    RuntimeException claimed = local.claims().obstacleToRead(key);
-    if (claimed == null) {
-      reads.readLive(new Reads.Request(key, needsElements, consistency.read(), deadline), done);
-    } else {
-      local
-          .claims()
-          .<@Nullable Entry>repeating(
-              done, deadline, then -> read(key, needsElements, consistency, then))
-          .failure(claimed);
-    }
+    reads.readLive(
+        new Reads.Request(key, needsElements, consistency.read(), waitPolicy.deadline()), done);
   }
 
   /** Most commands on other keys run on other nodes. */
@@ -205,6 +203,10 @@ public final class ReplicatedKeyspace implements Keyspace {
     coordinated.writeBack(key, deadlineNanos, done);
   }
 
+  private void awaitMark(MarkedException marked, long deadlineNanos, Completion<Boolean> done) {
+    transactions.await(marked, deadlineNanos, done);
+  }
+
   private void restate(Restatement sloppy) {
     coordinated.transact(sloppy.request(), sloppy, sloppy.done());
   }
@@ -228,88 +230,58 @@ public final class ReplicatedKeyspace implements Keyspace {
     if (named.isEmpty()) {
       local.keyspace().transact(named, Consistency.ONE, work, done);
     } else if (work.kind().onlyReads()) {
-      afterSeparation(waitPolicy.deadline(), () -> readAll(named, consistency, work, done));
-    } else if (needsClaims(named, consistency.write(), work.kind())) {
-      transactClaimed(named, consistency, Claims.Kind.COMMAND, work, done);
-    } else if (named.size() == 1) {
-      coordinated.transact(requestOf(named, consistency, work), work, done);
-    } else {
+      readAll(named, consistency, work, done);
+    } else if (isOneWrite(named, consistency.write(), work.kind())) {
       transactAsCoordinator(named, consistency, work, done);
-    }
-  }
-
-  /** Waits while another node may still run transactions over several slots. */
-  private void afterSeparation(long untilNanos, Runnable read) {
-    if (state.isSeparatingSlots() && requests.deadlineIn(0) - untilNanos < 0) {
-      requests.later(WaitPolicy.RECHECK_MILLIS, () -> afterSeparation(untilNanos, read));
     } else {
-      read.run();
+      runAsExecutor(named, consistency, Claims.Kind.COMMAND, work, done);
     }
   }
 
   private <T extends @Nullable Object> void readAll(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    Runnable eachAlone =
-        () ->
-            new MajorityRead<>(
-                    local, reads, waitPolicy, consistency.read().orMajority(replicas), work, done)
-                .start(keys, () -> obstacleToEachAlone(keys, consistency, work));
-    if (!haveOneCoordinator(keys)) {
-      eachAlone.run();
-    } else if (needsSnapshot(keys, consistency, work)) {
-      transactAsCoordinator(keys, consistency, work, done);
-    } else {
+    Runnable anywhere = () -> runAsExecutor(keys, consistency, Claims.Kind.COMMAND, work, done);
+    if (transactions.haveOneCoordinator(keys)) {
       transactAsCoordinator(
           keys,
           consistency,
           work,
-          Completions.orElseOn(MovedException.class, done, moved -> eachAlone.run()));
+          Completions.orElseOn(MovedException.class, done, moved -> anywhere.run()));
+    } else {
+      anywhere.run();
     }
   }
 
-  private boolean needsSnapshot(List<Key> keys, Consistency consistency, Transaction<?> work) {
-    return work.kind() != Transaction.Kind.READS
-        && keys.size() > 1
-        && haveOneCoordinator(keys)
-        && state.readsSnapshots(keys.get(0).slot(), consistency);
-  }
-
-  /** While keys were read one by one, a ring may have arrived that keeps them together. */
-  private @Nullable ClusterException obstacleToEachAlone(
-      List<Key> keys, Consistency consistency, Transaction<?> work) {
-    if (!needsSnapshot(keys, consistency, work)) {
-      return null;
+  /**
+   * Whether work needs no marks. A failed write of several keys could be replaced in one and come
+   * back in another, so only a weak write is a single one. During an upgrade, all but moves are.
+   */
+  private boolean isOneWrite(List<Key> keys, Level level, Transaction.Kind kind) {
+    int slot = keys.get(0).slot();
+    if (kind == Transaction.Kind.BOUND_HERE && otherCoordinator(slot, level) != null) {
+      return false;
     }
-    NodeId coordinator = state.writeCoordinator(keys.get(0).slot(), consistency.write());
-    return coordinator == null
-        ? ClusterException.unavailable("no replica of the keys can be reached")
-        : new MovedException(coordinator);
+    return keys.size() == 1
+        || (transactions.haveOneCoordinator(keys)
+            && (!state.isLeased(level, state.replicas(slot))
+                || (state.isUpgrading() && kind != Transaction.Kind.MOVES)));
   }
 
   private <T extends @Nullable Object> void transactAsCoordinator(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    NodeId other = otherCoordinator(keys.get(0).slot(), consistency.write());
-    if (!haveOneCoordinator(keys)) {
-      done.failure(ClusterException.unavailable("the keys have no common coordinator"));
-    } else if (other != null) {
-      done.failure(new MovedException(other));
-    } else {
-      coordinated.transact(requestOf(keys, consistency, work), work, done);
-    }
-  }
-
-  /** A read has its own level, unless that needs one replica or has another coordinator. */
-  private Writes.Request requestOf(List<Key> keys, Consistency consistency, Transaction<?> work) {
+    boolean onlyReads = work.kind().onlyReads();
+    NodeId other =
+        keys.size() == 1 && !onlyReads
+            ? null
+            : otherCoordinator(keys.get(0).slot(), consistency.write());
     Writes.Request write = Writes.Request.of(keys, consistency.write(), waitPolicy.deadline());
-    if (!work.kind().onlyReads() || work.kind() == Transaction.Kind.PREPARES) {
-      return write;
+    if (other != null) {
+      done.failure(new MovedException(other));
+    } else if (work.kind() == Transaction.Kind.READS && state.readsAtOwnLevel(consistency)) {
+      coordinated.transact(write.asRead(consistency.read()), work, done);
+    } else {
+      coordinated.transact(write, work, done);
     }
-    List<NodeId> all = state.replicas(keys.get(0).slot());
-    int readers = state.replicasOfLevel(consistency.read(), all).size();
-    boolean hasOwnLevel =
-        consistency.read().required(readers) > 1
-            && readers == state.replicasOfLevel(consistency.write(), all).size();
-    return hasOwnLevel ? write.asRead(consistency.read()) : write;
   }
 
   /** The node that coordinates a slot; null if that is this node, or none. */
@@ -318,68 +290,21 @@ public final class ReplicatedKeyspace implements Keyspace {
     return state.self().equals(coordinator) || leases.held(slot) != null ? null : coordinator;
   }
 
-  /**
-   * A move needs claims within one slot, too. As one write it could fail on a node that is cut off,
-   * and come back in its source but not in its target, which a new holder has emptied meanwhile.
-   */
-  private boolean needsClaims(List<Key> keys, Level level, Transaction.Kind kind) {
-    int slot = keys.get(0).slot();
-    if (!haveOneCoordinator(keys)) {
-      return kind != Transaction.Kind.ISOLATED;
-    }
-    if (kind == Transaction.Kind.MOVES) {
-      return keys.size() > 1
-          && !level.isLocal()
-          && level.orMajority(replicas).equals(level)
-          && leases.areUsed(slot);
-    }
-    return kind == Transaction.Kind.BOUND_HERE && otherCoordinator(slot, level) != null;
-  }
-
-  private <T extends @Nullable Object> void transactClaimed(
+  private <T extends @Nullable Object> void runAsExecutor(
       List<Key> keys,
       Consistency consistency,
       Claims.Kind kind,
       Transaction<T> work,
       Completion<T> done) {
-    OtherAttempt other = work.otherAttempt();
-    WriteOrder.Turn turn = work.turn();
-    if (!haveOneCoordinator(keys) && consistency.write() == Level.Named.SERIAL) {
+    boolean isSerial = consistency.write() == Level.Named.SERIAL && !work.kind().onlyReads();
+    if (isSerial && state.isUpgrading() && !transactions.haveOneCoordinator(keys)) {
       done.failure(
           new ClusterException(
-              ClusterException.Kind.TOO_FEW_REPLICAS, "write=SERIAL needs keys of one slot"));
-    } else if (other != null && other.mayHaveRun(local.nowMillis(), Long.MAX_VALUE)) {
-      // it was forwarded while its keys had one coordinator
-      done.failure(ClusterException.timeout("the command may have run"));
-    } else if (turn != null && !turn.isDue()) {
-      turn.whenDue(() -> transactClaimed(keys, consistency, kind, work, done));
+              ClusterException.Kind.TOO_FEW_REPLICAS,
+              "write=SERIAL needs keys of one slot until all nodes are upgraded"));
     } else {
-      if (turn != null && !haveOneCoordinator(keys)) {
-        turn.end(); // it has no order with later writes, which need not wait for other nodes
-      }
-      Consumer<Completion<T>> start =
-          ended ->
-              new ClaimedTransaction<>(
-                      forClaims, keys, atLeastMajorities(consistency), kind, work, ended)
-                  .start();
-      if (kind == Claims.Kind.COMMAND && work.kind() != Transaction.Kind.MOVES) {
-        admission.run(keys.size(), done, start);
-      } else {
-        start.accept(done); // the workers of one busy queue would fill the admission
-      }
+      transactions.run(this, keys, consistency, kind, work, done);
     }
-  }
-
-  /**
-   * The levels of a transaction without a single coordinator: majorities at least, if only of one
-   * data centre.
-   */
-  private Consistency atLeastMajorities(Consistency asked) {
-    return new Consistency(asked.read().orMajority(replicas), asked.write().orMajority(replicas));
-  }
-
-  private boolean haveOneCoordinator(List<Key> keys) {
-    return state.keepsTogether() || keys.stream().allMatch(key -> key.slot() == keys.get(0).slot());
   }
 
   private static List<Key> distinct(Iterable<Key> keys) {
@@ -404,12 +329,21 @@ public final class ReplicatedKeyspace implements Keyspace {
   @Override
   public <T extends @Nullable Object> void transactInSteps(
       List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    transactClaimed(distinct(keys), consistency, Claims.Kind.CLONE, work, done);
+    // the replicas fetch the source of a move from this node's copy
+    NodeId other =
+        work.kind() == Transaction.Kind.MOVES
+            ? otherCoordinator(keys.get(0).slot(), consistency.write())
+            : null;
+    if (other == null) {
+      runAsExecutor(distinct(keys), consistency, Claims.Kind.CLONE, work, done);
+    } else {
+      done.failure(new MovedException(other));
+    }
   }
 
-  /** Answers the claims of other nodes. */
-  public ClaimService claims() {
-    return claimService;
+  /** Runs work over any keys, and answers that of other nodes. */
+  public Transactions transactions() {
+    return transactions;
   }
 
   /** The records on their way to the other replicas. */
@@ -422,8 +356,7 @@ public final class ReplicatedKeyspace implements Keyspace {
    * thread.
    */
   public void tick(long nowNanos) {
-    claimClient.tick(nowNanos);
-    claimService.tick(nowNanos);
+    transactions.tick(nowNanos);
     streams().tick(nowNanos);
   }
 
@@ -447,7 +380,11 @@ public final class ReplicatedKeyspace implements Keyspace {
 
   // The rest.
 
-  /** Needs a ring that {@linkplain ClusterState#keepsTogether keeps all slots together}. */
+  @Override
+  public boolean canLockAll() {
+    return state.keepsTogether();
+  }
+
   @Override
   public <T extends @Nullable Object> void transactExclusively(
       Transaction<T> work, Completion<T> done) {

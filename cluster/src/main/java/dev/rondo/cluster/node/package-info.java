@@ -12,10 +12,10 @@
  * <p>{@link dev.rondo.cluster.node.MemberLifecycle} lists the states of a node, and what changes
  * them.
  *
- * <p>In this module it may use {@code claim}, {@code clock}, {@code coordinator}, {@code forward},
+ * <p>In this module it may use {@code clock}, {@code clone}, {@code coordinator}, {@code forward},
  * {@code keyspace}, {@code lease}, {@code membership}, {@code movement}, {@code peer}, {@code
  * quorum}, {@code read}, {@code recovery}, {@code repair}, {@code replica}, {@code replication},
- * {@code ring} and {@code transport}.
+ * {@code ring}, {@code transaction} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.node;

@@ -49,6 +49,11 @@ public interface ClusterState {
     return 1;
   }
 
+  /** Whether nodes of the previous release may take part. They know no marks. */
+  default boolean isUpgrading() {
+    return leaseName() == 0 && !replicas(0).isEmpty();
+  }
+
   /**
    * The name of a node's leased writes in vector clocks.
    *
@@ -59,7 +64,7 @@ public interface ClusterState {
     return name == 0 ? own : ReservedActors.lease(name);
   }
 
-  /** Whether one node coordinates all slots, so that transactions may use any keys. */
+  /** Whether one node coordinates all slots, which makes transactions faster. */
   default boolean keepsTogether() {
     return false;
   }
@@ -92,11 +97,6 @@ public interface ClusterState {
   /** The nodes that must receive writes of a slot. */
   default Placement placement(int slot) {
     return Placement.of(replicas(slot));
-  }
-
-  /** Whether slots are not kept together any more, but other nodes may not know that yet. */
-  default boolean isSeparatingSlots() {
-    return false;
   }
 
   /** Whether {@link #isSwitching(int)} is true for any slot. */
@@ -259,13 +259,24 @@ public interface ClusterState {
   }
 
   /**
-   * Whether a read of several keys of a slot runs on their coordinator, where it is one snapshot.
-   * It does unless it has to stay in this data centre, and writes do not.
+   * Whether a read of several keys of a slot runs on their coordinator. It does unless it has to
+   * stay in this data centre, and writes do not.
    */
   default boolean readsSnapshots(int slot, Consistency consistency) {
     List<NodeId> replicas = replicas(slot);
     return consistency.write().isLocal()
         || replicasOfLevel(consistency.read(), replicas).size() == replicas.size();
+  }
+
+  /**
+   * Whether a read on its coordinator has the level of reads. It has that of writes if reads need
+   * one replica, or have another coordinator.
+   */
+  default boolean readsAtOwnLevel(Consistency consistency) {
+    List<NodeId> all = replicas(0); // all slots have as many in each data centre
+    int readers = replicasOfLevel(consistency.read(), all).size();
+    return consistency.read().required(readers) > 1
+        && readers == replicasOfLevel(consistency.write(), all).size();
   }
 
   /** The coordinator of a slot's writes, except for those at LOCAL levels. */

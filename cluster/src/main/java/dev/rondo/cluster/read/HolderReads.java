@@ -3,6 +3,7 @@ package dev.rondo.cluster.read;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads this node's copy as the holder of the slot's lease. The result is a version of the present
  * term that a majority has confirmed, or that a settled slot has no row. Any other row is written
- * back first. Thread-safe.
+ * back first. At a mark the read waits. Thread-safe.
  */
 public final class HolderReads {
   /** How often a read starts again because its key keeps changing. */
@@ -36,13 +37,16 @@ public final class HolderReads {
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
   private final WriteBack writeBack;
+  private final MarkedException.Waiting marks;
 
   public HolderReads(
       ClusterState state,
       Replica local,
       SlotLeases leases,
       UnconfirmedKeys unconfirmed,
-      WriteBack writeBack) {
+      WriteBack writeBack,
+      MarkedException.Waiting marks) {
+    this.marks = marks;
     this.state = state;
     this.local = local;
     this.leases = leases;
@@ -94,6 +98,8 @@ public final class HolderReads {
       // checked after the read: this process may have paused before it
       if (leases.held(request.slot()) == null) {
         done.failure(new LeaseEndedException());
+      } else if (stored != null && stored.isMarked()) {
+        atMark(stored);
       } else if (stored == null ? !leases.isSettled(request.slot()) : ballotOf(stored) < term) {
         writeBack();
       } else if (unconfirmed.isListed(request.key())) {
@@ -106,6 +112,19 @@ public final class HolderReads {
     @Override
     public void failure(Throwable cause) {
       done.failure(cause);
+    }
+
+    @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+    private void atMark(Entry stored) {
+      if (request.returnsMark()) {
+        done.success(stored);
+        return;
+      }
+      repetitions--; // the deadline ends this
+      marks.await(
+          MarkedException.at(request.key(), stored.clock()),
+          request.deadlineNanos(),
+          Completions.then(done, ended -> start()));
     }
 
     private long ballotOf(Entry stored) {

@@ -74,17 +74,28 @@ public final class Reads {
    *
    * @param needsElements whether the contents are needed, or only the version
    * @param needsLarge whether that holds for a large collection, too
+   * @param returnsMark whether the holder returns a marked version at once, even an unconfirmed one
    */
   public record Request(
-      Key key, boolean needsElements, boolean needsLarge, Level level, long deadlineNanos) {
+      Key key,
+      boolean needsElements,
+      boolean needsLarge,
+      boolean returnsMark,
+      Level level,
+      long deadlineNanos) {
 
     public Request(Key key, boolean needsElements, Level level, long deadlineNanos) {
-      this(key, needsElements, true, level, deadlineNanos);
+      this(key, needsElements, true, false, level, deadlineNanos);
     }
 
     /** A read of the contents that may return only the version of a large collection. */
     public static Request withoutLarge(Key key, Level level, long deadlineNanos) {
-      return new Request(key, true, false, level, deadlineNanos);
+      return new Request(key, true, false, false, level, deadlineNanos);
+    }
+
+    /** A read of the version that does not wait for the end of a mark. */
+    public static Request ofVersionOrMark(Key key, Level level, long deadlineNanos) {
+      return new Request(key, false, true, true, level, deadlineNanos);
     }
 
     int slot() {
@@ -192,8 +203,11 @@ public final class Reads {
 
     private TermCheck.Scope scope(List<NodeId> replicas) {
       Level level = request.level();
-      if (!usesLeases || replicas.size() == 1 || !state.isLeased(level, replicas)) {
+      if (!usesLeases || !state.isLeased(level, replicas)) {
         return TermCheck.Scope.NONE;
+      }
+      if (replicas.size() == 1) {
+        return TermCheck.Scope.MARKED;
       }
       if (state.isSwitching(request.slot())) {
         List<NodeId> all = bothRings();
@@ -244,10 +258,25 @@ public final class Reads {
       if (requirement.total() == 1 && candidates.get(0).equals(state.self())) {
         // another node may be able to read what this one cannot
         local.stored(
-            request.key(), request.needsElements(), Completions.orElse(done, operation::start));
+            request.key(),
+            request.needsElements(),
+            Completions.orElse(
+                scope == TermCheck.Scope.NONE ? done : unlessMarked(), operation::start));
       } else {
         operation.start();
       }
+    }
+
+    private Completion<@Nullable Entry> unlessMarked() {
+      return Completions.<@Nullable Entry>then(
+          done,
+          stored -> {
+            if (stored != null && stored.isMarked()) {
+              askHolder();
+            } else {
+              success(stored);
+            }
+          });
     }
 
     @Override

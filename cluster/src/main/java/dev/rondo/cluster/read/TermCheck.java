@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a node without the lease may return the version that a majority has. Each of
  * these replicas names the last term that it granted. If none is later than the version's ballot,
  * every later holder will build on that version. Otherwise only the holder can answer; so it is
- * with an entry that has expired, because the holder may be renewing it.
+ * with an entry that has expired, because the holder may be renewing it, and with a marked one.
  *
  * <p>One object serves all attempts of a read. Thread-safe.
  */
@@ -32,6 +32,9 @@ final class TermCheck {
   enum Scope {
     /** None, as in Dynamo. */
     NONE,
+    /** Only marked ones, because the key has a single replica. */
+    MARKED,
+
     /** Leased versions: the level also promises weak writes that the holder may not have. */
     LEASED,
     ALL,
@@ -97,12 +100,16 @@ final class TermCheck {
 
   /** Whether a version with which all replicas that were asked have answered may be the result. */
   synchronized boolean allows(@Nullable Entry version) {
-    return (scope == Scope.UNANIMOUS && version != null && isLive(version)) || isCertain(version);
+    return (scope == Scope.UNANIMOUS && version != null && isLive(version) && !version.isMarked())
+        || isCertain(version);
   }
 
   private synchronized boolean isCertain(@Nullable Entry version) {
     if (version == null || scope == Scope.NONE || Objects.equals(version.clock(), confirmed)) {
       return true;
+    }
+    if (version.isMarked() || scope == Scope.MARKED) {
+      return !version.isMarked();
     }
     NodeId holder = state.writeCoordinator(request.slot());
     long ballot = version.clock().madeBy(state.leasedActor(holder == null ? 0 : holder.actor()));

@@ -10,6 +10,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
@@ -113,6 +114,7 @@ public final class AntiEntropy {
   /**
    * @param members all members of the ring
    * @param isMoving whether slots move: meanwhile nothing is compared or promised
+   * @param marked receives the keys with a mark that purging finds
    */
   public AntiEntropy(
       ClusterState state,
@@ -124,7 +126,8 @@ public final class AntiEntropy {
       LongSupplier nanoClock,
       RepairSettings settings,
       Supplier<List<NodeId>> members,
-      BooleanSupplier isMoving) {
+      BooleanSupplier isMoving,
+      Consumer<Key> marked) {
     this.state = state;
     this.hints = hints;
     this.requests = requests;
@@ -141,7 +144,7 @@ public final class AntiEntropy {
         new RepairClient(state, local, requests, unlimited, settings.timeoutMillis(), true);
     this.parts =
         new RepairParts(store, local, new LeafPages(store), client, scheduler, settings, null);
-    this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis());
+    this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis(), marked);
     this.promises =
         new Promises(
             state, local, hints, requests, client, members, isMoving, settings.settleAgeMillis());

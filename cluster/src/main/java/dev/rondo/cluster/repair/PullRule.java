@@ -41,7 +41,9 @@ public record PullRule(List<Long> flushedUpTo, long outdatedUpTo) {
 
   private static boolean isMissing(@Nullable Entry mine, Entry theirs, RepairAction.Sides sides) {
     if (mine == null) {
-      return theirs.clock().latest() > sides.mySettledUpTo() || theirs.isLive(sides.nowMillis());
+      return theirs.clock().latest() > sides.mySettledUpTo()
+          || theirs.isLive(sides.nowMillis())
+          || theirs.isMarked();
     }
     RepairAction action = RepairAction.of(mine, theirs, sides);
     return action == RepairAction.PULL || action == RepairAction.BOTH;

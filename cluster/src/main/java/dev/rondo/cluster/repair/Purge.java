@@ -35,6 +35,7 @@ final class Purge {
   private final Scheduler scheduler;
   private final LongSupplier wallMillis;
   private final long expiryMarginMillis;
+  private final Consumer<Key> marked;
   private final BitSet waiting = new BitSet();
   private final LongAdder purged = new LongAdder();
   private boolean underWay;
@@ -46,8 +47,15 @@ final class Purge {
    * @param wallMillis the time since 1970
    * @param expiryMarginMillis how long the tombstone of an expired key is kept in addition, because
    *     the key may not have expired by another node's clock
+   * @param marked receives the keys whose tombstones stay because they have a mark
    */
-  Purge(Store store, Scheduler scheduler, LongSupplier wallMillis, long expiryMarginMillis) {
+  Purge(
+      Store store,
+      Scheduler scheduler,
+      LongSupplier wallMillis,
+      long expiryMarginMillis,
+      Consumer<Key> marked) {
+    this.marked = marked;
     this.store = store;
     this.scheduler = scheduler;
     this.wallMillis = wallMillis;
@@ -117,7 +125,7 @@ final class Purge {
             done,
             page ->
                 Loop.forEach(
-                    page.rows().stream().filter(row -> mayGo(row.key(), row.entry())).toList(),
+                    toPurge(page),
                     (row, next) -> purge(row.key(), next),
                     () -> {
                       if (page.nextCursor() == ScanPage.END) {
@@ -128,11 +136,19 @@ final class Purge {
                     })));
   }
 
+  private List<ScanPage.Row> toPurge(ScanPage page) {
+    page.rows().stream()
+        .filter(row -> row.entry().isMarked())
+        .forEach(row -> marked.accept(row.key()));
+    return page.rows().stream().filter(row -> mayGo(row.key(), row.entry())).toList();
+  }
+
   private boolean mayGo(Key key, Entry entry) {
     long sinceEnd = wallMillis.getAsLong() - entry.expireAtMillis();
     boolean mayHaveJustExpired =
         entry.hasExpiry() && sinceEnd >= 0 && sinceEnd < expiryMarginMillis;
     return entry.isTombstone()
+        && !entry.isMarked()
         && !mayHaveJustExpired
         && entry.clock().latest() <= store.settledUpTo(key.slot());
   }

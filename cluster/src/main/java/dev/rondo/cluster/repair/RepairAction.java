@@ -77,7 +77,7 @@ enum RepairAction {
       return drop;
     }
     // both agreed, so a deletion would be visible: a live row was lost on the other side
-    return there.isLive(nowMillis) ? copy : SAME;
+    return there.isLive(nowMillis) || there.isMarked() ? copy : SAME;
   }
 
   /** Expired rows become tombstones of the same version, on each node at its own time. */
@@ -86,7 +86,7 @@ enum RepairAction {
       return SAME;
     }
     Entry fuller = mine.isTombstone() ? theirs : mine;
-    if (!fuller.isLive(nowMillis)) {
+    if (!fuller.isLive(nowMillis) && !fuller.isMarked()) {
       return SAME;
     }
     return mine.isTombstone() ? PULL : PUSH;

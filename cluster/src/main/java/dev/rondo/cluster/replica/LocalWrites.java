@@ -3,20 +3,20 @@ package dev.rondo.cluster.replica;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.CommitStep;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import java.util.Collection;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes new versions of this node's copies for a coordinator, which sends them to the other
- * replicas. A write to a claimed key fails, and the coordinator repeats it. Thread-safe.
+ * replicas. A write to a claimed or marked key fails, and the coordinator repeats it. Thread-safe.
  */
 public final class LocalWrites {
 
@@ -58,8 +58,9 @@ public final class LocalWrites {
       Authority authority,
       Completion<RowWrite<T>> done) {
     RowWrite<T> write =
-        versioned(key, update, replica.nowMillis(), replica.events().isListening(), authority)
-            .keepingRefusal();
+        versioned(key, update, replica.nowMillis(), replica.isObserved(key), authority)
+            .keepingRefusal()
+            .stoppingAtMark(kind == SingleWrite.Kind.REPLICATED && authority.hasLease());
     Completion<T> last = Completions.map(done, result -> write);
     new SingleWrite<>(replica, kind, key, write, update.origin(), last).start();
   }
@@ -69,16 +70,14 @@ public final class LocalWrites {
    * replicas.
    *
    * @param authority as in {@link #apply}
-   * @param guard is asked while the keys are locked
    * @param done receives the result and the entries of all changed keys
    */
   public <T extends @Nullable Object> void applyAll(
       Iterable<Key> keys,
       Transaction<T> work,
       Authority authority,
-      ChangeGuard guard,
       Completion<AppliedTransaction<T>> done) {
-    transactReplicated(keys, work, authority, guard, done);
+    transactReplicated(keys, work, authority, ChangeGuard.NONE, done);
   }
 
   /** As {@link #applyAll}, with all keys; nothing else changes meanwhile. */
@@ -96,21 +95,13 @@ public final class LocalWrites {
       Authority authority,
       ChangeGuard guard,
       Completion<AppliedTransaction<T>> done) {
-    long nowMillis = replica.nowMillis();
-    Versioning plain = versioning.as(authority.actor(versioning.actor()));
-    boolean isWholeOrNothing =
-        work.kind() == Transaction.Kind.ISOLATED
-            && !(keys instanceof Collection<Key> named && named.size() == 1)
-            && work.otherAttempt() == null
-            && authority.isLeased();
-    Versioning names = isWholeOrNothing ? plain.inTransactionOf(versioning.actor()) : plain;
+    long nowMillis = work instanceof CommitStep step ? step.nowMillis() : replica.nowMillis();
+    Versioning names = versioning.as(authority.actor(versioning.actor()));
     Function<RowTransaction.Attempt, AppliedTransaction<T>> run =
-        attempt -> {
-          guard.beforeWork(attempt.rows());
-          return new TransactionView(
-                  replica, names, attempt, nowMillis, authority, new ChangedKeys(guard), work)
-              .runReplicated(work);
-        };
+        attempt ->
+            new TransactionView(
+                    replica, names, attempt, nowMillis, authority, new ChangedKeys(guard), work)
+                .runReplicated(work);
     new RowTransaction<>(replica, keys, run, work.origin(), done).start();
   }
 
@@ -137,7 +128,7 @@ public final class LocalWrites {
             recorder != null,
             false,
             Authority.WITHOUT_LEASE,
-            toCheck(update.otherAttempt(), nowMillis, Authority.WITHOUT_LEASE));
+            null);
     versioned.apply(stored);
     if (recorder != null) {
       versioned.publish(key, recorder);
@@ -154,7 +145,7 @@ public final class LocalWrites {
         nowMillis,
         observed,
         authority,
-        toCheck(update.otherAttempt(), nowMillis, authority));
+        toCheck(update.otherAttempt(), nowMillis, authority.since()));
   }
 
   <T extends @Nullable Object> VersionedUpdate<T> versioned(
@@ -178,7 +169,7 @@ public final class LocalWrites {
   }
 
   /** Another attempt, as far as it concerns one key. */
-  OtherAttempt forKey(OtherAttempt other, Key key) {
+  public OtherAttempt forKey(OtherAttempt other, Key key) {
     return new OtherAttempt(
         other.since(), other.isLater(), () -> replica.store().flushedUpTo(key.database()));
   }
@@ -186,18 +177,18 @@ public final class LocalWrites {
   /**
    * The other attempt of a write that is about to run; null if that cannot have run. A repetition
    * may run on another coordinator, or overtake its first attempt on another way to this node.
+   *
+   * @param heldSince as {@link Authority#since}
    */
-  @Nullable OtherAttempt toCheck(
-      @Nullable OtherAttempt other, long nowMillis, Authority authority) {
+  public @Nullable OtherAttempt toCheck(
+      @Nullable OtherAttempt other, long nowMillis, long heldSince) {
     if (other == null) {
       return null;
     }
     if (!other.isLater()) {
       repeatedAt.accumulateAndGet(replica.nextHybridTime(), Math::max);
     }
-    return other.mayHaveRun(nowMillis, Math.max(authority.since(), repeatedAt.get()))
-        ? other
-        : null;
+    return other.mayHaveRun(nowMillis, Math.max(heldSince, repeatedAt.get())) ? other : null;
   }
 
   /** How this node names writes that have no lease. */

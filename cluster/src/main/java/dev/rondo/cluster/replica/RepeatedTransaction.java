@@ -3,40 +3,45 @@ package dev.rondo.cluster.replica;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.StoreTransaction;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of a transaction of which {@linkplain OtherAttempt another attempt} may have run. */
-final class RepeatedTransaction {
+public final class RepeatedTransaction {
   private final Function<Key, OtherAttempt> other;
-  private final StoreTransaction.Rows rows;
+  private final Rows rows;
   private final Set<Key> used = new HashSet<>();
 
   /** The updated rows as they were. */
   private final Map<Key, Optional<Entry>> before = new HashMap<>();
 
-  RepeatedTransaction(Function<Key, OtherAttempt> other, StoreTransaction.Rows rows) {
+  /** The rows as the transaction sees them. */
+  public interface Rows {
+    @Nullable Entry read(Key key);
+  }
+
+  public RepeatedTransaction(Function<Key, OtherAttempt> other, Rows rows) {
     this.other = other;
     this.rows = rows;
   }
 
   /** The transaction reads or changes a key. */
-  void uses(Key key) {
+  public void uses(Key key) {
     used.add(key);
   }
 
   /** The transaction is about to update a key. */
-  void updates(Key key) {
+  public void updates(Key key) {
     before.computeIfAbsent(key, same -> Optional.ofNullable(rows.read(same)));
   }
 
   /** Throws if the finished work could undo what others wrote, or has read other sources. */
-  void check(long nowMillis) {
+  public void check(long nowMillis) {
     boolean isChanged = false;
     for (Map.Entry<Key, Optional<Entry>> updated : before.entrySet()) {
       OtherAttempt ofKey = other.apply(updated.getKey());

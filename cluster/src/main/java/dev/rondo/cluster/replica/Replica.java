@@ -7,13 +7,11 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.HybridClock;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +137,11 @@ public final class Replica {
     return events;
   }
 
+  /** Whether the events of a key are wanted. */
+  boolean isObserved(Key key) {
+    return events.isListening() && !key.isHidden();
+  }
+
   /** All later writes of this node get a later hybrid time than this one. */
   public void observe(long hybridTime) {
     versioning.clock().observe(hybridTime);
@@ -162,33 +165,6 @@ public final class Replica {
    */
   public void preload(Key key, boolean needsElements) {
     store.read(key, needsElements, Completions.<@Nullable Entry>of(entry -> {}, cause -> {}));
-  }
-
-  /**
-   * The stored version of a key, read with the lock of its row. So it has every write that did not
-   * see a claim that was made before.
-   */
-  public void lockedVersion(Key key, Completion<Optional<Entry>> done) {
-    Mutation<Optional<Entry>> read =
-        new Mutation<>() {
-          @Override
-          public Outcome<Optional<Entry>> apply(@Nullable Entry stored) {
-            return Outcome.keep(Optional.ofNullable(stored).map(Entry::unloaded));
-          }
-
-          @Override
-          public boolean needsElements() {
-            return false;
-          }
-        };
-    new SingleWrite<>(
-            this,
-            SingleWrite.Kind.MERGED,
-            key,
-            RowWrite.ofMerge(read, clock.millis(), false),
-            0,
-            done)
-        .start();
   }
 
   /** As {@link #stored}, but fails when the row cannot be read. Used to answer other replicas. */

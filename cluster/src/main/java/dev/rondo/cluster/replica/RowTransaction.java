@@ -110,6 +110,9 @@ final class RowTransaction<T extends @Nullable Object>
 
     <R extends @Nullable Object> R write(Key key, RowWrite<R> write) {
       R result = rows.mutate(key, write);
+      if (key.isHidden()) {
+        return result;
+      }
       expiredFields += write.expiredFields();
       if (notifies && write.isVisible()) {
         written.put(key, Optional.ofNullable(write.written()));

@@ -163,7 +163,7 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
 
   /** Whether listeners have to learn of the write. The removal of an expired entry counts. */
   final boolean isVisible() {
-    return changes() && (!isWriteBack() || isExpired(before));
+    return changes() && (!isWriteBack() || (isExpired(before) && !isExpired(written())));
   }
 
   /** Whether the row is written or purged. */

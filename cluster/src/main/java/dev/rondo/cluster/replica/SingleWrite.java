@@ -109,7 +109,11 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
       write.computeDelta();
       write.loadWhole();
     }
-    notifies = write.changes() && replica.listener().wants(write.written()) && write.isVisible();
+    notifies =
+        write.changes()
+            && replica.listener().wants(write.written())
+            && write.isVisible()
+            && !key.isHidden();
     return notifies && stored != null && stored.isBorrowed() ? apply(stored.owned()) : outcome;
   }
 

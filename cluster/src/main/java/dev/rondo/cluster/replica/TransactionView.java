@@ -2,8 +2,10 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.CommitStep;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -12,6 +14,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,13 +36,14 @@ final class TransactionView implements Transaction.View {
   private final List<StoreTransaction.Held> holds = new ArrayList<>(0);
 
   private final Versioning versioning;
-  private final boolean onlyReads;
+  private final boolean waitsForClaims;
+  private final boolean waitsForMarks;
   private final Claims.@Nullable Claim claim;
 
   /** The keys that the work has used and not changed, if it is replicated. */
   private final Set<Key> used = new LinkedHashSet<>(0);
 
-  /** Why the whole work has to be abandoned: a claimed key, or the end of the lease. */
+  /** Why the whole work has to be abandoned: a claimed or marked key, or the end of the lease. */
   private @Nullable RuntimeException obstacle;
 
   /** Null unless another attempt of the transaction may have run. */
@@ -57,7 +61,8 @@ final class TransactionView implements Transaction.View {
       @Nullable ChangedKeys changed,
       Transaction<?> work) {
 
-    this.onlyReads = work.kind().onlyReads();
+    this.waitsForClaims = !work.kind().onlyReads() && !(work instanceof CommitStep);
+    this.waitsForMarks = authority.hasLease() && !(work instanceof CommitStep);
     this.claim = work.claim();
     this.replica = replica;
     this.versioning = versioning;
@@ -70,7 +75,8 @@ final class TransactionView implements Transaction.View {
 
   /** Does the work, and abandons it at its end if it has met an obstacle. */
   <R extends @Nullable Object> R run(Transaction<R> work) {
-    OtherAttempt other = replica.writes().toCheck(work.otherAttempt(), nowMillis, authority);
+    OtherAttempt other =
+        replica.writes().toCheck(work.otherAttempt(), nowMillis, authority.since());
     return other != null ? repeat(work, other) : runOnce(work);
   }
 
@@ -112,7 +118,7 @@ final class TransactionView implements Transaction.View {
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */
   private <R extends @Nullable Object> R repeat(Transaction<R> work, OtherAttempt otherAttempt) {
     RepeatedTransaction repetition =
-        new RepeatedTransaction(key -> replica.writes().forKey(otherAttempt, key), rows);
+        new RepeatedTransaction(key -> replica.writes().forKey(otherAttempt, key), rows::read);
     repeated = repetition;
     R result = runOnce(work);
     repetition.check(nowMillis);
@@ -145,10 +151,14 @@ final class TransactionView implements Transaction.View {
     } else if (changed != null) {
       used.add(key);
     }
-    if (obstacle == null) {
-      Claims claims = replica.claims();
-      obstacle =
-          onlyReads ? claims.obstacleToRead(key) : claims.obstacleToWrite(key, claim, changes);
+    if (obstacle == null && waitsForClaims) {
+      obstacle = replica.claims().obstacleToWrite(key, claim, changes);
+    }
+  }
+
+  private void checkMark(Key key, VectorClock version) {
+    if (obstacle == null && waitsForMarks) {
+      obstacle = MarkedException.at(key, version);
     }
   }
 
@@ -165,12 +175,14 @@ final class TransactionView implements Transaction.View {
   @Override
   public @Nullable Entry stored(Key key) {
     check(key, false);
-    return rows.read(key);
+    Entry stored = rows.read(key);
+    checkMark(key, Entry.clockOf(stored));
+    return stored;
   }
 
   @Override
   public StoreTransaction.Held hold(Key key) {
-    check(key, false);
+    var unused = stored(key);
     if (obstacle != null) {
       holds.forEach(StoreTransaction.Held::close);
       throw obstacle;
@@ -200,6 +212,7 @@ final class TransactionView implements Transaction.View {
       throw ended;
     }
     check(key, write.hasEffect());
+    checkMark(key, write.basis());
     if (changed != null) {
       changed.add(key, write);
     }

@@ -4,6 +4,7 @@ import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.MarkedException;
 import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.Update;
@@ -19,7 +20,6 @@ import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
-import dev.rondo.storage.version.ReservedActors;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
 import java.util.function.Function;
@@ -37,6 +37,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private boolean writesBack;
   private boolean keepsRefusal;
   private boolean isRepetition;
+  private boolean stopsAtMark;
   private @Nullable RefusedException refusal;
 
   private final boolean isOnlyCopy;
@@ -91,6 +92,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   Outcome<T> version(@Nullable Entry stored) {
+    requireUnmarked(stored);
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
     Change<T> change = change(current);
     Outcome<T> outcome = outcome(stored, current, change);
@@ -106,6 +108,19 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   VersionedUpdate<T> asRepetition() {
     isRepetition = true;
     return this;
+  }
+
+  /** Lets the update fail with a {@link MarkedException}. */
+  VersionedUpdate<T> stoppingAtMark(boolean stops) {
+    stopsAtMark = stops;
+    return this;
+  }
+
+  private void requireUnmarked(@Nullable Entry stored) {
+    MarkedException marked = stopsAtMark ? MarkedException.at(key, Entry.clockOf(stored)) : null;
+    if (marked != null) {
+      throw marked;
+    }
   }
 
   /** Lets a refusal of the update count as a result that changes nothing. */
@@ -142,6 +157,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   @Nullable Outcome<T> versionOfHead(Entry version) {
+    requireUnmarked(version);
     Entry view = version.isLive(nowMillis) ? HeadFields.view(version, update.fields()) : null;
     if (view == null) {
       return null;
@@ -163,6 +179,18 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private Outcome<T> outcome(@Nullable Entry stored, @Nullable Entry current, Change<T> change) {
     Change.Effect effect = change.effect();
+    if (effect instanceof Change.SetMark set) {
+      return marked(stored, set, change.result());
+    }
+    if (effect instanceof Change.Concurrent late) {
+      Outcome<T> alone = outcome(stored, current, new Change<>(change.result(), late.effect()));
+      Entry written = alone.entry();
+      return stored == null || written == null || writesBack
+          ? alone
+          : Outcome.put(
+              change.result(),
+              ConcurrentEffect.merged(stored, written, late.seen(), versioning.actor()));
+    }
     effective = !(effect instanceof Change.Keep);
     if (refusal != null) {
       return keep(stored, change.result());
@@ -257,8 +285,21 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     }
     writesBack = true;
     VectorClock next = stored.clock().writtenBack(versioning.actor(), timeAfter(stored));
-    return Outcome.put(
-        result, (stored.isExpired(nowMillis) ? stored.asTombstone() : stored).with(next));
+    boolean ends = stored.isExpired(nowMillis) && !stored.isMarked();
+    return Outcome.put(result, (ends ? stored.asTombstone() : stored).with(next));
+  }
+
+  private Outcome<T> marked(@Nullable Entry stored, Change.SetMark set, T result) {
+    effective = false;
+    writesBack = true;
+    Entry row = stored == null ? StoredRow.ABSENT.entry() : stored;
+    VectorClock seen = row.clock();
+    if (stored == null) {
+      // replicas drop a row whose last change is not after the last flush
+      seen = seen.advance(versioning.actor(), set.flushedUpTo() + 1);
+    }
+    VectorClock next = seen.marked(versioning.actor(), timeAfter(row.with(seen)), set.mark());
+    return Outcome.put(result, (row.isExpired(nowMillis) ? row.asTombstone() : row).with(next));
   }
 
   private Outcome<T> delete(@Nullable Entry stored, T result) {
@@ -275,11 +316,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     VectorClock seen = authority.seen(stored.clock(), true);
     VectorClock next = versioning.advance(seen, timeAfter(stored), nowMillis);
     return new Entry(
-        DataType.STRING,
-        ReservedActors.isLease(versioning.actor()) ? next.deletedBy(versioning.actor()) : next,
-        stored.expireAtMillis(),
-        stored.expiryHybridTime(),
-        Elements.NONE);
+        DataType.STRING, next, stored.expireAtMillis(), stored.expiryHybridTime(), Elements.NONE);
   }
 
   /** The latest string wins by its time, and earlier ones stay visible as siblings. */
@@ -396,7 +433,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private Dot dotOf(VectorClock clock, long hybridTime) {
-    return new Dot(versioning.author(), clock.counterOf(versioning.author()), hybridTime);
+    return new Dot(versioning.actor(), clock.counterOf(versioning.actor()), hybridTime);
   }
 
   private Entry withExpiry(@Nullable Entry current, Change.Expire expire) {

@@ -8,17 +8,12 @@ import dev.rondo.storage.version.VectorClock;
  * What this node needs to create versions.
  *
  * @param actor this node's id in vector clocks
- * @param author names the dots of the write; the actor, except in a transaction over several keys
  * @param clock the node's only hybrid clock; numbers writes
  * @param deletions what a deletion leaves behind
  * @param pruning when vector clocks are shortened; unused on a single node, because it depends on
  *     the time of writes
  */
-record Versioning(
-    long actor, long author, HybridClock clock, Deletions deletions, ClockPruning pruning) {
-  Versioning(long actor, HybridClock clock, Deletions deletions, ClockPruning pruning) {
-    this(actor, actor, clock, deletions, pruning);
-  }
+record Versioning(long actor, HybridClock clock, Deletions deletions, ClockPruning pruning) {
 
   Versioning(long actor, HybridClock clock, Deletions deletions) {
     this(actor, clock, deletions, ClockPruning.DEFAULT);
@@ -40,11 +35,7 @@ record Versioning(
       return seen.increment(actor);
     }
     long number = Math.max(seen.counterOf(actor) + 1, hybridTime);
-    VectorClock next =
-        author == actor
-            ? seen.advance(actor, number)
-            : seen.writtenBack(actor, number)
-                .advance(author, Math.max(seen.counterOf(author) + 1, hybridTime));
+    VectorClock next = seen.advance(actor, number);
     // the next holder's version would not cover the floor of a failed write
     return ReservedActors.isLease(actor) ? next : pruning.prune(next, nowMillis);
   }
@@ -52,14 +43,5 @@ record Versioning(
   /** The same under another name. */
   Versioning as(long otherActor) {
     return otherActor == actor ? this : new Versioning(otherActor, clock, deletions, pruning);
-  }
-
-  /**
-   * The same for a leased transaction over several keys. The next holder must not replace a failed
-   * one, because it would do so in one key and not in another. So it is a write-back and, on top of
-   * that, a write by an actor that no ballot covers.
-   */
-  Versioning inTransactionOf(long node) {
-    return new Versioning(actor, ReservedActors.transactionsOf(node), clock, deletions, pruning);
   }
 }

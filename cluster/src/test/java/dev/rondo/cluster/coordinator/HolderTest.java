@@ -242,7 +242,7 @@ final class HolderTest {
   void snapshotWaitsForAMajorityWhateverTheLevelOfWrites(Level.Named read, Level.Named write) {
     set();
 
-    look(Transaction.Kind.SNAPSHOT, read, write);
+    look(Transaction.Kind.READS, read, write);
 
     assertThat(answers).isEmpty();
     loop.commit();
@@ -256,7 +256,7 @@ final class HolderTest {
     coordinator = peers.coordinator(3, 0, LIMITS);
     peers.suspected = Set.of(B, C);
 
-    look(Transaction.Kind.SNAPSHOT, Level.Named.QUORUM, Level.Named.QUORUM);
+    look(Transaction.Kind.READS, Level.Named.QUORUM, Level.Named.QUORUM);
     peers.pass(2000);
 
     assertThat(answers)

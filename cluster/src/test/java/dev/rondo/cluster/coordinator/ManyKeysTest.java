@@ -95,7 +95,7 @@ class ManyKeysTest {
         .run(
             Writes.Request.of(KEYS, Level.Named.QUORUM, 0),
             null,
-            (guard, done) -> ran.complete(true),
+            () -> ran.complete(true),
             Completions.<Boolean>of(ran::complete, ran::completeExceptionally));
     return ran;
   }

@@ -137,13 +137,11 @@ class ClaimsTest {
   }
 
   @Test
-  void readsWaitOnlyWhileACommandWrites() {
+  void commandKeepsOutWritesThatOnlyLook() {
     Claims.Claim command = command();
     command.add(List.of(KEY));
-    assertThat(claims.obstacleToRead(KEY)).isNull();
+    assertThat(command.has(KEY)).isTrue();
     assertThat(claims.obstacleToWrite(KEY, null, false)).isNotNull();
-    command.beginWriting();
-    assertThat(claims.obstacleToRead(KEY)).isNotNull();
   }
 
   @Test

@@ -49,9 +49,8 @@ final class EntryRow implements Row {
   public Row write(Writer writer, Command command, int number) {
     long node = writer.letter;
     long actor = writer.isLeased() ? LEASE : node;
-    long author = writer == Writer.TRANSACTION ? ReservedActors.transactionsOf(node) : actor;
     ClockPruning pruning = writer == Writer.WEAK_PRUNING ? AT_ONCE : ClockPruning.DEFAULT;
-    Entry written = Versions.after(entry, change(command, number), actor, author, pruning, number);
+    Entry written = Versions.after(entry, change(command, number), actor, pruning, number);
     return written == null ? this : new EntryRow(written, merge);
   }
 
@@ -177,8 +176,7 @@ final class EntryRow implements Row {
   private static String nameOf(long actor) {
     if (actor == LEASE) {
       return "L";
-    } else if (actor == ReservedActors.transactionsOf(Writer.TRANSACTION.letter)) {
-      return "T";
+
     } else if (actor == 0) {
       return "floor";
     }

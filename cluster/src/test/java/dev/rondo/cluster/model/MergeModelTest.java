@@ -16,7 +16,6 @@ import static dev.rondo.cluster.model.Property.REPLACING_NEVER_ERASES;
 import static dev.rondo.cluster.model.Property.SHOWN_VALUES_STAY;
 import static dev.rondo.cluster.model.Property.WRITTEN_VALUES_STAY;
 import static dev.rondo.cluster.model.Writer.HOLDER;
-import static dev.rondo.cluster.model.Writer.TRANSACTION;
 import static dev.rondo.cluster.model.Writer.WEAK_A;
 import static dev.rondo.cluster.model.Writer.WEAK_B;
 import static dev.rondo.cluster.model.Writer.WEAK_PRUNING;
@@ -45,14 +44,12 @@ class MergeModelTest {
         new Move(HOLDER, SET),
         List.of(
             by(HOLDER, SET, DEL, EXPIRE, WRITE_BACK),
-            by(TRANSACTION, SET, DEL),
             by(WEAK_A, SET, DEL, EXPIRE),
             by(WEAK_B, SET))),
     HASH(
         new Move(HOLDER, HSET_ALL),
         List.of(
             by(HOLDER, HSET_A, HSET_B, HDEL_A, DEL, WRITE_BACK),
-            by(TRANSACTION, HSET_A),
             by(WEAK_A, HSET_A, HSET_B, HDEL_A, EXPIRE),
             by(WEAK_B, DEL))),
     TWO_TYPES(
@@ -62,16 +59,13 @@ class MergeModelTest {
         new Move(WEAK_A, HSET_ALL),
         List.of(
             by(HOLDER, HSET_A, DEL, WRITE_BACK),
-            by(TRANSACTION, HSET_A),
             by(WEAK_A, HSET_B),
             by(WEAK_PRUNING, HSET_A, DEL))),
     FAILED_SETS(
         new Move(HOLDER, SET), List.of(by(HOLDER, SET, WRITE_BACK), by(WEAK_A, SET, EXPIRE))),
     FAILED_FIELDS(
         new Move(HOLDER, HSET_ALL),
-        List.of(by(HOLDER, HSET_A, WRITE_BACK), by(WEAK_A, HDEL_A, EXPIRE))),
-    FAILED_DELETIONS(
-        new Move(HOLDER, SET), List.of(by(HOLDER, DEL, WRITE_BACK), by(TRANSACTION, SET)));
+        List.of(by(HOLDER, HSET_A, WRITE_BACK), by(WEAK_A, HDEL_A, EXPIRE)));
 
     private final Move first;
     private final List<Move> moves;
@@ -94,31 +88,17 @@ class MergeModelTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"FAILED_FIELDS, 4", "TWO_TYPES, 4", "FAILED_DELETIONS, 5"})
+  @CsvSource({"FAILED_FIELDS, 4", "TWO_TYPES, 4"})
   void keepsItsPromisesInLongerHistories(Scenario scenario, int length) {
     assertThat(scenario.counterexample(PRODUCT, length, PROMISED)).isEmpty();
   }
 
   /** Each limit needs so many writes, and no fewer. */
   @ParameterizedTest
-  @CsvSource({
-    "REMOVALS_STAY, FAILED_FIELDS, 3",
-    "SHOWN_VALUES_STAY, FAILED_FIELDS, 4",
-    "COVERING_IS_TRANSITIVE, FAILED_DELETIONS, 3"
-  })
+  @CsvSource({"REMOVALS_STAY, FAILED_FIELDS, 3", "SHOWN_VALUES_STAY, FAILED_FIELDS, 4"})
   void hasLimits(Property limit, Scenario scenario, int length) {
     assertThat(scenario.counterexample(PRODUCT, length, Set.of(limit)))
         .contains("\n" + (length + 1) + ". ");
-  }
-
-  @Test
-  void failedTransactionKeepsValueOfEarlierFailedWrite() {
-    Row before = PRODUCT.write(HOLDER, HSET_ALL, 1).write(HOLDER, HDEL_A, 2);
-    Row transaction = before.write(TRANSACTION, HSET_B, 4);
-    Row shown = before.write(HOLDER, HSET_A, 3).write(HOLDER, WRITE_BACK, 5);
-
-    assertThat(Values.describe(shown.values())).isEqualTo("[b1 c1 a3]");
-    assertThat(Values.describe(shown.merge(transaction).values())).isEqualTo("[c1 a3 b4]");
   }
 
   /** No write fails here, but the last two rows look as if the leased SET had. */

@@ -4,8 +4,6 @@ package dev.rondo.cluster.model;
 enum Writer {
   /** The holder of a new term; so its row may miss every write that has failed. */
   HOLDER('L'),
-  /** One node as such a holder, in a transaction over several keys. */
-  TRANSACTION('T'),
   WEAK_A('A'),
   WEAK_B('B'),
   /** A weak writer that replaces the counters of all other nodes by a floor. */
@@ -19,6 +17,6 @@ enum Writer {
   }
 
   boolean isLeased() {
-    return this == HOLDER || this == TRANSACTION;
+    return this == HOLDER;
   }
 }

@@ -191,7 +191,12 @@ final class ReadProgressTest {
         new ReadProgress(
             table.state,
             new Reads.Request(
-                TestPeers.key("k"), !given.contains("version"), !takesOffer, Level.Named.QUORUM, 0),
+                TestPeers.key("k"),
+                !given.contains("version"),
+                !takesOffer,
+                false,
+                Level.Named.QUORUM,
+                0),
             Requirements.of(2, table.placement),
             MachineTable.proxy(ReadProgress.Facts.class, (fact, arguments) -> isTrue(fact)));
 

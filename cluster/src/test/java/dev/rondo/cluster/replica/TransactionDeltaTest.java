@@ -47,7 +47,6 @@ class TransactionDeltaTest {
               return true;
             },
             Authority.WITHOUT_LEASE,
-            ChangeGuard.NONE,
             new Completion<>() {
               @Override
               public void success(AppliedTransaction<Boolean> applied) {

@@ -38,18 +38,16 @@ public final class Versions {
    * The version that a change makes of a row; null if nothing is written.
    *
    * @param actor the write is leased if this is a lease name
-   * @param author see {@link Versioning}
    */
   public static @Nullable Entry after(
       @Nullable Entry row,
       Change<Boolean> change,
       long actor,
-      long author,
       ClockPruning pruning,
       long nowMillis) {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
     return new VersionedUpdate<Boolean>(
-            new Versioning(actor, author, clock, Deletions.KEEP_TOMBSTONE, pruning),
+            new Versioning(actor, clock, Deletions.KEEP_TOMBSTONE, pruning),
             Updates.KEY,
             (current, now) -> change,
             nowMillis,

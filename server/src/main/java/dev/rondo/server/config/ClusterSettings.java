@@ -105,9 +105,16 @@ public final class ClusterSettings {
           "cluster-keep-together",
           yesNo(),
           false,
-          "Whether one node coordinates all keys, so that transactions and scripts may use any of"
-              + " them. CONFIG SET changes it for the whole cluster; the file counts when a cluster"
-              + " is founded.");
+          "Whether one node coordinates all keys, which makes transactions and scripts faster. CONFIG SET"
+              + " changes it for the whole cluster; the file counts when a cluster is founded.");
+
+  public static final Setting<Boolean> ALLOW_CROSS_SLOT =
+      changeable(
+          "cluster-allow-cross-slot",
+          yesNo(),
+          true,
+          "Whether transactions and scripts may use keys of several slots. If not, they get CROSSSLOT,"
+              + " as in Redis Cluster.");
 
   public static final Setting<Integer> REQUEST_TIMEOUT =
       fixed(
@@ -264,6 +271,7 @@ public final class ClusterSettings {
           WEIGHT,
           SLOPPY_QUORUM,
           KEEP_TOGETHER,
+          ALLOW_CROSS_SLOT,
           REQUEST_TIMEOUT,
           HEDGED_READS,
           RETRIES,

@@ -231,6 +231,9 @@ final class Evictor {
     Limits now = limits.get();
     long nowMillis = clock.millis();
     for (ScanPage.Row row : page.rows()) {
+      if (row.key().isHidden() || row.entry().isMarked()) {
+        continue;
+      }
       EvictionPolicy policy = now.policyOf(row.key());
       Entry entry = row.entry();
       if (entry.isLive(nowMillis)

@@ -20,6 +20,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.acl.Sharing;
@@ -222,7 +223,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public CommandRouting routing() {
-    return new ClusterRouting(peers, base.replica());
+    return new ClusterRouting(peers, base.replica(), this::needsOneSlot);
   }
 
   @Override
@@ -236,8 +237,14 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
-  public boolean spreadsSlots() {
-    return !node.state().keepsTogether();
+  public boolean needsOneSlot() {
+    return !node.state().keepsTogether()
+        && (node.state().isUpgrading() || !base.config().get(ClusterSettings.ALLOW_CROSS_SLOT));
+  }
+
+  @Override
+  public OpenTransaction.Factory transactions() {
+    return node.keyspace().transactions();
   }
 
   @Override

@@ -180,7 +180,7 @@ final class CommandCatalog {
         scriptThreads,
         new ScriptTransactions(
             scriptThreads,
-            base.replica(),
+            others.transactions(),
             base.memory().interpreterBytes(),
             clients.waiting()::hold,
             others.broadcast()::whenArrived),
@@ -189,7 +189,7 @@ final class CommandCatalog {
         others.libraries(),
         clients.subscriptions(),
         ClusterSettings.isCluster(config),
-        others::spreadsSlots);
+        others::needsOneSlot);
   }
 
   private SlotsView slotsView() {

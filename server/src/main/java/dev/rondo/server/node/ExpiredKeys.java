@@ -19,8 +19,8 @@ final class ExpiredKeys implements ExpiryRules.ExpiryListener {
   }
 
   @Override
-  public void hasExpiredFields(Key key) {
-    listener.hasExpiredFields(key);
+  public void needsWrite(Key key) {
+    listener.needsWrite(key);
   }
 
   @Override

@@ -72,7 +72,7 @@ record NodeParts(
           }
 
           @Override
-          public void hasExpiredFields(Key key) {
+          public void needsWrite(Key key) {
             fields.found(key);
           }
 

@@ -5,6 +5,7 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.backup.Manifest;
@@ -55,8 +56,11 @@ interface OtherNodes {
   /** Notes whether this node refuses new data because of their limit; called regularly. */
   default void refusesData(boolean refuses) {}
 
-  /** Whether slots have different coordinators, so that a script must stay within one. */
-  boolean spreadsSlots();
+  /** Whether a transaction or script must stay within one slot. */
+  boolean needsOneSlot();
+
+  /** Opens the transactions of scripts. */
+  OpenTransaction.Factory transactions();
 
   /** The current ring; null if there is none. */
   @Nullable Ring ring();

@@ -4,6 +4,8 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.scratch.LocalTransaction;
+import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.backup.Manifest;
@@ -51,8 +53,13 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
-  public boolean spreadsSlots() {
+  public boolean needsOneSlot() {
     return false;
+  }
+
+  @Override
+  public OpenTransaction.Factory transactions() {
+    return LocalTransaction.of(base.replica());
   }
 
   @Override

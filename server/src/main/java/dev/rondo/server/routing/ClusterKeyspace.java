@@ -78,6 +78,11 @@ public final class ClusterKeyspace implements Keyspace {
   }
 
   @Override
+  public boolean canLockAll() {
+    return coordinator.canLockAll();
+  }
+
+  @Override
   public LargeValues largeValues(Consistency consistency) {
     return coordinator.largeValues(consistency);
   }

@@ -15,6 +15,7 @@ import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Begins the {@link Attempts} of each command of this node's clients. Thread-safe. */
@@ -26,10 +27,11 @@ public final class ClusterRouting implements CommandRouting {
 
   /**
    * @param local this node's own copies of the keys
+   * @param needsOneSlot whether transactions over several slots are refused
    */
-  public ClusterRouting(Peers peers, Replica local) {
+  public ClusterRouting(Peers peers, Replica local, BooleanSupplier needsOneSlot) {
     this.peers = peers;
-    this.router = new Router(peers.state());
+    this.router = new Router(peers.state(), needsOneSlot);
     this.local = local;
   }
 

@@ -8,6 +8,7 @@ import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
@@ -22,8 +23,9 @@ import java.util.stream.Stream;
 
 /**
  * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator. Those
- * about the connection or this node (PING, CLIENT, TIME) run here afterwards. The replies are
- * combined in the order of the queue.
+ * about the connection or this node (PING, CLIENT, TIME) run here afterwards. If it is not, only
+ * those run afterwards that must not run twice, such as PUBLISH. The replies are combined in the
+ * order of the queue.
  */
 final class RoutedTransaction extends RoutedCall {
 
@@ -94,12 +96,36 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   void runHere(ReplyTarget target) {
-    if (session.multi().transaction() != null
+    if (!transaction.commands().stream().allMatch(RoutedTransaction::mayRunTwice)) {
+      runInParts(target);
+    } else if (session.multi().transaction() != null
         || session.multi().resume(queue, transaction.watched())) {
       super.runHere(target);
     } else {
       refuse(new CommandException("BUSY node-memory has no room for the transaction"), target);
     }
+  }
+
+  private static boolean mayRunTwice(Queued queued) {
+    return !queued.spec().publishes() && !queued.spec().is(CommandFlag.ABOUT_CONNECTIONS);
+  }
+
+  private void runInParts(ReplyTarget target) {
+    QueuedTransaction.end(session);
+    Predicate<Queued> isFirst = RoutedTransaction::mayRunTwice;
+    transaction
+        .only(isFirst)
+        .run(
+            dispatcher,
+            session,
+            dispatcher.keyspace(),
+            consistency,
+            Completions.of(
+                first ->
+                    first.ifPresentOrElse(
+                        replies -> runOthers(isFirst, replies.split(), target),
+                        () -> deliver(ReplyWriter::nilArray, target)),
+                cause -> refuse(cause, target)));
   }
 
   @Override
@@ -130,32 +156,40 @@ final class RoutedTransaction extends RoutedCall {
     for (int i = 0; i < commands.size(); i++) {
       dispatcher.ranElsewhere(commands.get(i), session, replies.get(i));
     }
+    runOthers(isForwarded, replies, target);
+  }
+
+  /**
+   * @param hasRun chooses the commands whose replies these are
+   */
+  private void runOthers(Predicate<Queued> hasRun, List<byte[]> replies, ReplyTarget target) {
     if (replies.size() == transaction.commands().size()) {
-      deliver(List.of(), replies, target);
+      deliver(hasRun, List.of(), replies, target);
       return;
     }
     Completion<Optional<Replies>> done =
         Completions.of(
-            local -> deliver(local.orElseThrow().split(), replies, target),
+            local -> deliver(hasRun, local.orElseThrow().split(), replies, target),
             cause -> refuse(new CommandException(ErrorReplies.textOf(cause)), target));
     session
         .connection()
         .execute(
             () ->
                 transaction
-                    .without(isForwarded)
+                    .without(hasRun)
                     .run(dispatcher, session, dispatcher.keyspace(), consistency, done));
   }
 
-  private void deliver(List<byte[]> local, List<byte[]> remote, ReplyTarget target) {
+  private void deliver(
+      Predicate<Queued> isFirst, List<byte[]> later, List<byte[]> first, ReplyTarget target) {
     deliver(
         out -> {
-          Iterator<byte[]> here = local.iterator();
-          Iterator<byte[]> there = remote.iterator();
+          Iterator<byte[]> ofFirst = first.iterator();
+          Iterator<byte[]> ofLater = later.iterator();
           out.array(transaction.commands().size());
           transaction
               .commands()
-              .forEach(queued -> out.encoded((isForwarded.test(queued) ? there : here).next()));
+              .forEach(queued -> out.encoded((isFirst.test(queued) ? ofFirst : ofLater).next()));
         },
         target);
   }

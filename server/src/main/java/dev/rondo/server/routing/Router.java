@@ -13,6 +13,7 @@ import dev.rondo.storage.key.Key;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +24,16 @@ import org.jspecify.annotations.Nullable;
 final class Router {
   static final String NO_REPLICA = "CLUSTERDOWN no replica of the key can be reached";
 
+  private static final String DISCARDED = "EXECABORT Transaction discarded because of: ";
   private static final int NO_SLOT = -1;
   private static final int SEVERAL_SLOTS = -2;
 
   private final ClusterState state;
 
-  Router(ClusterState state) {
+  private final BooleanSupplier needsOneSlot;
+
+  Router(ClusterState state, BooleanSupplier needsOneSlot) {
+    this.needsOneSlot = needsOneSlot;
     this.state = state;
   }
 
@@ -49,7 +54,7 @@ final class Router {
   /**
    * Where a command outside of transactions runs. A write runs on the coordinator of its slot at
    * its level; for LOCAL levels that is a node of this data centre. So does a read of several keys
-   * with one coordinator, which sees them at one moment.
+   * with one coordinator. A script runs on the coordinator of its first key.
    */
   Route route(RoutedCall call) {
     CommandSpec spec = call.command.spec();
@@ -64,9 +69,7 @@ final class Router {
     }
     Consistency consistency = call.consistency;
     List<Key> keys = call.keys();
-    // a script may use other keys than it names
-    int slot =
-        call.runsScripts() && state.keepsTogether() ? Math.max(slotOf(keys), 0) : slotOf(keys);
+    int slot = call.runsScripts() ? firstSlot(keys, true) : slotOf(keys);
     if (call.writes() && !call.runsScripts() && (slot == SEVERAL_SLOTS || staysHere(call))) {
       return toClaimant(spec, keys, consistency.write());
     }
@@ -89,9 +92,7 @@ final class Router {
                 call.command.arguments(), call.dispatcher.keyspace().largeValues(call.consistency));
   }
 
-  /**
-   * Where a write runs that claims its keys: a move on the coordinator of its source, others here.
-   */
+  /** Where a write of several slots runs: a move on the coordinator of its source, others here. */
   private Route toClaimant(CommandSpec spec, List<Key> keys, Level level) {
     return spec.is(CommandFlag.MOVES) ? toCoordinator(keys.get(0).slot(), level) : Route.HERE;
   }
@@ -129,36 +130,43 @@ final class Router {
     return state.replicas(slot).contains(state.self());
   }
 
-  /**
-   * Where a transaction runs: on the coordinator of all its keys, watched, read or written. Unless
-   * one node coordinates all slots, keys of several slots are refused, and so are commands that use
-   * more than their keys, because no node can lock all keys then.
-   */
+  /** Where a transaction runs: on the coordinator of its first key, watched, read or written. */
   Route route(QueuedTransaction transaction, Consistency consistency) {
+    boolean oneSlot = needsOneSlot.getAsBoolean();
     boolean mayUseAnyKey = false;
     for (Queued queued : transaction.commands()) {
       CommandSpec spec = queued.spec();
       mayUseAnyKey |= spec.is(CommandFlag.WHOLE_KEYSPACE) || queued.isProgram();
       if (spec.is(CommandFlag.ONE_NODE_ONLY)) {
-        return new Route.Refuse("EXECABORT Transaction discarded because of: " + oneNodeOnly(spec));
-      }
-      if (spec.is(CommandFlag.WHOLE_KEYSPACE) && !(queued.usesData() && state.keepsTogether())) {
+        return new Route.Refuse(DISCARDED + oneNodeOnly(spec));
+      } else if (spec.is(CommandFlag.WHOLE_KEYSPACE) && oneSlot) {
         return new Route.Refuse(ErrorReplies.crossSlot(spec));
+      } else if (spec.flushes() && !state.keepsTogether()) {
+        return new Route.Refuse(DISCARDED + ErrorReplies.cannotFlush(spec));
       }
     }
-
-    int slot = state.keepsTogether() && mayUseAnyKey ? 0 : slotOf(transaction.keys());
-    if (slot == SEVERAL_SLOTS) {
+    if (oneSlot && slotOf(transaction.keys()) == SEVERAL_SLOTS) {
       return new Route.Refuse(ErrorReplies.CROSS_SLOT);
     }
+    int slot = firstSlot(transaction.keys(), mayUseAnyKey);
     return slot == NO_SLOT ? Route.HERE : toCoordinator(slot, consistency.write());
+  }
+
+  /**
+   * @param mayUseAnyKey whether the work may use other keys than it names
+   */
+  private int firstSlot(Collection<Key> keys, boolean mayUseAnyKey) {
+    if (!keys.isEmpty()) {
+      return keys.iterator().next().slot();
+    }
+    return mayUseAnyKey && state.keepsTogether() ? 0 : NO_SLOT;
   }
 
   /** Chooses the commands of a forwarded transaction that run on its coordinator. */
   Predicate<Queued> forwardedCommands() {
-    return state.keepsTogether()
-        ? queued -> queued.usesData() || queued.isProgram()
-        : Queued::usesData;
+    return needsOneSlot.getAsBoolean()
+        ? Queued::usesData
+        : queued -> queued.usesData() || queued.isProgram();
   }
 
   private Route toCoordinator(int slot, Level level) {

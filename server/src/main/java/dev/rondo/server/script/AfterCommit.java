@@ -1,5 +1,6 @@
 package dev.rondo.server.script;
 
+import dev.rondo.cluster.scratch.ScratchMemory;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -16,19 +17,19 @@ final class AfterCommit {
   private record Task(Runnable send, long bytes) {}
 
   private final Queue<Task> tasks = new ArrayDeque<>();
-  private final ScriptMemory memory;
+  private final ScratchMemory memory;
   private final Consumer<Runnable> whenArrived;
 
   /**
    * @param whenArrived runs its argument when the other nodes have what this thread sent before
    */
-  AfterCommit(ScriptMemory memory, Consumer<Runnable> whenArrived) {
+  AfterCommit(ScratchMemory memory, Consumer<Runnable> whenArrived) {
     this.memory = memory;
     this.whenArrived = whenArrived;
   }
 
   /**
-   * @throws dev.rondo.server.command.CommandException when there is no room
+   * @throws dev.rondo.storage.StoreException when there is no room
    */
   void add(Runnable send, long bytes) {
     memory.take(bytes);

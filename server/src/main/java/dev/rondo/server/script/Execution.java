@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class Execution {
   private static final String KILLED = "Script killed by user with SCRIPT KILL...";
 
   private static final String CLOSING = "the server is shutting down";
+  private static final String STALE = "the keys of the script have changed";
   private static final String TOO_MUCH_MEMORY = "not enough memory";
 
   /** Why it was cancelled. */
@@ -51,6 +53,7 @@ public final class Execution {
 
   private final LongPredicate mayUse;
   private final Runnable onPoll;
+  private final BooleanSupplier isDoomed;
 
   // State of the current attempt.
   private final AfterCommit afterCommit;
@@ -69,8 +72,11 @@ public final class Execution {
   /**
    * @param mayUse whether an interpreter may use the given number of bytes
    * @param onPoll runs regularly while a script runs, on its thread
+   * @param isDoomed whether the attempt will be repeated in any case
    */
-  Execution(LongPredicate mayUse, Runnable onPoll, AfterCommit afterCommit) {
+  Execution(
+      LongPredicate mayUse, Runnable onPoll, BooleanSupplier isDoomed, AfterCommit afterCommit) {
+    this.isDoomed = isDoomed;
     this.afterCommit = afterCommit;
     this.mayUse = mayUse;
     this.onPoll = onPoll;
@@ -208,6 +214,9 @@ public final class Execution {
       return TOO_MUCH_MEMORY;
     }
     stopped = requested;
-    return stopped == null ? null : stopped.reason;
+    if (stopped != null) {
+      return stopped.reason;
+    }
+    return isDoomed.getAsBoolean() ? STALE : null;
   }
 }

@@ -3,7 +3,8 @@ package dev.rondo.server.script;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.scratch.ScratchMemory;
 import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
@@ -13,21 +14,17 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs transactions with scripts on the script threads. Thread-safe.
- *
- * <p>An attempt reads the keys, changes a copy, and applies the changes if the keys are still the
- * same. Otherwise the next attempt {@linkplain dev.rondo.cluster.keyspace.Claims claims} the keys:
- * other writes to them wait until it has ended.
+ * Runs transactions with scripts on the script threads. Each is an {@link OpenTransaction}.
+ * Thread-safe.
  */
 public final class ScriptTransactions implements TransactionRunner {
   private final ScriptThreads scriptThreads;
-  private final Replica versions;
+  private final OpenTransaction.Factory transactions;
   private final long maxLuaBytes;
   private final LongPredicate memory;
   private final Consumer<Runnable> whenArrived;
 
   /**
-   * @param versions gives entries their versions
    * @param maxLuaBytes how much memory an interpreter may take
    * @param memory holds the changes and messages of all scripts: reserves bytes, or releases them
    *     if negative; returns false, and reserves nothing, if there is no room
@@ -35,13 +32,13 @@ public final class ScriptTransactions implements TransactionRunner {
    */
   public ScriptTransactions(
       ScriptThreads scriptThreads,
-      Replica versions,
+      OpenTransaction.Factory transactions,
       long maxLuaBytes,
       LongPredicate memory,
       Consumer<Runnable> whenArrived) {
     this.whenArrived = whenArrived;
     this.scriptThreads = scriptThreads;
-    this.versions = versions;
+    this.transactions = transactions;
     this.maxLuaBytes = maxLuaBytes;
     this.memory = memory;
   }
@@ -75,13 +72,11 @@ public final class ScriptTransactions implements TransactionRunner {
       Completion<T> done) {
     new ScriptRun<>(
             scriptThreads,
-            versions,
+            host -> transactions.open(keyspace, keys, consistency, work, host),
             maxLuaBytes,
             memory,
-            new AfterCommit(new ScriptMemory(memory), whenArrived),
-            keyspace,
+            new AfterCommit(new ScratchMemory(memory), whenArrived),
             keys,
-            consistency,
             work,
             isOneScript,
             done)

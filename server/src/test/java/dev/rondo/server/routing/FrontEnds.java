@@ -3,7 +3,6 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.claim.ClaimService;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.node.ReplicatedKeyspace;
@@ -19,6 +18,7 @@ import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
 import dev.rondo.cluster.simulation.ImmediateIterations;
+import dev.rondo.cluster.transaction.Transactions;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
@@ -233,7 +233,7 @@ final class FrontEnds implements AutoCloseable {
               new UnconfirmedKeys(SlotLeases.NONE));
       ClusterKeyspace keyspace = new ClusterKeyspace(peers, coordinator, replica);
       CommandTable table = new CommandTable(rows());
-      ClusterRouting routing = new ClusterRouting(peers, replica);
+      ClusterRouting routing = new ClusterRouting(peers, replica, () -> false);
       CommandObserver observer = observer();
       reads = new ReadService(this, replica, SlotLeases.NONE);
       writes =
@@ -381,7 +381,7 @@ final class FrontEnds implements AutoCloseable {
               clock,
               nanos::get,
               () -> policy,
-              new ClusterRouting(peers, replica),
+              new ClusterRouting(peers, replica, () -> false),
               null,
               DataLimit.NONE,
               dispatcher.access());
@@ -489,8 +489,8 @@ final class FrontEnds implements AutoCloseable {
 
     @Override
     public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
-      if (ClaimService.isRequest(command)) {
-        byId(to).coordinator.claims().answer(command, done);
+      if (Transactions.isRequest(command)) {
+        byId(to).coordinator.transactions().answer(command, done);
         return;
       }
       forwarded.add(new Forwarded(id, to));

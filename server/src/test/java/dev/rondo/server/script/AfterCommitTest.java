@@ -2,6 +2,7 @@ package dev.rondo.server.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.scratch.ScratchMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class AfterCommitTest {
   private final AtomicLong held = new AtomicLong();
-  private final ScriptMemory memory = new ScriptMemory(bytes -> held.addAndGet(bytes) >= 0);
+  private final ScratchMemory memory = new ScratchMemory(bytes -> held.addAndGet(bytes) >= 0);
   private final List<String> ran = new ArrayList<>();
 
   @Test

@@ -9,6 +9,7 @@ import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.scratch.LocalTransaction;
 import dev.rondo.server.lua.Dialect;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
@@ -194,7 +195,12 @@ class JoinedChangesTest {
     try (Node one = new Node(directory.resolve("one"), deletions);
         Node other = new Node(directory.resolve("other"), deletions)) {
       ScriptTransactions scripts =
-          new ScriptTransactions(scriptThreads, one.replica, 1 << 20, bytes -> true, Runnable::run);
+          new ScriptTransactions(
+              scriptThreads,
+              LocalTransaction.of(one.replica),
+              1 << 20,
+              bytes -> true,
+              Runnable::run);
       for (int round = 0; round < 60; round++) {
         long roundSeed = seed + round;
         Transaction<Boolean> work = changes(roundSeed, 1 + new Random(roundSeed).nextInt(60));

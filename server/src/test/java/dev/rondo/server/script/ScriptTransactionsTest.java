@@ -8,6 +8,7 @@ import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.scratch.LocalTransaction;
 import dev.rondo.server.lua.Dialect;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
@@ -63,7 +64,8 @@ class ScriptTransactionsTest {
     replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
     scriptThreads = new ScriptThreads(2, () -> new Dialect("7.2.5"), nanos::get, () -> 60_000L);
     transactions =
-        new ScriptTransactions(scriptThreads, replica, 1 << 20, bytes -> true, Runnable::run);
+        new ScriptTransactions(
+            scriptThreads, LocalTransaction.of(replica), 1 << 20, bytes -> true, Runnable::run);
   }
 
   @AfterEach

@@ -102,7 +102,7 @@ final class SimFrontEnd implements ForwardHandler {
             clock,
             nanoClock,
             () -> policy,
-            new ClusterRouting(peers, replica),
+            new ClusterRouting(peers, replica, () -> state.isUpgrading() && !state.keepsTogether()),
             blocked,
             DataLimit.NONE,
             new AccessControl(new AccessLog(clock, () -> 0), session -> ""));

@@ -1,6 +1,7 @@
 package dev.rondo.storage.change;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -12,12 +13,15 @@ import java.util.BitSet;
  * <p>As bytes, in the row {@code databases} of the column family {@code meta}: version (1), number
  * of logical databases (1), the physical id of each (1 each), a bit for each dropped id (32, the
  * lowest bit of the first byte is id 0), and the event up to which each logical database was
- * flushed (8 each, 0 for never). Version 1 ends before that.
+ * flushed (8 each, 0 for never). The last byte is the physical id of the {@linkplain
+ * Key#HIDDEN_DATABASE hidden database}. Version 1 ends before the events, and version 2 before that
+ * id.
  */
 public final class DatabaseMap {
   public static final int IDS = 256;
 
-  private static final int VERSION = 2;
+  private static final int VERSION = 3;
+  private static final int VERSION_WITHOUT_HIDDEN = 2;
   private static final int VERSION_WITHOUT_EVENTS = 1;
   private static final int BITMAP_BYTES = IDS / 8;
 
@@ -25,26 +29,39 @@ public final class DatabaseMap {
   private final BitSet dropped;
   private final long[] flushedUpTo;
 
-  private DatabaseMap(int[] physical, BitSet dropped, long[] flushedUpTo) {
+  /** Negative only while the map of an older format has no id to spare. */
+  private final int hidden;
+
+  /**
+   * @param hidden negative to take the highest unused id
+   */
+  private DatabaseMap(int[] physical, BitSet dropped, long[] flushedUpTo, int hidden) {
     this.physical = physical;
     this.dropped = dropped;
     this.flushedUpTo = flushedUpTo;
+    this.hidden = hidden >= 0 ? hidden : spare().previousSetBit(IDS);
   }
 
   /** The map of a new store: logical and physical numbers are equal. */
   public static DatabaseMap initial(int databases) {
     int[] ids = new int[databases];
     Arrays.setAll(ids, i -> i);
-    return new DatabaseMap(ids, new BitSet(IDS), new long[databases]);
+    return new DatabaseMap(ids, new BitSet(IDS), new long[databases], -1);
   }
 
-  /** How many logical databases there are. */
+  /** How many logical databases there are, without the hidden one. */
   public int databases() {
     return physical.length;
   }
 
   /** The physical id of a logical database. */
   public int physical(int database) {
+    if (database == Key.HIDDEN_DATABASE) {
+      if (hidden < 0) {
+        throw StoreException.overloaded("no physical database is free yet");
+      }
+      return hidden;
+    }
     if (database >= physical.length) {
       throw new IllegalArgumentException("no database " + database);
     }
@@ -58,19 +75,19 @@ public final class DatabaseMap {
         return i;
       }
     }
-    return -1;
+    return id == hidden ? Key.HIDDEN_DATABASE : -1;
   }
 
   /** The event up to which a logical database was flushed; 0 for never. */
   public long flushedUpTo(int database) {
-    return flushedUpTo[database];
+    return database == Key.HIDDEN_DATABASE ? 0 : flushedUpTo[database];
   }
 
   /** The same map with another event up to which a logical database was flushed. */
   public DatabaseMap withFlushedUpTo(int database, long upTo) {
     long[] events = flushedUpTo.clone();
     events[database] = upTo;
-    return new DatabaseMap(physical, dropped, events);
+    return new DatabaseMap(physical, dropped, events, hidden);
   }
 
   public boolean isDropped(int id) {
@@ -87,6 +104,14 @@ public final class DatabaseMap {
 
   /** The ids that are neither in use nor dropped. */
   public BitSet unused() {
+    BitSet unused = spare();
+    if (hidden >= 0) {
+      unused.clear(hidden);
+    }
+    return unused;
+  }
+
+  private BitSet spare() {
     BitSet unused = new BitSet(IDS);
     unused.set(0, IDS);
     unused.andNot(dropped);
@@ -102,7 +127,7 @@ public final class DatabaseMap {
     BitSet nowDropped = dropped();
     nowDropped.set(ids[database]);
     ids[database] = freshId;
-    return new DatabaseMap(ids, nowDropped, flushedUpTo);
+    return new DatabaseMap(ids, nowDropped, flushedUpTo, hidden);
   }
 
   public DatabaseMap swap(int one, int other) {
@@ -112,14 +137,14 @@ public final class DatabaseMap {
     long[] events = flushedUpTo.clone();
     events[one] = flushedUpTo[other];
     events[other] = flushedUpTo[one];
-    return new DatabaseMap(ids, dropped, events);
+    return new DatabaseMap(ids, dropped, events, hidden);
   }
 
   /** The dropped databases have no rows any more. */
   public DatabaseMap purged(BitSet ids) {
     BitSet left = dropped();
     left.andNot(ids);
-    return new DatabaseMap(physical, left, flushedUpTo);
+    return new DatabaseMap(physical, left, flushedUpTo, hidden);
   }
 
   /** The same map with more logical databases, which are empty, or with fewer. */
@@ -137,12 +162,13 @@ public final class DatabaseMap {
       }
       ids[i] = next;
     }
-    return new DatabaseMap(ids, dropped, Arrays.copyOf(flushedUpTo, databases));
+    return new DatabaseMap(ids, dropped, Arrays.copyOf(flushedUpTo, databases), hidden);
   }
 
   public byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(lengthOf(VERSION, physical.length));
-    out.put((byte) VERSION).put((byte) physical.length);
+    int version = hidden < 0 ? VERSION_WITHOUT_HIDDEN : VERSION;
+    ByteBuffer out = ByteBuffer.allocate(lengthOf(version, physical.length));
+    out.put((byte) version).put((byte) physical.length);
     for (int id : physical) {
       out.put((byte) id);
     }
@@ -150,7 +176,7 @@ public final class DatabaseMap {
     for (long event : flushedUpTo) {
       out.putLong(event);
     }
-    return out.array();
+    return (version == VERSION ? out.put((byte) hidden) : out).array();
   }
 
   public static DatabaseMap decode(byte[] bytes) {
@@ -171,11 +197,12 @@ public final class DatabaseMap {
     if (version > VERSION_WITHOUT_EVENTS) {
       in.asLongBuffer().get(events);
     }
-    return new DatabaseMap(ids, BitSet.valueOf(bits), events);
+    int hidden = version == VERSION ? bytes[bytes.length - 1] & 0xFF : -1;
+    return new DatabaseMap(ids, BitSet.valueOf(bits), events, hidden);
   }
 
   private static int lengthOf(int version, int databases) {
     int eventBytes = version > VERSION_WITHOUT_EVENTS ? Long.BYTES : 0;
-    return 2 + databases * (1 + eventBytes) + BITMAP_BYTES;
+    return 2 + databases * (1 + eventBytes) + BITMAP_BYTES + (version == VERSION ? 1 : 0);
   }
 }

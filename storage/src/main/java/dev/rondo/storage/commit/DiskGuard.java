@@ -1,8 +1,10 @@
 package dev.rondo.storage.commit;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.DiskReserve;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -10,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a reserve on the disk: while less is free, changes that add data are refused; deletions and
- * purges, which give space back, are not, nor are write-backs, which reads need.
+ * purges, which give space back, are not, nor are write-backs, which reads need, and the steps of a
+ * transaction that has begun.
  */
 public final class DiskGuard {
   private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
@@ -80,9 +83,14 @@ public final class DiskGuard {
    *
    * @throws StoreException DISK_FULL
    */
-  public void admit(RowChange change) {
+  public void admit(RowChange change, DatabaseMap databases) {
+    Entry before = change.before().entry();
     Entry after = change.after().entry();
-    if (full && !after.isTombstone() && !after.isWriteBackOf(change.before().entry())) {
+    if (full
+        && !after.isTombstone()
+        && !after.isWriteBackOf(before)
+        && !before.isMarked()
+        && databases.logical(change.key().database()) != Key.HIDDEN_DATABASE) {
       requireRoom();
     }
   }

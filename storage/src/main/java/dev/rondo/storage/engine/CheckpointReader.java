@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads all rows of a checkpoint in the order of slots and hashes, without changing it. Rows of
- * dropped databases are skipped.
+ * dropped databases and of the hidden one are skipped.
  *
  * <p>Not thread-safe. The entries can be used until the reader is closed.
  */
@@ -103,7 +103,7 @@ public final class CheckpointReader implements AutoCloseable {
     entry = null;
     while (step()) {
       int database = databases.logical(RowKey.database(rows.rowKey()));
-      Key physical = database < 0 ? null : rows.key();
+      Key physical = database < 0 || database == Key.HIDDEN_DATABASE ? null : rows.key();
       Entry read = physical == null ? null : read(physical);
       if (physical != null && read != null) {
         key = physical.inDatabase(database);

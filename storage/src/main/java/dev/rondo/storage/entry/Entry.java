@@ -145,6 +145,11 @@ public record Entry(
     return !isExpired(nowMillis) && !isTombstone();
   }
 
+  /** Whether a transaction may change this entry. It is then neither swept nor purged. */
+  public boolean isMarked() {
+    return clock.mark() != null;
+  }
+
   /** The latest time in this version, for {@link HybridClock#observe}. */
   public long latestHybridTime() {
     return Math.max(expiryHybridTime, elements.latestHybridTime());

@@ -38,7 +38,7 @@ public abstract sealed class MapElements implements Elements
    * The largest part of a collection that can be held in memory several times without harming other
    * clients.
    */
-  static final long MAX_COPIED_BYTES =
+  public static final long MAX_COPIED_BYTES =
       Math.min(MAX_WEIGHT_BYTES, Runtime.getRuntime().maxMemory() / 6);
 
   /** What {@link #changesSince} returns when nothing has changed. */
@@ -82,7 +82,8 @@ public abstract sealed class MapElements implements Elements
     return weightBytes() <= MAX_COPIED_BYTES;
   }
 
-  static void requireFitsMemory(long bytes) {
+  /** Fails with TOO_LARGE if so many bytes of a collection are too many. */
+  public static void requireFitsMemory(long bytes) {
     if (bytes > MAX_COPIED_BYTES) {
       throw StoreException.tooLarge(
           "a collection of more than "

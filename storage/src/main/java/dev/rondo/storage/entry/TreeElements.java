@@ -5,6 +5,7 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.tree.Edit;
 import dev.rondo.storage.tree.ElementRun;
 import dev.rondo.storage.tree.Measure;
+import dev.rondo.storage.tree.PageExport;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.tree.PageTree;
 import dev.rondo.storage.tree.Summary;
@@ -36,6 +37,9 @@ public final class TreeElements extends MapElements {
 
   /** The id of a tree that belongs to no row yet. */
   static final long UNSTORED = 0;
+
+  /** The id of a tree on another node. */
+  private static final long EXPORTED = 1;
 
   private final DataType type;
   private final long collection;
@@ -156,6 +160,12 @@ public final class TreeElements extends MapElements {
   /** The same elements, with pages read from elsewhere. */
   public TreeElements from(PageSource source) {
     return with(collection, elements.from(source), byValue == null ? null : byValue.from(source));
+  }
+
+  /** As {@link PageTree#exportedBy}, for {@link EntryCodec#encodeStored}. */
+  public TreeElements exportedBy(PageExport export) {
+    return with(
+        EXPORTED, elements.exportedBy(export), byValue == null ? null : byValue.exportedBy(export));
   }
 
   private TreeElements with(long newCollection, PageTree tree, @Nullable PageTree ranked) {

@@ -28,10 +28,10 @@ public record ExpiryRules(PurgePolicy purge, ExpiryListener expired) {
     void expired(Key key, Entry entry);
 
     /**
-     * Some fields of a hash have expired, which only a write can remove. Called on the same thread,
-     * and again at growing intervals until they are gone.
+     * Something has expired that only a write can remove: some fields of a hash, or a row with a
+     * mark. Called on the same thread, and again at growing intervals until that is done.
      */
-    default void hasExpiredFields(Key key) {}
+    default void needsWrite(Key key) {}
 
     /**
      * Whether to look for them in bodies, too. That costs a read for each session that outlives its

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each row is checked again under its lock. An expired row is purged if the policy allows it,
  * and otherwise becomes a tombstone of the same version. A row with a later expiry is indexed
- * again. Expired fields of a hash are reported to the listener. If the row is gone, its stale index
- * row is removed.
+ * again. Expired fields of a hash, and an expired row with a mark, are reported to the listener. If
+ * the row is gone, its stale index row is removed.
  *
  * <p>A tick ends when nothing is due, or after a number of rows that grows with the backlog. The
  * next scan resumes there, to skip RocksDB's deletion markers of purged rows. Periodically it
@@ -80,7 +80,7 @@ public final class ExpirySweeper {
   private int tickRows = MIN_TICK_ROWS;
   private volatile boolean paused;
 
-  /** A key with its expired entry; or a hash that stays, and has expired fields. */
+  /** A key with its expired entry; or a row that stays, and needs a write. */
   private record Expired(Key key, Entry entry, boolean isRemoved) {}
 
   public ExpirySweeper(
@@ -233,7 +233,7 @@ public final class ExpirySweeper {
         purgedRows.increment();
         rules.expired().expired(each.key(), each.entry());
       } else {
-        rules.expired().hasExpiredFields(each.key());
+        rules.expired().needsWrite(each.key());
       }
     }
   }
@@ -262,7 +262,7 @@ public final class ExpirySweeper {
     // the listener counts the fields that a hash ends with
     boolean needsElements =
         version.isExpired(now)
-            ? version.endsWithFields()
+            ? version.endsWithFields() || version.isMarked()
             : loaded.row().body() == null
                 || (version.type() == DataType.HASH && rules.expired().wantsAllExpiredFields());
     return loaded.row().serves(needsElements) ? loaded : lookup.find(physical, true);
@@ -281,10 +281,11 @@ public final class ExpirySweeper {
       return null;
     }
     Key key = physical.inDatabase(logical);
-    if (!row.entry().isExpired(now)) {
+    if (!row.entry().isExpired(now) || row.entry().isMarked()) {
       long first = row.entry().firstEndMillis();
       long retry = now + Math.max(MIN_FIELDS_RETRY_MILLIS, now - first);
-      long next = first < now ? Math.min(retry, row.entry().endMillis()) : first;
+      long end = row.entry().isExpired(now) ? retry : row.entry().endMillis();
+      long next = first < now ? Math.min(retry, end) : first;
       publisher.publish(RowChange.reindex(physical, row, next));
       return first < now ? new Expired(key, row.entry(), false) : null;
     }

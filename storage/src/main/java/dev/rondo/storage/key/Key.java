@@ -11,6 +11,9 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
  * <p>The array is not copied: the caller must not change it any more.
  */
 public final class Key {
+  /** The number of a database that clients cannot use. It has the ledgers of transactions. */
+  public static final int HIDDEN_DATABASE = 255;
+
   private static final AtomicLongFieldUpdater<Key> SEEDED_HASH =
       AtomicLongFieldUpdater.newUpdater(Key.class, "seededHash");
 
@@ -45,6 +48,11 @@ public final class Key {
   /** The number of the database, 0 to 255. */
   public int database() {
     return database;
+  }
+
+  /** Whether the key is in the {@link #HIDDEN_DATABASE}. */
+  public boolean isHidden() {
+    return database == HIDDEN_DATABASE;
   }
 
   /** The key's bytes; must not be changed. */

@@ -283,7 +283,7 @@ public final class RowOperations {
               ? changeOfHead(physical, before.unloaded(), outcome)
               : pages.change(physical, lookup.remains(physical, before), outcome);
       if (change != null) {
-        guard.admit(change);
+        guard.admit(change, databases.current());
         pages.publishing(change);
         publisher.publish(change);
       }
@@ -450,7 +450,7 @@ public final class RowOperations {
 
     @Override
     public void admit(RowChange change) {
-      guard.admit(change);
+      guard.admit(change, databases.current());
     }
 
     @Override

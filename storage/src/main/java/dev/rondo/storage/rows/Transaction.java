@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,11 +218,6 @@ final class Transaction implements StoreTransaction.Rows {
   }
 
   private boolean isEverythingEmpty() {
-    for (int database = 0; database < map.databases(); database++) {
-      if (rows(map.physical(database)) != 0) {
-        return false;
-      }
-    }
-    return true;
+    return IntStream.range(0, DatabaseMap.IDS).allMatch(id -> map.logical(id) < 0 || rows(id) == 0);
   }
 }

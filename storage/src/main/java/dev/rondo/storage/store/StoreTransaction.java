@@ -1,7 +1,9 @@
 package dev.rondo.storage.store;
 
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,28 @@ public interface StoreTransaction<T extends @Nullable Object> {
 
     @Override
     void close();
+
+    /** The result of a read, kept usable; to be called before the read's completion returns. */
+    static Held pinning(@Nullable Entry entry) {
+      if (entry == null || !(entry.elements() instanceof TreeElements tree)) {
+        return of(entry);
+      }
+      AtomicReference<@Nullable Runnable> unpin = new AtomicReference<>(tree.pin());
+      return new Held() {
+        @Override
+        public Entry entry() {
+          return entry;
+        }
+
+        @Override
+        public void close() {
+          Runnable once = unpin.getAndSet(null);
+          if (once != null) {
+            once.run();
+          }
+        }
+      };
+    }
 
     /** An entry that needs no closing. */
     static Held of(@Nullable Entry entry) {

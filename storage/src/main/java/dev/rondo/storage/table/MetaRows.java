@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 /** The rows of the column family {@code meta}, and how they are read when a store opens. */
 public final class MetaRows {
   /** The newest format that this program understands. */
-  public static final int FORMAT = 8;
+  public static final int FORMAT = 9;
 
   /** What the first release wrote. */
   public static final int FIRST_FORMAT = 1;

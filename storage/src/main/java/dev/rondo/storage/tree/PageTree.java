@@ -58,6 +58,11 @@ public final class PageTree {
     return new PageTree(root, otherSource, measure, heldBytes);
   }
 
+  /** Adds this tree to an export, and returns it under the export's ids; only to be encoded. */
+  public PageTree exportedBy(PageExport export) {
+    return new PageTree(export.addRoot(root, source), PageSource.NONE, measure, 0);
+  }
+
   /** See {@link PageSource#pin}. */
   public Runnable pin() {
     return source.pin();

@@ -1,6 +1,5 @@
 package dev.rondo.storage.version;
 
-import dev.rondo.storage.bytes.SplitMix;
 
 /**
  * The names in vector clocks that are no node's id; {@code cluster/WRITES.md} has their rules. Each
@@ -14,7 +13,10 @@ public final class ReservedActors {
 
   private static final long LEASE = 0;
   private static final long LAST_CHANGE = 1;
-  private static final long LAST_DELETION = 2;
+  private static final long MARK_TIME = 5;
+  private static final long MARK_ORIGIN = 6;
+
+  /** Only rows of on-disk format 8 have it, for transactions. It counts as a node. */
   private static final long TRANSACTION = 4;
 
   /** Its counter is no time, but a hash that tells the results of different merges apart. */
@@ -31,31 +33,37 @@ public final class ReservedActors {
     return of(name, LEASE);
   }
 
-  /** The actor of the elements that a node's transactions over several keys write. */
-  public static long transactionsOf(long node) {
-    return of((int) SplitMix.mix(node), TRANSACTION);
-  }
-
   /** A note after a write-back: one more than the ballot of the last change. */
   static long lastChangeOf(long lease) {
     return lease | LAST_CHANGE;
   }
 
-  /** A note of the ballot of the last deletion, which covers all earlier transactions. */
-  static long lastDeletionOf(long lease) {
-    return lease | LAST_DELETION;
+  /** A note of a {@link Mark#time}. */
+  static long markTimeOf(long lease) {
+    return lease | MARK_TIME;
+  }
+
+  /** A note of a {@link Mark#origin}. */
+  static long markOriginOf(long lease) {
+    return lease | MARK_ORIGIN;
   }
 
   public static boolean isLease(long actor) {
     return is(actor, LEASE);
   }
 
-  static boolean isLastDeletion(long actor) {
-    return is(actor, LAST_DELETION);
+  static boolean isMarkTime(long actor) {
+    return is(actor, MARK_TIME);
   }
 
-  static boolean isTransaction(long actor) {
-    return is(actor, TRANSACTION);
+  /** Whether an actor is one of the two notes of a mark. */
+  static boolean isMark(long actor) {
+    return isMarkTime(actor) || is(actor, MARK_ORIGIN);
+  }
+
+  /** Whether an actor is a note on the ballot of a lease's actor. */
+  static boolean isNoteOf(long lease, long actor) {
+    return (actor & ~KIND) == lease && !countsWrites(actor) && actor != VARIANT;
   }
 
   private static boolean is(long actor, long kind) {
@@ -64,7 +72,7 @@ public final class ReservedActors {
 
   /** Whether an actor belongs to one node, so that a clock's floor may take its place. */
   public static boolean isOfNode(long actor) {
-    return actor >>> PREFIX_SHIFT != PREFIX || isTransaction(actor);
+    return actor >>> PREFIX_SHIFT != PREFIX || is(actor, TRANSACTION);
   }
 
   /** Whether an actor's counter numbers writes, as all do except notes and the variant. */

@@ -3,8 +3,10 @@ package dev.rondo.storage.version;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.SplitMix;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that a version of an entry has seen, as one counter for each node that ever
@@ -118,17 +120,20 @@ public final class VectorClock {
   }
 
   /**
-   * This clock as it was before any {@linkplain #writtenBack write-backs}. It stays equal for as
-   * long as nothing changes that clients see.
+   * This clock as it was before any {@linkplain #writtenBack write-backs} and marks. It stays equal
+   * for as long as nothing changes that clients see.
    */
   public VectorClock changes() {
-    VectorClock changes = without(ReservedActors.VARIANT);
+    if (size() < 2) {
+      return this;
+    }
+    VectorClock changes = without(actor -> !ReservedActors.countsWrites(actor));
     for (int i = 0; i + 1 < size(); i++) {
       long lease = actor(i);
       if (ReservedActors.isLease(lease) && actor(i + 1) == ReservedActors.lastChangeOf(lease)) {
         long ballot = counter(i + 1) - 1;
-        changes = changes.without(actor(i + 1)).without(lease);
-        changes = ballot == 0 ? changes : changes.join(of(lease, ballot));
+        changes =
+            ballot == 0 ? changes.without(actor -> actor == lease) : changes.with(lease, ballot);
       }
     }
     return changes;
@@ -161,11 +166,7 @@ public final class VectorClock {
   /** The last write of an actor that was seen; 0 for none. */
   public long counterOf(long actor) {
     int i = indexOf(actor);
-    long counter = i >= 0 ? counter(i) : ReservedActors.isOfNode(actor) ? floor() : 0;
-    for (int j = 0; ReservedActors.isTransaction(actor) && j < size(); j++) {
-      counter = ReservedActors.isLastDeletion(actor(j)) ? Math.max(counter, counter(j)) : counter;
-    }
-    return counter;
+    return i >= 0 ? counter(i) : ReservedActors.isOfNode(actor) ? floor() : 0;
   }
 
   /** The index of an actor, or a negative number. */
@@ -203,29 +204,33 @@ public final class VectorClock {
   }
 
   /**
-   * This clock with a later write of an actor.
+   * This clock with a later write of an actor. That of a lease's actor ends all notes.
    *
    * @param counter the write's number, higher than all earlier numbers of the actor for this key
    */
   public VectorClock advance(long actor, long counter) {
+    VectorClock next = withEvent(actor, counter);
+    return next.size() > 1 && ReservedActors.isLease(actor)
+        ? next.without(note -> ReservedActors.isNoteOf(actor, note) || ReservedActors.isMark(note))
+        : next;
+  }
+
+  private VectorClock withEvent(long actor, long counter) {
     if (actor == FLOOR_ACTOR || counter <= counterOf(actor)) {
       throw new IllegalArgumentException("event " + counter + " is not after " + this);
     }
     VectorClock next = with(actor, counter);
-    if (next.size() == 1) {
-      return next;
-    }
-    next = next.without(ReservedActors.VARIANT);
-    return ReservedActors.isLease(actor) ? next.without(ReservedActors.lastChangeOf(actor)) : next;
+    return next.size() == 1 ? next : next.without(other -> other == ReservedActors.VARIANT);
   }
 
   /**
-   * This clock with a later write that changes nothing. A lease's actor notes its last change.
+   * This clock with a later write that changes nothing. A lease's actor notes its last change. A
+   * mark stays.
    *
    * @param counter as in {@link #advance}
    */
   public VectorClock writtenBack(long actor, long counter) {
-    VectorClock next = advance(actor, counter);
+    VectorClock next = withEvent(actor, counter);
     if (!ReservedActors.isLease(actor)) {
       return next;
     }
@@ -233,9 +238,28 @@ public final class VectorClock {
     return next.with(note, indexOf(note) < 0 ? counterOf(actor) + 1 : counterOf(note));
   }
 
-  /** This clock, whose last write by a lease's actor has deleted the key. */
-  public VectorClock deletedBy(long lease) {
-    return with(ReservedActors.lastDeletionOf(lease), counterOf(lease));
+  /**
+   * This clock with a write-back that sets or removes the mark.
+   *
+   * @param counter as in {@link #advance}
+   */
+  public VectorClock marked(long lease, long counter, @Nullable Mark mark) {
+    VectorClock unmarked = writtenBack(lease, counter).without(ReservedActors::isMark);
+    return mark == null
+        ? unmarked
+        : unmarked
+            .with(ReservedActors.markTimeOf(lease), mark.time())
+            .with(ReservedActors.markOriginOf(lease), mark.origin());
+  }
+
+  /** The mark of the transaction that may change this version; null for none. */
+  public @Nullable Mark mark() {
+    for (int i = 1; i + 1 < size(); i++) {
+      if (ReservedActors.isMarkTime(actor(i))) {
+        return new Mark(counter(i), counter(i + 1));
+      }
+    }
+    return null;
   }
 
   private VectorClock with(long actor, long counter) {
@@ -250,15 +274,22 @@ public final class VectorClock {
     return new VectorClock(firstActor, firstCounter, raised);
   }
 
-  private VectorClock without(long actor) {
-    int gone = indexOf(actor);
-    if (gone < 0) {
-      return this;
+  private VectorClock without(LongPredicate isGone) {
+    long[] kept = new long[2 * size()];
+    int length = 0;
+    for (int i = 0; i < size(); i++) {
+      if (!isGone.test(actor(i))) {
+        kept[length++] = actor(i);
+        kept[length++] = counter(i);
+      }
     }
-    int[] kept = IntStream.range(0, size()).filter(i -> i != gone).toArray();
-    return of(
-        Arrays.stream(kept).mapToLong(this::actor).toArray(),
-        Arrays.stream(kept).mapToLong(this::counter).toArray());
+    return length == kept.length ? this : ofPairs(kept, length);
+  }
+
+  private static VectorClock ofPairs(long[] pairs, int length) {
+    return length == 0
+        ? EMPTY
+        : new VectorClock(pairs[0], pairs[1], Arrays.copyOfRange(pairs, 2, length));
   }
 
   /**
@@ -310,9 +341,8 @@ public final class VectorClock {
     VectorClock rest = this;
     for (int i = 0; i < size(); i++) {
       if (ReservedActors.isLease(actor(i)) && counter(i) < other.counterOf(actor(i))) {
-        rest =
-            rest.without(ReservedActors.lastChangeOf(actor(i)))
-                .without(ReservedActors.lastDeletionOf(actor(i)));
+        long lease = actor(i);
+        rest = rest.without(note -> ReservedActors.isNoteOf(lease, note));
       }
     }
     return rest;
@@ -345,9 +375,7 @@ public final class VectorClock {
       i += mine ? 1 : 0;
       j += theirs ? 1 : 0;
     }
-    return size == 0
-        ? EMPTY
-        : new VectorClock(merged[0], merged[1], Arrays.copyOfRange(merged, 2, size));
+    return ofPairs(merged, size);
   }
 
   /** The relation of this clock to another one. */

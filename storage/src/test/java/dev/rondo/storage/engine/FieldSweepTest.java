@@ -31,7 +31,7 @@ class FieldSweepTest implements ExpiryRules.ExpiryListener {
   }
 
   @Override
-  public void hasExpiredFields(Key key) {
+  public void needsWrite(Key key) {
     reported.add(key);
   }
 

@@ -14,14 +14,14 @@ class BallotsTest {
   private static final VectorClock FIRST = EMPTY.advance(LEASE, 10);
   private static final VectorClock WEAK = FIRST.advance(A, 15);
 
+  private static final Mark MARK = Mark.of(19, A, 7);
+
   @Test
   void reservedActorsHaveFixedBits() {
     assertThat(LEASE).isEqualTo(0x7FFF_FFFC_0000_0008L);
     assertThat(ReservedActors.lease(-1)).isEqualTo(0x7FFF_FFFF_FFFF_FFF8L);
     assertThat(ReservedActors.lastChangeOf(LEASE)).isEqualTo(0x7FFF_FFFC_0000_0009L);
-    assertThat(ReservedActors.lastDeletionOf(LEASE)).isEqualTo(0x7FFF_FFFC_0000_000AL);
     assertThat(ReservedActors.VARIANT).isEqualTo(0x7FFF_FFFC_0000_0003L);
-    assertThat(ReservedActors.transactionsOf(A)).isEqualTo(0x7FFF_FFFC_52C1_7E54L);
   }
 
   @Test
@@ -55,7 +55,7 @@ class BallotsTest {
 
   @Test
   void notesAreNotComparedAndFollowTheirBallot() {
-    VectorClock noted = FIRST.advance(LEASE, 12).deletedBy(LEASE).writtenBack(LEASE, 20);
+    VectorClock noted = FIRST.advance(LEASE, 12).marked(LEASE, 20, MARK);
     VectorClock higher = FIRST.advance(LEASE, 30);
 
     assertThat(higher.compare(noted)).isEqualTo(Order.AFTER);
@@ -64,15 +64,37 @@ class BallotsTest {
   }
 
   @Test
-  void onlyDeletionCoversUnseenTransaction() {
-    long transactions = ReservedActors.transactionsOf(A);
-    VectorClock failed = FIRST.advance(LEASE, 20).advance(transactions, 20);
-    VectorClock later = FIRST.advance(LEASE, 30);
+  void markHasFixedActorsAndChangesNothing() {
+    VectorClock marked = FIRST.marked(LEASE, 20, MARK);
 
-    assertThat(later.compare(failed)).isEqualTo(Order.CONCURRENT);
-    assertThat(later.deletedBy(LEASE).compare(failed)).isEqualTo(Order.AFTER);
-    assertThat(later.deletedBy(LEASE).advance(LEASE, 40).compare(failed)).isEqualTo(Order.AFTER);
-    assertThat(later.deletedBy(LEASE).compare(WEAK)).isEqualTo(Order.CONCURRENT);
+    assertThat(marked)
+        .hasToString(
+            "D([7ffffffc00000008,20],[7ffffffc00000009,11],[7ffffffc0000000d,19],"
+                + "[7ffffffc0000000e,4611686018427551751])");
+    assertThat(marked.mark()).isEqualTo(MARK).extracting(Mark::ledgerSlot).isEqualTo(7);
+    assertThat(marked.changes()).isEqualTo(FIRST);
+    assertThat(marked.madeBy(LEASE)).isEqualTo(20);
+  }
+
+  @Test
+  void markOutlastsWriteBacksAndWeakWritesAndEndsWithALeasedOne() {
+    VectorClock marked = FIRST.marked(LEASE, 20, MARK);
+
+    assertThat(marked.writtenBack(LEASE, 30).mark()).isEqualTo(MARK);
+    assertThat(marked.advance(A, 30).mark()).isEqualTo(MARK);
+    assertThat(marked.merge(WEAK).mark()).isEqualTo(MARK);
+    assertThat(marked.advance(LEASE, 30).mark()).isNull();
+    assertThat(marked.marked(LEASE, 30, null)).isEqualTo(FIRST.writtenBack(LEASE, 30));
+    assertThat(marked.advance(A, 25).merge(marked.advance(LEASE, 30)).mark()).isNull();
+  }
+
+  @Test
+  void noteOfADeletionInFormat8EndsWithTheNextWrite() {
+    VectorClock deleted = VectorClock.of(LEASE, 10, new long[] {LEASE | 2, 10});
+
+    assertThat(deleted.latest()).isEqualTo(10);
+    assertThat(deleted.writtenBack(LEASE, 20).changes()).isEqualTo(deleted.changes());
+    assertThat(deleted.advance(LEASE, 20)).isEqualTo(FIRST.advance(LEASE, 20));
   }
 
   @Test
@@ -118,7 +140,7 @@ class BallotsTest {
 
   @Test
   void floorHidesNodesButNoBallotOrNote() {
-    long transactions = ReservedActors.transactionsOf(A);
+    long transactions = 0x7FFF_FFFC_52C1_7E54L; // as in on-disk format 8
     VectorClock pruned = WEAK.advance(transactions, 16).writtenBack(LEASE, 20).withFloor(25);
 
     assertThat(pruned).hasToString("D([0,25],[7ffffffc00000008,20],[7ffffffc00000009,11])");

@@ -16,7 +16,7 @@ public interface TransactionRunner {
   /**
    * Runs a transaction.
    *
-   * @param keys the keys known in advance; the work may access others if one node has all keys
+   * @param keys the keys known in advance; the work may use others
    */
   <T extends @Nullable Object> void transact(
       Keyspace keyspace,

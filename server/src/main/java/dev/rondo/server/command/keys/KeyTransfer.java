@@ -47,7 +47,7 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
 
   /** Whether an entry is cloned in steps. A {@link LargeClone} would lose siblings. */
   boolean isLarge(Entry entry, LargeValues limits) {
-    return entry.elements().weightBytes() >= limits.cloneBytes(source, target)
+    return entry.elements().weightBytes() >= limits.cloneBytes()
         && (limits.needsOtherNodes()
             ? entry.mayBeTree()
             : entry.elements() instanceof TreeElements tree && !tree.hasSiblings());

@@ -6,6 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.text.InvalidValueException;
 import dev.rondo.storage.StoreException;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +15,8 @@ public final class ErrorReplies {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorReplies.class);
 
   /**
-   * The error for keys without a common coordinator: Redis's text, plus the setting that avoids it.
+   * The error for keys of several slots where these are refused: Redis's text, plus the setting
+   * that avoids it.
    */
   public static final String CROSS_SLOT =
       "CROSSSLOT Keys in request don't hash to the same slot; cluster-keep-together yes allows that";
@@ -22,6 +24,12 @@ public final class ErrorReplies {
   /** The reply to a command that uses all keys, in a transaction or script of a cluster. */
   public static String crossSlot(CommandSpec spec) {
     return CROSS_SLOT + " (" + spec + " uses all keys)";
+  }
+
+  /** Why a transaction or script of a cluster cannot empty a database; without a code. */
+  public static String cannotFlush(CommandSpec spec) {
+    return spec.name().toUpperCase(Locale.ROOT)
+        + " in a transaction or script needs cluster-keep-together yes";
   }
 
   private ErrorReplies() {}

@@ -35,19 +35,19 @@ final class ProgramRunner {
   private final ScriptTransactions transactions;
   private final Subscriptions subscriptions;
   private final boolean inCluster;
-  private final BooleanSupplier isSpread;
+  private final BooleanSupplier needsOneSlot;
 
   ProgramRunner(
       ScriptThreads scriptThreads,
       ScriptTransactions transactions,
       Subscriptions subscriptions,
       boolean inCluster,
-      BooleanSupplier isSpread) {
+      BooleanSupplier needsOneSlot) {
     this.scriptThreads = scriptThreads;
     this.transactions = transactions;
     this.subscriptions = subscriptions;
     this.inCluster = inCluster;
-    this.isSpread = isSpread;
+    this.needsOneSlot = needsOneSlot;
   }
 
   /** A program's result, and how to reply with it. */
@@ -80,7 +80,7 @@ final class ProgramRunner {
     for (int i = FIRST_KEY; i < FIRST_KEY + keyCount; i++) {
       keys.add(call.key(i));
     }
-    boolean oneSlot = isSpread.getAsBoolean();
+    boolean oneSlot = needsOneSlot.getAsBoolean();
     if (oneSlot && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
       throw new CommandException(ErrorReplies.CROSS_SLOT);
     }
@@ -95,12 +95,19 @@ final class ProgramRunner {
       throw new CommandException(DataLimit.REFUSAL);
     }
     boolean onlyReads = readOnly || !mayWrite;
-    Rights rights = new Rights(onlyReads, refusesData, inCluster, oneSlot, keys);
+    Rights rights =
+        new Rights(
+            onlyReads,
+            refusesData,
+            inCluster,
+            oneSlot,
+            call.dispatcher().keyspace().canLockAll(),
+            keys);
     Transaction<Ended> work = view -> runOn(view, call, program, keyCount, rights);
     onScriptThread(
         call,
         keys,
-        onlyReads ? Transaction.of(Transaction.Kind.SNAPSHOT, work) : work,
+        onlyReads ? Transaction.of(Transaction.Kind.READS, work) : work,
         (ended, out) -> answer(call, ended, out));
   }
 

@@ -55,6 +55,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
    *     not stopped half way
    * @param inCluster whether this node is a member of a cluster
    * @param oneSlot only keys that share a slot with the first that was declared
+   * @param mayFlush whether all keys can be locked
    * @param declared the keys that were declared
    */
   record Rights(
@@ -62,6 +63,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
       boolean refusesData,
       boolean inCluster,
       boolean oneSlot,
+      boolean mayFlush,
       List<Key> declared) {}
 
   private final Invocation call;
@@ -110,8 +112,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     }
     check(command);
     hasWritten |= spec.is(CommandFlag.WRITE);
-    boolean publishes = spec.is(CommandFlag.PUBSUB) && spec.is(CommandFlag.MAY_REPLICATE);
-    return publishes ? publishLater(command, budget) : run(command, budget);
+    return spec.publishes() ? publishLater(command, budget) : run(command, budget);
   }
 
   private LuaFailure refused(@Nullable CommandSpec spec, String error) {
@@ -153,6 +154,9 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
           throw refused(spec, NOT_LOCAL);
         }
       }
+    }
+    if (!rights.mayFlush() && spec.flushes()) {
+      throw refused(spec, "ERR " + ErrorReplies.cannotFlush(spec));
     }
   }
 

@@ -62,7 +62,7 @@ public final class ScriptingCommands {
    * @param exchange shares the libraries with other nodes
    * @param subscriptions the subscribers that a script's PUBLISH reaches
    * @param inCluster whether this node is a member of a cluster
-   * @param isSpread whether keys of different slots have different coordinators
+   * @param needsOneSlot whether a script must stay within one slot
    */
   public ScriptingCommands(
       ScriptThreads scriptThreads,
@@ -72,12 +72,12 @@ public final class ScriptingCommands {
       Exchange exchange,
       Subscriptions subscriptions,
       boolean inCluster,
-      BooleanSupplier isSpread) {
+      BooleanSupplier needsOneSlot) {
     this.scriptThreads = scriptThreads;
     this.transactions = transactions;
     this.cache = cache;
     ProgramRunner runner =
-        new ProgramRunner(scriptThreads, transactions, subscriptions, inCluster, isSpread);
+        new ProgramRunner(scriptThreads, transactions, subscriptions, inCluster, needsOneSlot);
     LibraryLoader loader = new LibraryLoader(scriptThreads::nanoTime);
     this.eval = new EvalCommand(scriptThreads, cache, runner);
     SeenLibraries seen = new SeenLibraries(scriptThreads, libraries, exchange);

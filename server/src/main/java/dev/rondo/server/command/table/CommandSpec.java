@@ -479,12 +479,22 @@ public final class CommandSpec {
     return is(CommandFlag.READONLY) && waiting() == null;
   }
 
+  /** Whether a call changes whole databases. */
+  public boolean flushes() {
+    return is(CommandFlag.WHOLE_KEYSPACE) && changesData() && !hasKeys;
+  }
+
+  /** Whether a call sends a message to subscribers. */
+  public boolean publishes() {
+    return is(CommandFlag.PUBSUB) && is(CommandFlag.MAY_REPLICATE);
+  }
+
   /** What a call does with several keys. */
   public Transaction.Kind kindOfWork() {
     if (changesData()) {
       return is(CommandFlag.MOVES) ? Transaction.Kind.MOVES : Transaction.Kind.WRITES;
     }
-    return readsSnapshot() ? Transaction.Kind.SNAPSHOT : Transaction.Kind.READS;
+    return Transaction.Kind.READS;
   }
 
   /** Whether a call counts as a write for Redis, which sends some reads to its replicas. */

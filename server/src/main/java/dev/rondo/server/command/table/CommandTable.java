@@ -2,6 +2,7 @@ package dev.rondo.server.command.table;
 
 import dev.rondo.server.acl.CommandNames;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.NetworkSettings;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ public final class CommandTable {
   private final byte[][] names;
   private final int longestName;
   private final CommandTable ofScripts;
+  private final @Nullable TransactionRunner transactionRunner;
 
   /** Creates a table without renamed commands. */
   public CommandTable(List<CommandSpec> rows) {
@@ -48,6 +51,12 @@ public final class CommandTable {
     for (CommandSpec row : rows) {
       put(row.name(), row);
     }
+    this.transactionRunner =
+        rows.stream()
+            .map(CommandSpec::transactionRunner)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     renamed.forEach(this::rename);
     int capacity = Integer.highestOneBit(Math.max(16, rows.size() * 4));
     slots = new CommandSpec[capacity];
@@ -64,6 +73,11 @@ public final class CommandTable {
       longest = Math.max(longest, name.length);
     }
     longestName = longest;
+  }
+
+  /** What runs transactions on threads that may wait; null if no command needs that. */
+  public @Nullable TransactionRunner transactionRunner() {
+    return transactionRunner;
   }
 
   private void put(String name, CommandSpec row) {

@@ -156,17 +156,7 @@ public final class QueuedTransaction {
 
   /** Whether any queued command needs a script thread. */
   public boolean runsScripts() {
-    return scriptRunner() != null;
-  }
-
-  private @Nullable TransactionRunner scriptRunner() {
-    for (Queued queued : commands) {
-      TransactionRunner runner = queued.spec().transactionRunner();
-      if (runner != null) {
-        return runner;
-      }
-    }
-    return null;
+    return commands.stream().anyMatch(queued -> queued.spec().transactionRunner() != null);
   }
 
   /** The keys the commands name, and those that are watched. */
@@ -177,6 +167,11 @@ public final class QueuedTransaction {
   /** The keys named by those commands that may change data. */
   public List<Key> writtenKeys() {
     return List.copyOf(writtenKeys);
+  }
+
+  /** Some of the commands, with the watched keys. */
+  public QueuedTransaction only(Predicate<Queued> chosen) {
+    return new QueuedTransaction(database, commands.stream().filter(chosen).toList(), watched);
   }
 
   /** The other commands, without watched keys. */
@@ -199,7 +194,7 @@ public final class QueuedTransaction {
 
   /**
    * Runs the commands as one transaction over their keys, or over the whole keyspace if a command
-   * needs it.
+   * needs it. Where no node can lock that, they run as a script does.
    *
    * @param done receives an empty result if a watched key changed and nothing ran
    */
@@ -210,13 +205,21 @@ public final class QueuedTransaction {
       Consistency consistency,
       Completion<Optional<Replies>> done) {
     Run run = new Run(dispatcher, session, keyspace.replicas(), consistency, done);
+    boolean mayWrite =
+        commands.stream()
+            .anyMatch(queued -> queued.command().mayWrite() && !queued.spec().publishes());
     Transaction<Optional<Replies>> work =
-        Transaction.of(Transaction.Kind.ISOLATED, run::work)
+        Transaction.of(
+                mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run::work)
             .by(session.caching().origin(), session.otherAttempt(), null);
-    TransactionRunner runner = scriptRunner();
+    boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE);
+    TransactionRunner runner =
+        runsScripts() || (usesAllKeys && !keyspace.canLockAll())
+            ? dispatcher.table().transactionRunner()
+            : null;
     if (runner != null) {
       runner.transact(keyspace, List.copyOf(keys()), consistency, work, run);
-    } else if (has(CommandFlag.WHOLE_KEYSPACE)) {
+    } else if (usesAllKeys) {
       keyspace.transactExclusively(work, run);
     } else {
       keyspace.transact(keys(), consistency, work, run);
@@ -230,6 +233,7 @@ public final class QueuedTransaction {
     private final int replicas;
     private final Consistency consistency;
     private final Completion<Optional<Replies>> done;
+    private final int firstDatabase;
     private @Nullable ReplyBuffer written;
 
     Run(
@@ -243,12 +247,14 @@ public final class QueuedTransaction {
       this.replicas = replicas;
       this.consistency = consistency;
       this.done = done;
+      this.firstDatabase = session.database();
     }
 
     Optional<Replies> work(Transaction.View view) {
       release();
+      session.database(firstDatabase); // an earlier run may have selected another
       for (Key key : watched.keys()) {
-        if (watched.isTouched(key, view.read(key))) {
+        if (watched.isTouched(key, view.peek(key))) {
           return Optional.empty();
         }
       }
@@ -289,6 +295,7 @@ public final class QueuedTransaction {
     @Override
     public void failure(Throwable cause) {
       release();
+      session.database(firstDatabase);
       done.failure(cause);
     }
 

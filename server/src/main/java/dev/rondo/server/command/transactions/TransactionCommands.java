@@ -97,7 +97,7 @@ public final class TransactionCommands {
         view -> {
           Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
           for (Key key : keys) {
-            versions.put(key, WatchedKeys.Version.of(view.read(key)));
+            versions.put(key, WatchedKeys.Version.of(view.peek(key)));
           }
           return versions;
         },

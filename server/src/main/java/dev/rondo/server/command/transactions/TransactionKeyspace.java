@@ -31,7 +31,7 @@ public final class TransactionKeyspace implements Keyspace {
   @Override
   public void read(
       Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
-    complete(() -> view.read(key), done);
+    complete(() -> needsElements ? view.read(key) : view.peek(key), done);
   }
 
   @Override

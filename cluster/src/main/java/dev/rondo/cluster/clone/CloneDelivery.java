@@ -1,0 +1,220 @@
+package dev.rondo.cluster.clone;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.quorum.Quorum;
+import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.Requirement;
+import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.CloneOffer;
+import dev.rondo.cluster.replication.Destination;
+import dev.rondo.cluster.replication.EncodedEntry;
+import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.Written;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.ElementRange;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.RangeReader;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Offers the clone of a large collection to the live replicas of its key, until they have fetched
+ * it. Thread-safe.
+ */
+public final class CloneDelivery {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CloneDelivery.class);
+
+  /** A replica continues to fetch when a connection breaks, so asking again costs little. */
+  private static final int ATTEMPTS = 5;
+
+  /**
+   * The pause before the next attempt. Cloning makes nodes busy, so they may be suspected for a
+   * moment.
+   */
+  private static final long PAUSE_MILLIS = 1000;
+
+  /**
+   * A second for a megabyte: only a stuck replica takes so long, and a failed one is noticed
+   * earlier.
+   */
+  private static final long NANOS_PER_BYTE = 1000;
+
+  private final ClusterState state;
+  private final Requests requests;
+  private final ReplicaClient client;
+  private final Replica local;
+
+  private final ReplicaAvailability availability;
+  private final WaitPolicy waitPolicy;
+
+  /** By their numbers, which are hybrid times as those of snapshots. */
+  private final Map<Long, OfferedClone> offered = new ConcurrentHashMap<>();
+
+  public CloneDelivery(
+      ClusterState state,
+      Requests requests,
+      ReplicaClient client,
+      ReplicaAvailability availability,
+      WaitPolicy waitPolicy) {
+    this.availability = availability;
+    this.waitPolicy = waitPolicy;
+    this.state = state;
+    this.requests = requests;
+    this.client = client;
+    this.local = client.local();
+  }
+
+  /**
+   * One clone.
+   *
+   * @param version of the new entry
+   * @param original is not read any more when the delivery has completed
+   */
+  private record Request(
+      Key key,
+      Entry version,
+      CloneOffer.RangeReading original,
+      Requirement requirement,
+      long deadlineNanos) {}
+
+  /**
+   * Succeeds if all live replicas have the clone, and they meet a level.
+   *
+   * @param version of the new entry
+   * @param original a tree; is not read any more when the delivery has completed
+   */
+  public void deliver(
+      Key key, Entry version, Entry original, Level level, Completion<Boolean> done) {
+    TreeElements tree = (TreeElements) original.elements();
+    CloneOffer.RangeReading ranges =
+        (asked, answer) ->
+            local
+                .keyspace()
+                .execute(
+                    () -> new RangeReader(tree, local.encoding().rangeLimits()).answer(asked),
+                    answer);
+    Requirement requirement = availability.requirement(level, state.placement(key.slot()));
+    long deadlineNanos = waitPolicy.deadline() + tree.weightBytes() * NANOS_PER_BYTE;
+    new Delivery(new Request(key, version, ranges, requirement, deadlineNanos), done).start();
+  }
+
+  /** Answers a replica; false if the request is not for an offered clone. */
+  public boolean answer(Message.ReadRanges request, ReplyTo replyTo) {
+    OfferedClone clone = offered.get(request.snapshot());
+    if (clone == null) {
+      return false;
+    }
+    BiConsumer<Message.Status, byte[]> reply =
+        (status, contents) ->
+            replyTo.send(
+                new Message.RangesReply(request.id(), status, request.snapshot(), contents));
+    Completion<List<ElementRange>> done =
+        Completions.of(
+            ranges -> reply.accept(Message.Status.OK, ElementRange.encode(ranges)),
+            cause -> {
+              LOG.warn("a collection cannot be cloned to {}", request.key(), cause);
+              reply.accept(Message.Status.FAILED, new byte[0]);
+            });
+    local
+        .keyspace()
+        .execute(
+            () -> ElementRange.decode(request.ranges()),
+            Completions.then(done, asked -> clone.read(asked, done)));
+    return true;
+  }
+
+  private final class Delivery {
+    private final Request request;
+    private final Key key;
+    private final CloneOffer offer;
+    private final OfferedClone clone;
+    private final Quorum quorum;
+    private final Completion<Boolean> done;
+
+    Delivery(Request request, Completion<Boolean> done) {
+      this.request = request;
+      this.key = request.key();
+      this.offer = new CloneOffer(local.nextHybridTime(), request.version());
+      this.clone = new OfferedClone(local, request.original(), request.version());
+      this.quorum = new Quorum(request.requirement());
+      this.done = done;
+    }
+
+    void start() {
+      Placement placement = state.placement(key.slot());
+      Set<NodeId> nodes = new LinkedHashSet<>(state.live(placement.replicas()));
+      nodes.addAll(state.live(placement.others()));
+      offered.put(offer.number(), clone);
+      AllOf.each(
+          nodes,
+          (node, ended) -> offerTo(node, 1, ended),
+          Completions.of(
+              answered -> end(quorum.isReached()),
+              cause -> {
+                LOG.warn("a replica could not fetch the clone for {}", key, cause);
+                end(false);
+              }));
+    }
+
+    private void offerTo(NodeId node, int attempt, Completion<Boolean> ended) {
+      Completion<Boolean> fetched =
+          Completions.of(
+              changed -> {
+                hasIt(node);
+                ended.success(true);
+              },
+              cause -> requests.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
+      if (node.equals(state.self())) {
+        offer.fetch(local, key, clone, false, fetched);
+      } else {
+        EncodedEntry row = new EncodedEntry(request.version(), offer.encode());
+        client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));
+      }
+    }
+
+    private void failed(NodeId node, int attempt, Throwable cause, Completion<Boolean> ended) {
+      if (!state.isLive(node)) {
+        ended.success(false);
+      } else if (attempt < ATTEMPTS) {
+        LOG.info("node {} is asked again to fetch a clone: {}", node, cause.toString());
+        offerTo(node, attempt + 1, ended);
+      } else {
+        ended.failure(cause);
+      }
+    }
+
+    private synchronized void hasIt(NodeId node) {
+      quorum.answered(node, state);
+    }
+
+    private void end(boolean isDelivered) {
+      offered.remove(offer.number());
+      clone.close(
+          isDelivered
+              ? () -> done.success(true)
+              : () ->
+                  done.failure(
+                      ClusterException.timeout(
+                          "more replicas had to fetch the collection; the write may have been applied")));
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a transaction has seen of a key, and what it does to it.
+ *
+ * @param version the {@linkplain VectorClock#changes changes} of the row that it read
+ * @param validUntilMillis the last millisecond before something expires that the transaction relies
+ *     on; {@link Entry#NO_EXPIRY} for never
+ * @param effects in their order; none if it only reads the key
+ */
+public record UsedKey(
+    Key key, VectorClock version, long validUntilMillis, List<Change.Effect> effects) {
+  public boolean isChanged() {
+    return !effects.isEmpty();
+  }
+
+  /** The same without its effects. */
+  public UsedKey asRead() {
+    return new UsedKey(key, version, validUntilMillis, List.of());
+  }
+
+  /** Whether the transaction would see the same in a stored row. */
+  public boolean isCurrent(@Nullable Entry stored, long nowMillis) {
+    return nowMillis <= validUntilMillis
+        && Entry.clockOf(stored).changes().equals(version)
+        && (validUntilMillis == Entry.NO_EXPIRY || (stored != null && !stored.isTombstone()));
+  }
+
+  /** Whether the key has contents afterwards that it did not have. */
+  public boolean addsData() {
+    return effects.stream().anyMatch(effect -> !(effect instanceof Change.Delete));
+  }
+
+  /** The size of the keys and values of the elements that it puts. */
+  public long valueBytes() {
+    LongAdder bytes = new LongAdder();
+    for (Change.Effect effect : effects) {
+      if (effect instanceof Change.PutString put) {
+        bytes.add(put.value().length);
+      } else if (effect instanceof Change.PutCollection put) {
+        put.edits().forEachPut((element, value) -> bytes.add(element.length + value.length));
+      } else if (effect instanceof Change.Edit edit) {
+        edit.edits().forEachPut((element, value) -> bytes.add(element.length + value.length));
+      }
+    }
+    return bytes.sum();
+  }
+
+  /** Applies the effects. Their events are published by the node that has run the work. */
+  public void applyTo(Transaction.View view) {
+    for (Change.Effect effect : effects) {
+      view.update(
+          key,
+          (current, nowMillis) ->
+              current == null && setsExpiry(effect)
+                  ? Change.keep(true)
+                  : new Change<>(true, effect, Change.PUBLISHED));
+    }
+  }
+
+  private static boolean setsExpiry(Change.Effect effect) {
+    return (effect instanceof Change.Concurrent late ? late.effect() : effect)
+        instanceof Change.Expire;
+  }
+}

@@ -1,0 +1,164 @@
+package dev.rondo.cluster.scratch;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction.Held;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** An open transaction on a single node. Its commit is one transaction of the keyspace. */
+public final class LocalTransaction implements OpenTransaction {
+  private final Replica replica;
+  private final Keyspace keyspace;
+  private final Set<Key> declared;
+  private final Consistency consistency;
+  private final Transaction<?> work;
+  private final Host host;
+
+  /** The declared keys at one moment, until a view takes them. */
+  private final Map<Key, Held> snapshot = new HashMap<>();
+
+  private long nowMillis;
+  private @Nullable ScratchView view;
+  private boolean hasReadMore;
+  private int conflicts;
+
+  /** The keys of all attempts, from the second attempt on. */
+  private Claims.@Nullable Claim claim;
+
+  private LocalTransaction(
+      Replica replica,
+      Keyspace keyspace,
+      List<Key> keys,
+      Consistency consistency,
+      Transaction<?> work,
+      Host host) {
+    this.replica = replica;
+    this.keyspace = keyspace;
+    this.declared = new LinkedHashSet<>(keys);
+    this.consistency = consistency;
+    this.work = work;
+    this.host = host;
+  }
+
+  /** Makes those of a node. */
+  public static Factory of(Replica replica) {
+    return (keyspace, keys, consistency, work, host) ->
+        new LocalTransaction(replica, keyspace, keys, consistency, work, host);
+  }
+
+  @Override
+  public void begin(Completion<Boolean> done) {
+    endAttempt();
+    claim(declared);
+    hasReadMore = false;
+    Transaction<Boolean> read =
+        locked -> {
+          dropSnapshot(); // it runs again after a row was recovered
+          declared.forEach(key -> snapshot.put(key, locked.hold(key)));
+          nowMillis = locked.nowMillis();
+          return true;
+        };
+    keyspace.transact(declared, consistency, Transaction.of(Transaction.Kind.READS, read), done);
+  }
+
+  @Override
+  public ScratchView newView() {
+    closeView();
+    view = new ScratchView(replica, replica.store().actor(), this::read, keyspace, host, nowMillis);
+    return view;
+  }
+
+  private Held read(Key key, boolean needsElements) {
+    Held known = snapshot.remove(key);
+    if (known != null) {
+      return known;
+    }
+    hasReadMore = true;
+    claim(List.of(key));
+    return host.await(done -> keyspace.hold(key, consistency, done));
+  }
+
+  @Override
+  public void commit(Completion<Boolean> done) {
+    ScratchView scratch = Objects.requireNonNull(view);
+    if (!scratch.isChanged() && !scratch.hasEvents() && !hasReadMore) {
+      done.success(true);
+      return;
+    }
+    Transaction<Boolean> changes =
+        locked -> {
+          host.committing();
+          return scratch.apply(locked, claim != null);
+        };
+    Transaction<Boolean> apply = changes.by(work.origin(), null, work.turn()).under(claim);
+    Completion<Boolean> applied =
+        Completions.then(done, isApplied -> ended(isApplied, scratch.keys(), done));
+    if (scratch.isExclusive()) {
+      keyspace.transactExclusively(apply, applied);
+    } else {
+      keyspace.transact(scratch.keys(), consistency, apply, applied);
+    }
+  }
+
+  private void ended(boolean isApplied, Set<Key> used, Completion<Boolean> done) {
+    if (!isApplied && ++conflicts == MAX_CONFLICTS) {
+      done.failure(OpenTransaction.tooManyConflicts());
+      return;
+    }
+    if (!isApplied) {
+      claim = claim == null ? replica.claims().open() : claim;
+      claim(used);
+    }
+    done.success(isApplied);
+  }
+
+  /** Here no failure comes from the attempt itself. */
+  @Override
+  public void validate(Completion<Boolean> done) {
+    done.success(true);
+  }
+
+  private void claim(Collection<Key> more) {
+    if (claim != null) {
+      claim.add(more);
+    }
+  }
+
+  private void dropSnapshot() {
+    snapshot.values().forEach(Held::close);
+    snapshot.clear();
+  }
+
+  private void closeView() {
+    if (view != null) {
+      view.close();
+      view = null;
+    }
+  }
+
+  private void endAttempt() {
+    dropSnapshot();
+    closeView();
+  }
+
+  @Override
+  public void close() {
+    endAttempt();
+    if (claim != null) {
+      claim.close();
+    }
+  }
+}

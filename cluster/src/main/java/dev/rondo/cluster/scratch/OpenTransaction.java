@@ -1,0 +1,82 @@
+package dev.rondo.cluster.scratch;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Work that may find its keys as it runs, with all its attempts. Each is {@link #begin}, the work
+ * on a {@link #newView}, and {@link #commit}. After a conflict, the next attempt claims its keys,
+ * so that other writes wait. One step runs at a time, on any thread.
+ */
+public interface OpenTransaction extends AutoCloseable {
+  /** Conflicts with claims come only from other claims, failures and weak writes. */
+  int MAX_CONFLICTS = 100;
+
+  /** Makes them. */
+  interface Factory {
+    /**
+     * Opens one.
+     *
+     * @param keyspace is scanned and counted by the work
+     * @param keys those that are known in advance
+     * @param work only describes itself; the caller runs it
+     */
+    OpenTransaction open(
+        Keyspace keyspace, List<Key> keys, Consistency consistency, Transaction<?> work, Host host);
+  }
+
+  /** What runs the work. */
+  interface Host {
+    /** Runs an operation for the work, and returns its result or throws its failure. */
+    <A> A await(Consumer<Completion<A>> operation);
+
+    /**
+     * Reserves memory for the work's changes, or releases it if the amount is negative.
+     *
+     * @return false, and reserves nothing, if there is no room
+     */
+    boolean reserve(long bytes);
+
+    /** The changes are about to take effect. Throws if the work was cancelled. */
+    void committing();
+  }
+
+  /** Begins an attempt, and reads the keys that are known. */
+  void begin(Completion<Boolean> done);
+
+  /** A view of the attempt without any changes; it ends the view before it. */
+  ScratchView newView();
+
+  /**
+   * Whether the attempt will end in a conflict, so that its work should stop. To be asked now and
+   * then by work that takes long: keys that were read at different moments may make it loop.
+   */
+  default boolean isDoomed() {
+    return false;
+  }
+
+  /**
+   * Makes the changes of the last view.
+   *
+   * @param done receives false if nothing was done, and another attempt is needed
+   */
+  void commit(Completion<Boolean> done);
+
+  /** As {@link #commit}, without the changes: checks that a failure of the work is its result. */
+  void validate(Completion<Boolean> done);
+
+  /** Ends it, and lets other writes continue. */
+  @Override
+  void close();
+
+  /** The failure after {@link #MAX_CONFLICTS}. */
+  static ClusterException tooManyConflicts() {
+    return ClusterException.overloaded("the script's keys were changed during every attempt");
+  }
+}

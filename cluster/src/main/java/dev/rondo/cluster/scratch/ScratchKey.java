@@ -1,0 +1,249 @@
+package dev.rondo.cluster.scratch;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.EditedElements;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view's copy of one key. All changes to the key are merged into one, so the cost depends on how
+ * much is changed and not on how often. Not thread-safe.
+ */
+final class ScratchKey {
+  /** The memory overhead of a copy, excluding the entry and the key's bytes. */
+  private static final int BYTES = 300;
+
+  /**
+   * What tells the versions of a live entry apart. On a single node a key that was deleted and made
+   * again starts a new clock, so the hybrid times are needed, too.
+   */
+  private record Version(VectorClock clock, long elementsTime, long expiryTime) {
+    static @Nullable Version of(@Nullable Entry entry) {
+      return entry == null
+          ? null
+          : new Version(
+              entry.clock().changes(),
+              entry.elements().latestHybridTime(),
+              entry.expiryHybridTime());
+    }
+  }
+
+  private final long nowMillis;
+  private final @Nullable Version before;
+  private final VectorClock changes;
+  private final long endMillis;
+
+  /** The row that was read, if that is not live. */
+  private final @Nullable Entry tombstone;
+
+  private long validUntilMillis;
+  private StoreTransaction.Held held;
+  private @Nullable Entry entry;
+
+  // The merged change, in the order in which its parts are applied.
+  private boolean deleted;
+  private Change.@Nullable Effect contents;
+  private Change.@Nullable Effect expiry;
+
+  /**
+   * @param held the key's row; the copy closes it
+   */
+  ScratchKey(StoreTransaction.Held held, long nowMillis) {
+    Entry stored = held.entry();
+    this.nowMillis = nowMillis;
+    this.held = held;
+    this.entry = live(stored);
+    this.tombstone = stored != null && entry == null ? stored.asTombstone() : null;
+    this.before = Version.of(entry);
+    this.changes = Entry.clockOf(stored).changes();
+    this.endMillis = entry == null ? Entry.NO_EXPIRY : entry.endMillis();
+    this.validUntilMillis = endMillis;
+  }
+
+  private @Nullable Entry live(@Nullable Entry stored) {
+    return stored != null && stored.isLive(nowMillis) ? stored : null;
+  }
+
+  void close() {
+    held.close();
+  }
+
+  /** Releases the contents of a key that was only read, to save memory. */
+  void forget() {
+    if (!isChanged() && entry != null) {
+      entry = entry.unloaded();
+      held.close();
+    }
+  }
+
+  /** Whether the contents have to be read before they are used. */
+  boolean isUnloaded() {
+    return entry != null && !entry.isLoaded() && !isChanged();
+  }
+
+  /** Sets the contents after they were read again. If they have changed, the commit fails. */
+  void remember(StoreTransaction.Held again) {
+    held.close();
+    held = again;
+    entry = live(again.entry());
+  }
+
+  /** The approximate memory in bytes, without the key's. */
+  long weightBytes() {
+    return BYTES + (entry == null ? 0 : entry.weightBytes());
+  }
+
+  /** The entry after the changes; null if the key is absent. */
+  @Nullable Entry entry() {
+    return entry;
+  }
+
+  /** As {@link #entry}, or the tombstone that a new version has to follow. */
+  @Nullable Entry stored() {
+    return entry != null ? entry : tombstone;
+  }
+
+  /** Whether the key existed before the work. */
+  boolean existed() {
+    return before != null;
+  }
+
+  /** Whether the key's version has changed since it was read. */
+  boolean isTouched(@Nullable Entry now) {
+    return !Objects.equals(before, Version.of(now));
+  }
+
+  /** Whether what the key held before the work has expired. */
+  boolean hasExpired(long laterMillis) {
+    return laterMillis > endMillis;
+  }
+
+  /** Turns the merged change into a full replacement, because the entry it was based on is gone. */
+  void replaceAll() {
+    Entry last = entry;
+    if (isChanged() && last != null) {
+      contents = Change.putCopy(true, last).effect();
+      expiry = null;
+    }
+  }
+
+  /** The key's database was flushed: the flush is applied first. */
+  void flushed() {
+    entry = null;
+    deleted = false;
+    contents = null;
+    expiry = null;
+  }
+
+  /**
+   * An edit is about to be made. A field that it renews must not expire before the commit, or a
+   * reader could see it come back.
+   */
+  void beforeEdit(Change.Edit edit) {
+    if (entry == null
+        || entry.type() != DataType.HASH
+        || !(entry.shownElements() instanceof MapElements fields)
+        || fields.fieldExpiries().firstMillis() == Entry.NO_EXPIRY
+        || contents instanceof Change.PutCollection) {
+      return;
+    }
+    ElementEdits earlier = contents instanceof Change.Edit own ? own.edits() : new ElementEdits();
+    edit.edits()
+        .forEachPut(
+            (field, value) -> {
+              byte[] old = earlier.puts(field) ? null : fields.get(field);
+              long end = old == null ? Entry.NO_EXPIRY : HashFields.expireAtMillis(old);
+              validUntilMillis =
+                  end < nowMillis ? validUntilMillis : Math.min(validUntilMillis, end);
+            });
+  }
+
+  /**
+   * Makes a change.
+   *
+   * @param after what the key holds then; null or a tombstone for nothing
+   */
+  void change(Change.Effect effect, @Nullable Entry after) {
+    Entry current = entry;
+    entry = after == null || after.isTombstone() ? null : EditedElements.fitting(after);
+    if (entry == null) {
+      deleted = true;
+      contents = null;
+      expiry = null;
+    } else if (effect instanceof Change.Expire) {
+      expiry = effect;
+    } else if (effect instanceof Change.Edit edit && isOf(current, edit.type())) {
+      contents = joined(contents, edit);
+    } else {
+      contents = replacement(effect);
+      expiry = null;
+    }
+  }
+
+  private static boolean isOf(@Nullable Entry current, DataType type) {
+    return current != null
+        && current.type() == type
+        && current.shownElements() instanceof MapElements;
+  }
+
+  private static Change.Effect joined(Change.@Nullable Effect earlier, Change.Edit later) {
+    if (earlier instanceof Change.Edit edit) {
+      edit.edits().and(later.edits());
+      return edit;
+    }
+    if (earlier instanceof Change.PutCollection put) {
+      put.edits().and(later.edits());
+      return put;
+    }
+    return new Change.Edit(later.type(), copy(later.edits()));
+  }
+
+  /**
+   * Converts an effect into one that replaces the contents, as needed when an edit targets a
+   * missing key or a key of another type.
+   */
+  private static Change.Effect replacement(Change.Effect effect) {
+    if (effect instanceof Change.Edit edit) {
+      return new Change.PutCollection(edit.type(), copy(edit.edits()), Entry.NO_EXPIRY);
+    }
+    return effect instanceof Change.PutCollection put
+        ? new Change.PutCollection(put.type(), copy(put.edits()), put.expireAtMillis())
+        : effect;
+  }
+
+  /** Later edits are added to the copy. */
+  private static ElementEdits copy(ElementEdits edits) {
+    return new ElementEdits().and(edits);
+  }
+
+  /** Whether there is anything to apply. */
+  boolean isChanged() {
+    return (deleted && existed()) || contents != null || expiry != null;
+  }
+
+  /** What was read, with the merged change. */
+  UsedKey used(Key key) {
+    List<Change.Effect> effects = new ArrayList<>(1);
+    if (deleted && existed()) {
+      effects.add(new Change.Delete());
+    }
+    if (contents != null) {
+      effects.add(contents);
+    }
+    if (expiry != null) {
+      effects.add(expiry);
+    }
+    return new UsedKey(key, changes, validUntilMillis, effects);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * One attempt of a transaction towards the holders: it knows where it has keys, and renews and
+ * releases them. Thread-safe.
+ */
+final class Attempt implements AutoCloseable {
+  private static final long RENEWAL_MILLIS = Holdings.LIFE_MILLIS / 5;
+
+  final Claimant claimant;
+
+  private final Parts node;
+  private final Holders holders;
+  private final Client client;
+
+  // Guarded by this.
+  /** The keys that it may have claimed, marked or exported on each node. */
+  private final Map<NodeId, Set<Key>> holdings = new TreeMap<>();
+
+  private boolean isClosed;
+  private long renewalNanos;
+
+  Attempt(Parts node, Holders holders, Claimant claimant, Client client) {
+    this.node = node;
+    this.holders = holders;
+    this.claimant = claimant;
+    this.client = client;
+    this.renewalNanos = node.requests().deadlineIn(RENEWAL_MILLIS);
+  }
+
+  /** A node has some keys for this attempt, or is about to. */
+  void holds(NodeId holder, List<Key> keys) {
+    synchronized (this) {
+      if (!isClosed) {
+        holdings.computeIfAbsent(holder, first -> new HashSet<>()).addAll(keys);
+        return;
+      }
+    }
+    holders.tell(holder, new HolderRequest.Release(claimant)); // the first one came too early
+  }
+
+  /** Sends a request that releases its keys if it is done. */
+  void finish(NodeId holder, List<Key> keys, HolderRequest request, Completion<Boolean> done) {
+    holders.ask(
+        holder,
+        request,
+        client,
+        HolderReply.required(Completions.map(done, isDone -> released(holder, keys))));
+  }
+
+  synchronized boolean released(NodeId holder, List<Key> keys) {
+    Set<Key> left = holdings.get(holder);
+    if (left != null) {
+      keys.forEach(left::remove);
+      if (left.isEmpty()) {
+        holdings.remove(holder);
+      }
+    }
+    return true;
+  }
+
+  private synchronized List<NodeId> nodes() {
+    return List.copyOf(holdings.keySet());
+  }
+
+  /** Renews what it has; called every 10 to 50 ms. */
+  void tick(long nowNanos) {
+    synchronized (this) {
+      if (isClosed || nowNanos - renewalNanos < 0) {
+        return;
+      }
+      renewalNanos = node.requests().deadlineIn(RENEWAL_MILLIS);
+    }
+    nodes().forEach(holder -> holders.tell(holder, new HolderRequest.Renew(claimant)));
+  }
+
+  /** Releases all keys. */
+  @Override
+  public void close() {
+    List<NodeId> left;
+    synchronized (this) {
+      isClosed = true;
+      left = nodes();
+      holdings.clear();
+    }
+    left.forEach(holder -> holders.tell(holder, new HolderRequest.Release(claimant)));
+  }
+}

@@ -1,0 +1,21 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.keyspace.WriteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client of a transaction, as far as the holders on its executor's own node know it.
+ *
+ * @param origin see {@link Transaction#origin}
+ * @param turn see {@link Transaction#turn}
+ */
+record Client(long origin, WriteOrder.@Nullable Turn turn) {
+  static final Client NONE = new Client(0, null);
+
+  /** Lets the client's later writes run. */
+  void endTurn() {
+    if (turn != null) {
+      turn.end();
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.FieldReader;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.version.Mark;
+import java.util.List;
+
+/** Steps 3 to 7 of one attempt: it marks, validates, enters the ledger, and applies. */
+final class Commit {
+  private final Parts node;
+  private final Holders holders;
+  private final Resolver resolver;
+  private final Attempt attempt;
+  private final Inputs inputs;
+  private final Claimant claimant;
+  private final LedgerEntry entry;
+  private final List<UsedKey> onlyRead;
+  private final Mark mark;
+
+  /**
+   * @param level a majority at least
+   */
+  Commit(
+      Transactions all,
+      Attempt attempt,
+      Inputs inputs,
+      Level level,
+      long nowMillis,
+      List<UsedKey> used) {
+    this.node = all.node;
+    this.holders = all.holders;
+    this.resolver = all.resolver;
+    this.attempt = attempt;
+    this.inputs = inputs;
+    this.claimant = attempt.claimant.at(level);
+    this.entry = new LedgerEntry(nowMillis, used.stream().filter(UsedKey::isChanged).toList());
+    this.onlyRead = used.stream().filter(key -> !key.isChanged()).toList();
+    this.mark = Mark.of(node.local().nextHybridTime(), node.state().self().actor(), ledgerSlot());
+  }
+
+  /**
+   * That of a changed key, so that no other slot needs a majority; if possible one of this node.
+   */
+  private int ledgerSlot() {
+    return entry.keys().stream()
+        .mapToInt(used -> used.key().slot())
+        .filter(slot -> node.state().self().equals(holders.holderOf(slot, claimant.level())))
+        .findFirst()
+        .orElse(entry.keys().get(0).key().slot());
+  }
+
+  /**
+   * Starts.
+   *
+   * @param committed runs when no later write can come before this transaction
+   * @param done fails with an {@link UnknownOutcomeException} unless nothing was done
+   */
+  void start(Runnable committed, Completion<Boolean> done) {
+    Runnable apply =
+        () -> {
+          committed.run();
+          apply(done);
+        };
+    Completion<Boolean> valid =
+        Completions.of(all -> enter(apply, done), cause -> abort(cause, done));
+    // only after all marks: a reader could see a later write of a validated key, and then an
+    // unmarked one
+    holders.<UsedKey>atEach(
+        entry.keys(),
+        UsedKey::key,
+        claimant.level(),
+        this::setMarks,
+        Completions.then(valid, marked -> inputs.validate(onlyRead, true, valid)));
+  }
+
+  private void setMarks(NodeId holder, List<UsedKey> keys, Completion<Boolean> done) {
+    attempt.holds(holder, Parts.keysOf(keys));
+    boolean addsData = keys.stream().anyMatch(UsedKey::addsData);
+    holders.ask(
+        holder,
+        new HolderRequest.SetMarks(
+            claimant, mark, entry.nowMillis(), withoutEffects(keys), addsData),
+        Client.NONE,
+        HolderReply.required(done));
+  }
+
+  private void enter(Runnable apply, Completion<Boolean> done) {
+    holders.atLedger(
+        mark,
+        new HolderRequest.Enter(claimant, mark, entry.encode()),
+        Completions.of(
+            reply -> {
+              if (reply.isDone()) {
+                apply.run();
+              } else {
+                node.local().observe(new FieldReader(reply.bytes()).i64());
+                abort(new ConflictException(null), done);
+              }
+            },
+            cause -> {
+              if (Parts.didNothing(cause)) {
+                abort(cause, done);
+              } else {
+                findOut(cause, apply, done);
+              }
+            }));
+  }
+
+  /** If the entry is missing, a resolver may have finished it. So it never runs again. */
+  private void findOut(Throwable cause, Runnable apply, Completion<Boolean> done) {
+    Throwable unknown = new UnknownOutcomeException("the transaction may have run", cause);
+    resolver.decide(
+        mark,
+        node.deadline(0, 0),
+        Completions.of(
+            found -> found.ifPresentOrElse(same -> apply.run(), () -> abort(unknown, done)),
+            undecided -> done.failure(unknown)));
+  }
+
+  /** A mark that stays is resolved when the attempt is closed. */
+  private void abort(Throwable cause, Completion<Boolean> done) {
+    endMarks(
+        claimant.at(Level.Named.QUORUM),
+        withoutEffects(entry.keys()),
+        Completions.always(() -> done.failure(cause)));
+  }
+
+  /**
+   * Readers at a majority wait at the marks, so a late end takes nothing from what that level
+   * promises.
+   */
+  private void apply(Completion<Boolean> done) {
+    int replicas = node.state().replicas(mark.ledgerSlot()).size();
+    boolean needsMore =
+        claimant.level() == Level.Named.EACH_QUORUM
+            || claimant.level().required(replicas) > replicas / 2 + 1;
+    endMarks(
+        claimant,
+        entry.keys(),
+        Completions.of(
+            all -> {
+              resolver.forget(mark);
+              done.success(true);
+            },
+            cause -> {
+              resolver.finish(mark, entry);
+              if (needsMore) {
+                done.failure(
+                    new UnknownOutcomeException("the transaction has too few copies", cause));
+              } else {
+                done.success(true);
+              }
+            }));
+  }
+
+  private void endMarks(Claimant by, List<UsedKey> keys, Completion<Boolean> done) {
+    holders.<UsedKey>atEach(
+        keys,
+        UsedKey::key,
+        by.level(),
+        (holder, some, ended) ->
+            attempt.finish(
+                holder,
+                Parts.keysOf(some),
+                new HolderRequest.EndMarks(by, mark, entry.nowMillis(), some),
+                ended),
+        done);
+  }
+
+  private static List<UsedKey> withoutEffects(List<UsedKey> keys) {
+    return keys.stream().map(UsedKey::asRead).toList();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.ring.Plan.Kind;
+import dev.rondo.storage.key.Key;
+import org.jspecify.annotations.Nullable;
+
+/** An attempt has to end because of another transaction or write. It has changed nothing. */
+final class ConflictException extends ClusterException {
+  private static final long serialVersionUID = 1L;
+
+  private final transient @Nullable Key awaited;
+
+  /**
+   * @param awaited the key of an older claim to which it gives way; null if a key has changed
+   */
+  ConflictException(@Nullable Key awaited) {
+    super(Kind.OVERLOADED, "other commands have claimed the keys");
+    this.awaited = awaited;
+  }
+
+  @Nullable Key awaited() {
+    return awaited;
+  }
+}

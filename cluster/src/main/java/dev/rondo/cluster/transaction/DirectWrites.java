@@ -1,0 +1,127 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of an attempt without marks: for one key, for weak writes, during an upgrade, and for a
+ * large collection that a key adopts. It fails with an {@link UnknownOutcomeException} unless
+ * nothing was done.
+ */
+final class DirectWrites {
+  private final Parts node;
+  private final Holders holders;
+  private final Attempt attempt;
+  private final Claimant claimant;
+
+  DirectWrites(Transactions all, Attempt attempt, Level level) {
+    this.node = all.node;
+    this.holders = all.holders;
+    this.attempt = attempt;
+    this.claimant = attempt.claimant.at(level);
+  }
+
+  /**
+   * Checks and changes keys with one coordinator in one write.
+   *
+   * @param lacksLease see {@link HolderRequest.WriteAll}
+   */
+  void together(List<UsedKey> used, boolean lacksLease, Completion<Boolean> done) {
+    boolean changes = used.stream().anyMatch(UsedKey::isChanged);
+    HolderRequest write = new HolderRequest.WriteAll(claimant, used, lacksLease);
+    holders.<UsedKey>atEach(
+        used.subList(0, 1),
+        UsedKey::key,
+        claimant.level(),
+        (holder, first, ended) -> attempt.finish(holder, Parts.keysOf(used), write, ended),
+        Completions.of(
+            done::success,
+            cause ->
+                done.failure(
+                    changes && cause instanceof ClusterException && !Parts.didNothing(cause)
+                        ? new UnknownOutcomeException("the write may have been applied", cause)
+                        : cause)));
+  }
+
+  /**
+   * Changes claimed keys one by one, so a failure may leave some unchanged.
+   *
+   * @param source of a move; it changes last, once a majority has the target. Null for none
+   */
+  void oneByOne(
+      List<UsedKey> changed, @Nullable Key source, ScratchView view, Completion<Boolean> done) {
+    List<UsedKey> last = changed.stream().filter(used -> used.key().equals(source)).toList();
+    List<UsedKey> others = changed.stream().filter(used -> !used.key().equals(source)).toList();
+    Completion<Boolean> all =
+        Completions.of(
+            done::success,
+            cause ->
+                done.failure(new UnknownOutcomeException("the command may be half done", cause)));
+    Loop.forEach(
+        others,
+        Parts.KEYS_AT_ONCE,
+        (used, one) -> write(used, view, !last.isEmpty(), one),
+        Completions.then(
+            all,
+            first -> Loop.forEach(last, 1, (used, one) -> write(used, view, false, one), all)));
+  }
+
+  /** Lets the writers of a key continue that was only read. */
+  void release(Key key) {
+    HolderRequest release =
+        new HolderRequest.Write(claimant, key, VectorClock.EMPTY, List.of(), false);
+    send(key, release, node.deadline(0, 0), Completions.always(() -> {}));
+  }
+
+  private void write(UsedKey used, ScratchView view, boolean isTarget, Completion<Boolean> done) {
+    Key key = used.key();
+    if (!(used.effects().get(used.effects().size() - 1) instanceof Change.Adopt adopt)) {
+      HolderRequest write =
+          new HolderRequest.Write(claimant, key, used.version(), used.effects(), isTarget);
+      send(key, write, node.deadline(0, 0), done);
+      return;
+    }
+    // the replicas fetch the elements, and a write of the coordinator confirms them
+    Entry copy = Objects.requireNonNull(view.peek(key));
+    List<Change.Effect> touch = List.of(new Change.Expire(copy.expireAtMillis()));
+    HolderRequest confirm = new HolderRequest.Write(claimant, key, copy.clock(), touch, isTarget);
+    node.clones()
+        .deliver(
+            key,
+            copy,
+            adopt.source(),
+            claimant.level(),
+            Completions.then(done, delivered -> send(key, confirm, node.deadline(0, 0), done)));
+  }
+
+  private void send(Key key, HolderRequest write, long deadlineNanos, Completion<Boolean> done) {
+    holders.<Key>atEach(
+        List.of(key),
+        same -> same,
+        claimant.level(),
+        (holder, one, ended) -> attempt.finish(holder, one, write, ended),
+        Completions.of(
+            done::success,
+            cause -> {
+              if (Parts.didNothing(cause) && node.hasTime(deadlineNanos)) {
+                node.requests()
+                    .later(Parts.RETRY_MILLIS, () -> send(key, write, deadlineNanos, done));
+              } else {
+                done.failure(cause);
+              }
+            }));
+  }
+}

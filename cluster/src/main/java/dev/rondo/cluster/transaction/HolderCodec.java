@@ -1,0 +1,197 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.forward.FieldReader;
+import dev.rondo.cluster.forward.FieldWriter;
+import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Insertion;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transport.Declarations;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Mark;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Turns the requests for holders, and their replies, into bytes and back: {@code
+ * cluster/PROTOCOL.md}, "Transactions". Pure.
+ */
+final class HolderCodec {
+  /**
+   * The first byte of a request. It is the version, and differs from that of forwarded commands.
+   */
+  private static final int VERSION = 0x41;
+
+  private static final Declarations<HolderRequest.Kind<HolderRequest>> REQUESTS =
+      new Declarations<>(HolderRequest.class, HolderRequest.Kind.class, HolderRequest.Kind::number);
+
+  private static final int MIN_USED_BYTES = 12;
+
+  /** A deletion, new contents and an expiry. */
+  private static final int MAX_EFFECTS = 3;
+
+  private static final int DELETE = 1;
+  private static final int PUT_STRING = 2;
+  private static final int EDIT = 3;
+  private static final int PUT_COLLECTION = 4;
+  private static final int EXPIRE = 5;
+
+  // An index is a wire code, so new values must be appended.
+  private static final List<Claims.Kind> KINDS =
+      List.of(Claims.Kind.COMMAND, Claims.Kind.CLONE, Claims.Kind.OPTIMISTIC);
+  private static final List<Insertion.Place> PLACES =
+      List.of(Insertion.Place.LIST_HEAD, Insertion.Place.LIST_TAIL, Insertion.Place.SET);
+  private static final List<HolderReply.Status> STATUSES =
+      List.of(
+          HolderReply.Status.DONE,
+          HolderReply.Status.GIVE_WAY,
+          HolderReply.Status.WRONG_TYPE,
+          HolderReply.Status.CONFLICT,
+          HolderReply.Status.DISK_FULL);
+
+  private HolderCodec() {}
+
+  /** Whether the bytes of a forwarded request are those of a holder's request. */
+  static boolean isRequest(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == VERSION;
+  }
+
+  static byte[] encode(HolderRequest request) {
+    Claimant by = request.claimant();
+    HolderRequest.Kind<HolderRequest> kind = REQUESTS.of(request);
+    FieldWriter out = new FieldWriter().u8(VERSION).u8(KINDS.indexOf(by.kind()));
+    out.i64(by.age().since()).i64(by.age().node()).i64(by.attempt()).text(by.level().toString());
+    kind.writer().accept(request, out.u8(kind.number()));
+    return out.done();
+  }
+
+  /**
+   * @throws MalformedForwardException when the bytes cannot be decoded
+   */
+  static HolderRequest decode(byte[] bytes) {
+    FieldReader in = new FieldReader(bytes);
+    in.expectVersion(VERSION);
+    try {
+      Claimant by =
+          new Claimant(
+              in.oneOf(KINDS), new Claims.Age(in.i64(), in.i64()), in.i64(), Level.parse(text(in)));
+      HolderRequest request = REQUESTS.get(in.u8()).reader().apply(by, in);
+      in.end();
+      return request;
+    } catch (IllegalArgumentException | StoreException e) {
+      throw new MalformedForwardException("a request of a transaction is malformed: " + e);
+    }
+  }
+
+  static FieldWriter write(Mark mark, FieldWriter out) {
+    return out.i64(mark.time()).i64(mark.origin());
+  }
+
+  static Mark mark(FieldReader in) {
+    return new Mark(in.i64(), in.i64());
+  }
+
+  static FieldWriter write(List<UsedKey> keys, FieldWriter out) {
+    return out.list(
+        keys,
+        used ->
+            out.key(used.key())
+                .clock(used.version())
+                .i64(used.validUntilMillis())
+                .list(used.effects(), effect -> write(effect, out)));
+  }
+
+  static List<UsedKey> used(FieldReader in) {
+    return in.list(
+        MIN_USED_BYTES,
+        Integer.MAX_VALUE,
+        () ->
+            new UsedKey(key(in), in.clock(), in.i64(), in.list(1, MAX_EFFECTS, () -> effect(in))));
+  }
+
+  static void write(Insertion insertion, FieldWriter out) {
+    out.u8(PLACES.indexOf(insertion.place()))
+        .bytes(insertion.value())
+        .text(insertion.event().name());
+  }
+
+  static Insertion insertion(FieldReader in) {
+    Insertion.Place place = in.oneOf(PLACES);
+    KeyEvent.Kind events = place == Insertion.Place.SET ? KeyEvent.Kind.SET : KeyEvent.Kind.LIST;
+    return new Insertion(place, bytes(in), new KeyEvent(events, text(in)));
+  }
+
+  static void write(Change.Effect effect, FieldWriter out) {
+    if (effect instanceof Change.Delete) {
+      out.u8(DELETE);
+    } else if (effect instanceof Change.PutString put) {
+      out.u8(PUT_STRING).bytes(put.value()).i64(put.expireAtMillis());
+    } else if (effect instanceof Change.Edit edit) {
+      write(edit.edits(), out.u8(EDIT).u8(edit.type().code()));
+    } else if (effect instanceof Change.PutCollection put) {
+      write(put.edits(), out.u8(PUT_COLLECTION).u8(put.type().code())).i64(put.expireAtMillis());
+    } else if (effect instanceof Change.Expire expire) {
+      out.u8(EXPIRE).i64(expire.expireAtMillis());
+    } else {
+      throw new IllegalArgumentException("no coordinator is sent " + effect.getClass());
+    }
+  }
+
+  static Change.Effect effect(FieldReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case DELETE -> new Change.Delete();
+      case PUT_STRING -> new Change.PutString(bytes(in), in.i64());
+      case EDIT -> new Change.Edit(DataType.ofCode(in.u8()), edits(in));
+      case PUT_COLLECTION ->
+          new Change.PutCollection(DataType.ofCode(in.u8()), edits(in), in.i64());
+      case EXPIRE -> new Change.Expire(in.i64());
+      default -> throw new IllegalArgumentException("no effect " + kind);
+    };
+  }
+
+  private static FieldWriter write(ElementEdits edits, FieldWriter out) {
+    List<byte[]> removed = edits.keys().stream().filter(edits::removes).toList();
+    out.list(removed, out::bytes).varint(edits.size() - removed.size());
+    edits.forEachPut((key, value) -> out.bytes(key).bytes(value));
+    return out;
+  }
+
+  private static ElementEdits edits(FieldReader in) {
+    ElementEdits edits = new ElementEdits();
+    in.list(1, Integer.MAX_VALUE, () -> bytes(in)).forEach(edits::remove);
+    for (int i = in.count(2, Integer.MAX_VALUE); i > 0; i--) {
+      edits.put(bytes(in), bytes(in));
+    }
+    return edits;
+  }
+
+  static Key key(FieldReader in) {
+    return new Key(in.u8(), bytes(in));
+  }
+
+  private static String text(FieldReader in) {
+    return new String(bytes(in), StandardCharsets.UTF_8);
+  }
+
+  private static byte[] bytes(FieldReader in) {
+    return in.bytes(Integer.MAX_VALUE);
+  }
+
+  static byte[] encode(HolderReply reply) {
+    return new FieldWriter().u8(STATUSES.indexOf(reply.status())).bytes(reply.bytes()).done();
+  }
+
+  /** Throws an unchecked exception when the bytes cannot be decoded. */
+  static HolderReply decodeReply(byte[] bytes) {
+    FieldReader in = new FieldReader(bytes);
+    return new HolderReply(in.oneOf(STATUSES), bytes(in));
+  }
+}

@@ -1,0 +1,54 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+
+/** The answer to a {@link HolderRequest}, which says what the bytes are. */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record HolderReply(Status status, byte[] bytes) {
+  static final HolderReply DONE = new HolderReply(Status.DONE);
+  static final HolderReply CONFLICT = new HolderReply(Status.CONFLICT);
+
+  /** After all but the first, the request has not had its effect. */
+  enum Status {
+    DONE,
+    /** The attempt has to release its keys, and wait for one. The bytes may name it. */
+    GIVE_WAY,
+    /** The key of an insertion has another type. */
+    WRONG_TYPE,
+    /** A key is not as it was read, or another transaction has it. */
+    CONFLICT,
+    DISK_FULL
+  }
+
+  HolderReply(Status status) {
+    this(status, new byte[0]);
+  }
+
+  static HolderReply of(byte[] bytes) {
+    return new HolderReply(Status.DONE, bytes);
+  }
+
+  static HolderReply of(boolean isDone) {
+    return isDone ? DONE : CONFLICT;
+  }
+
+  boolean isDone() {
+    return status == Status.DONE;
+  }
+
+  /** A completion that succeeds only if a request is done. */
+  static Completion<HolderReply> required(Completion<Boolean> done) {
+    return Completions.then(
+        done,
+        reply -> {
+          switch (reply.status) {
+            case DONE -> done.success(true);
+            case DISK_FULL ->
+                done.failure(StoreException.diskFull("a node has no room for new data"));
+            case GIVE_WAY, WRONG_TYPE, CONFLICT -> done.failure(new ConflictException(null));
+          }
+        });
+  }
+}

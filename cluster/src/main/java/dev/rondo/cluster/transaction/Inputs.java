@@ -1,0 +1,348 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.FieldReader;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.HolderRequest.Claiming;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction.Held;
+import dev.rondo.storage.tree.PageImport;
+import dev.rondo.storage.version.VectorClock;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows on which one attempt's work runs: steps 1 and 4 of the commit. They come from the
+ * holders; a large collection comes in the pages that the work uses. Thread-safe.
+ */
+final class Inputs implements ScratchView.Source, AutoCloseable {
+  /**
+   * How the keys are read.
+   *
+   * @param asWriter see {@link HolderRequest.Read}
+   * @param keepsRows whether the work may run again on them; if not, its view takes them
+   */
+  record Way(boolean claims, boolean asWriter, boolean keepsRows) {}
+
+  private final Parts node;
+  private final Holders holders;
+  private final Attempt attempt;
+  private final Way way;
+  private final OpenTransaction.Host host;
+
+  // Guarded by this.
+  private final Map<Key, Held> rows = new LinkedHashMap<>();
+  private final Map<Key, VectorClock> versions = new LinkedHashMap<>();
+
+  /** The keys that were read without a lease. */
+  private final Set<Key> unleased = new HashSet<>(0);
+
+  /** At how many moments keys were read; any number above 1 stands for more. */
+  private int moments;
+
+  private long firstEndMillis = Entry.NO_EXPIRY;
+  private boolean hasAsked;
+  private boolean hasLoaded;
+  private boolean isClosed;
+
+  /** EXEC and {@code redis.pcall} swallow exceptions, so the first is kept. */
+  private volatile @Nullable RuntimeException obstacle;
+
+  Inputs(Parts node, Holders holders, Attempt attempt, Way way, OpenTransaction.Host host) {
+    this.node = node;
+    this.holders = holders;
+    this.attempt = attempt;
+    this.way = way;
+    this.host = host;
+  }
+
+  /** Reads those of some keys that were not read yet. */
+  void fetch(Collection<Key> keys, Completion<Boolean> done) {
+    List<Key> missing;
+    synchronized (this) {
+      missing = keys.stream().filter(key -> !versions.containsKey(key)).toList();
+    }
+    fetch(missing, false, done);
+  }
+
+  private void fetch(List<Key> keys, boolean needsElements, Completion<Boolean> done) {
+    if (keys.isEmpty()) {
+      done.success(true);
+      return;
+    }
+    boolean isFirst;
+    synchronized (this) {
+      isFirst = !hasAsked;
+      hasAsked = true;
+    }
+    holders.<Key>atEach(
+        keys,
+        key -> key,
+        attempt.claimant.level(),
+        (holder, some, ended) -> {
+          Claiming claiming =
+              isFirst && some.size() == keys.size() ? Claiming.FIRST : Claiming.FURTHER;
+          HolderRequest.Read read =
+              new HolderRequest.Read(
+                  attempt.claimant,
+                  some,
+                  way.claims() ? claiming : Claiming.NO,
+                  way.asWriter(),
+                  needsElements);
+          read(holder, read, Completions.attempt(ended, found -> add(some, found)));
+        },
+        done);
+  }
+
+  private void read(NodeId holder, HolderRequest.Read read, Completion<Rows> done) {
+    boolean isOlder = !holders.isSelf(holder) && !node.state().isUpgraded(holder);
+    if (isOlder && (!way.claims() || read.needsElements())) {
+      holders.own().read(asReader(read), done);
+    } else if (way.claims()) {
+      attempt.holds(holder, read.keys());
+      Completion<Rows> claimed = Completions.after(() -> attempt.holds(holder, read.keys()), done);
+      if (isOlder) {
+        OlderNodes.claim(
+            node.state(),
+            read,
+            (one, reply) -> holders.ask(holder, one, Client.NONE, reply),
+            claimed);
+      } else {
+        readAt(holder, read, claimed);
+      }
+    } else if (way.asWriter() || holders.isSelf(holder)) {
+      readAt(holder, read, done);
+    } else {
+      Hedge<Rows> first = new Hedge<>(done, Rows::close, here -> holders.own().read(read, here));
+      holders.askToRead(holder, read, first::askOther, decoding(holder, read, first));
+    }
+  }
+
+  private HolderRequest.Read asReader(HolderRequest.Read read) {
+    return new HolderRequest.Read(
+        atMajority(), read.keys(), Claiming.NO, false, read.needsElements());
+  }
+
+  /** The level of reads beside a write, which may need more replicas or fewer. */
+  private Claimant atMajority() {
+    Claimant claimant = attempt.claimant;
+    Level majority = claimant.level().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
+    return way.asWriter() ? claimant.at(majority) : claimant;
+  }
+
+  private void readAt(NodeId holder, HolderRequest.Read read, Completion<Rows> done) {
+    if (holders.isSelf(holder)) {
+      holders.own().read(read, done);
+    } else {
+      holders.ask(holder, read, Client.NONE, decoding(holder, read, done));
+    }
+  }
+
+  private Completion<HolderReply> decoding(
+      NodeId holder, HolderRequest.Read read, Completion<Rows> done) {
+    return Completions.attempt(
+        done,
+        reply -> {
+          if (!reply.isDone()) {
+            throw new ConflictException(HolderCodec.key(new FieldReader(reply.bytes())));
+          }
+          return Rows.decode(reply.bytes(), read.keys(), key -> importOf(holder, key));
+        });
+  }
+
+  private PageImport importOf(NodeId holder, Key key) {
+    attempt.holds(holder, List.of(key));
+    return new PageImport(
+        (id, more, into) -> {
+          MapElements.requireFitsMemory(into.bytes());
+          await(
+              done ->
+                  holders.ask(
+                      holder,
+                      new HolderRequest.Pages(attempt.claimant, key, id, more),
+                      Client.NONE,
+                      Completions.attempt(done, reply -> addPages(reply, into))));
+        });
+  }
+
+  private static boolean addPages(HolderReply reply, PageImport into) {
+    if (!reply.isDone()) {
+      throw new ConflictException(null);
+    }
+    into.add(reply.bytes());
+    return true;
+  }
+
+  /**
+   * Takes rows. A key that is read again must have its version, unless weak writes are expected.
+   */
+  private synchronized boolean add(List<Key> keys, Rows found) {
+    boolean isSame = true;
+    moments += found.isSnapshot() ? 1 : 2;
+    for (int i = 0; i < keys.size(); i++) {
+      Key key = keys.get(i);
+      Held row = found.rows().get(i);
+      Entry entry = row.entry();
+      VectorClock version = Entry.clockOf(entry).changes();
+      VectorClock earlier = versions.putIfAbsent(key, version);
+      if (!found.isLeased()) {
+        unleased.add(key);
+      }
+      isSame &= earlier == null || earlier.equals(version) || unleased.contains(key);
+      if (entry != null && !entry.isTombstone()) {
+        firstEndMillis = Math.min(firstEndMillis, entry.firstEndMillis());
+      }
+      Held unused = isClosed ? row : rows.put(key, row);
+      if (unused != null) {
+        unused.close();
+      }
+    }
+    if (!isSame) {
+      throw new ConflictException(null);
+    }
+    return true;
+  }
+
+  @Override
+  public Held read(Key key, boolean needsElements) {
+    Held row = take(key, needsElements);
+    while (row == null) {
+      List<Key> wanted = toFetch(key);
+      await(done -> fetch(wanted, needsElements, done));
+      row = take(key, needsElements);
+    }
+    return row;
+  }
+
+  private synchronized @Nullable Held take(Key key, boolean needsElements) {
+    Held row = rows.get(key);
+    if (row == null || (needsElements && isUnloaded(row))) {
+      return null;
+    }
+    return way.keepsRows() ? Held.of(row.entry()) : rows.remove(key);
+  }
+
+  /** The first time the contents of one key, which is enough for most work; then those of all. */
+  private synchronized List<Key> toFetch(Key key) {
+    Set<Key> wanted = new LinkedHashSet<>(List.of(key));
+    if (rows.containsKey(key)) {
+      rows.forEach(
+          (other, row) -> {
+            if (hasLoaded && way.keepsRows() && isUnloaded(row)) {
+              wanted.add(other);
+            }
+          });
+      hasLoaded = true;
+    }
+    return List.copyOf(wanted);
+  }
+
+  private static boolean isUnloaded(Held row) {
+    Entry entry = row.entry();
+    return entry != null && !entry.isLoaded();
+  }
+
+  private void await(Consumer<Completion<Boolean>> operation) {
+    RuntimeException earlier = obstacle;
+    if (earlier != null) {
+      throw earlier;
+    }
+    var unused =
+        host.<Boolean>await(
+            done ->
+                operation.accept(
+                    Completions.of(
+                        done::success,
+                        cause -> {
+                          stop(cause);
+                          done.failure(cause);
+                        })));
+  }
+
+  /** The attempt cannot succeed. */
+  void stop(Throwable cause) {
+    if (obstacle == null) {
+      obstacle = cause instanceof RuntimeException e ? e : new IllegalStateException(cause);
+    }
+  }
+
+  /** Why the attempt cannot succeed; null while it may. */
+  @Nullable RuntimeException obstacle() {
+    return obstacle;
+  }
+
+  /** Checks that keys are as they were read; fails with a {@link ConflictException} if not. */
+  void validate(List<UsedKey> used, boolean releases, Completion<Boolean> done) {
+    holders.<UsedKey>atEach(
+        used,
+        UsedKey::key,
+        attempt.claimant.level(),
+        (holder, some, ended) -> {
+          HolderRequest request = new HolderRequest.Validate(atMajority(), some, releases);
+          Consumer<Completion<HolderReply>> here =
+              reply -> holders.own().run(request, Client.NONE, reply);
+          List<Key> released = releases ? Parts.keysOf(some) : List.of();
+          if (!holders.isSelf(holder) && !node.state().isUpgraded(holder)) {
+            here.accept(HolderReply.required(ended));
+          } else if (way.claims() || way.asWriter() || holders.isSelf(holder)) {
+            attempt.finish(holder, released, request, ended);
+          } else {
+            Hedge<HolderReply> first = new Hedge<>(HolderReply.required(ended), late -> {}, here);
+            holders.askToRead(holder, request, first::askOther, first);
+          }
+        },
+        done);
+  }
+
+  /** The versions of all keys that were read, without their expiries. */
+  synchronized List<UsedKey> versions() {
+    return versions.entrySet().stream()
+        .map(each -> new UsedKey(each.getKey(), each.getValue(), Entry.NO_EXPIRY, List.of()))
+        .toList();
+  }
+
+  synchronized int moments() {
+    return moments;
+  }
+
+  /** Whether the rows show one moment at a time, so that a reply which changes nothing is right. */
+  synchronized boolean isSnapshotAt(long nowMillis) {
+    return moments <= 1 && nowMillis <= firstEndMillis;
+  }
+
+  synchronized boolean isLeased(Key key) {
+    return !unleased.contains(key);
+  }
+
+  /** The size of the contents that are loaded. */
+  synchronized long weightBytes() {
+    long bytes = 0;
+    for (Held row : rows.values()) {
+      Entry entry = row.entry();
+      bytes += entry == null || !entry.isLoaded() ? 0 : entry.elements().weightBytes();
+    }
+    return bytes;
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    rows.values().forEach(Held::close);
+    rows.clear();
+  }
+}

@@ -1,0 +1,306 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.coordinator.CoordinatedWrites;
+import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.HolderRequest.Claiming;
+import dev.rondo.cluster.transaction.Holdings.Holding;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction.Held;
+import dev.rondo.storage.tree.PageExport;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of transactions at a holder that need no marks: reads, validation and direct writes.
+ * Thread-safe.
+ */
+final class KeyService {
+  private final Parts node;
+  private final Holdings holdings;
+
+  KeyService(Parts node, Holdings holdings) {
+    this.node = node;
+    this.holdings = holdings;
+  }
+
+  /**
+   * Claims and reads keys; fails with a {@link ConflictException} if the attempt has to give way.
+   */
+  void read(HolderRequest.Read read, Completion<Rows> done) {
+    if (read.claiming() == Claiming.NO) {
+      new Reading(read).start(done);
+    } else {
+      claim(
+          read.claimant(),
+          read.keys(),
+          read.claiming(),
+          Completions.then(done, all -> new Reading(read).start(done)));
+    }
+  }
+
+  void claim(Claimant claimant, List<Key> keys, Claiming claiming, Completion<Boolean> done) {
+    Claims.Claim claim = holdings.open(claimant, keys).claim;
+    long deadlineNanos = node.deadline(keys.size(), 0);
+    Loop.forEach(
+        keys,
+        1,
+        (key, next) ->
+            claim.acquire(
+                key,
+                claiming == Claiming.FURTHER || !key.equals(keys.get(0)),
+                deadlineNanos,
+                Completions.then(
+                    next,
+                    isGranted -> {
+                      if (isGranted) {
+                        next.success(true);
+                      } else {
+                        next.failure(new ConflictException(key));
+                      }
+                    })),
+        done);
+  }
+
+  /** The reads of one request. */
+  private final class Reading {
+    private final HolderRequest.Read read;
+    private final long deadlineNanos;
+
+    // Guarded by this.
+    private final Map<Key, Held> rows = new HashMap<>();
+    private boolean isLeased = true;
+    private boolean hasFailed;
+
+    Reading(HolderRequest.Read read) {
+      this.read = read;
+      this.deadlineNanos = node.deadline(read.keys().size(), 0);
+    }
+
+    void start(Completion<Rows> done) {
+      Collection<List<Key>> groups =
+          read.asWriter()
+              ? node.byCoordinator(read.keys(), key -> key)
+              : read.keys().stream().map(List::of).toList();
+      Loop.forEach(
+          groups,
+          Parts.KEYS_AT_ONCE,
+          read.asWriter() ? this::asWriter : (one, ended) -> asReader(one.get(0), ended),
+          Completions.of(
+              all -> done.success(result(groups.size() == 1)),
+              cause -> {
+                discard();
+                done.failure(cause);
+              }));
+    }
+
+    private void asWriter(List<Key> keys, Completion<Boolean> done) {
+      // without a lease name a write-back changes the version, so the first read only makes that
+      if (node.state().leaseName() == 0) {
+        snapshot(keys, Completions.then(done, first -> snapshot(keys, done)));
+      } else {
+        snapshot(keys, done);
+      }
+    }
+
+    private void snapshot(List<Key> keys, Completion<Boolean> done) {
+      node.coordinated()
+          .transact(
+              Writes.Request.of(keys, read.claimant().level(), deadlineNanos),
+              null,
+              hasLease ->
+                  Transaction.of(
+                      Transaction.Kind.READS,
+                      view -> {
+                        keys.forEach(key -> put(key, hold(key, view)));
+                        return hasLease;
+                      }),
+              () -> {},
+              Completions.map(done, this::noteLease));
+    }
+
+    private Held hold(Key key, Transaction.View view) {
+      Entry stored = view.stored(key);
+      return stored == null || stored.isLive(view.nowMillis())
+          ? view.hold(key)
+          : Held.of(stored.asTombstone());
+    }
+
+    private void asReader(Key key, Completion<Boolean> done) {
+      Level level = read.claimant().level();
+      node.reads()
+          .read(
+              read.needsElements()
+                  ? new Reads.Request(key, true, level, deadlineNanos)
+                  : Reads.Request.withoutLarge(key, level, deadlineNanos),
+              Completions.<@Nullable Entry, Boolean>map(
+                  done, stored -> put(key, Held.pinning(stored))));
+    }
+
+    private synchronized boolean noteLease(boolean hasLease) {
+      isLeased &= hasLease;
+      return true;
+    }
+
+    private synchronized boolean put(Key key, Held row) {
+      Held unused = hasFailed ? row : rows.put(key, row);
+      if (unused != null) {
+        unused.close();
+      }
+      return true;
+    }
+
+    private synchronized void discard() {
+      hasFailed = true;
+      rows.values().forEach(Held::close);
+    }
+
+    private synchronized Rows result(boolean isSnapshot) {
+      return new Rows(read.keys().stream().map(rows::get).toList(), isLeased, isSnapshot);
+    }
+  }
+
+  /** Encodes what was read for another node, and keeps the trees for it. */
+  void encode(HolderRequest.Read read, Rows rows, Completion<HolderReply> done) {
+    Rows.Exports exports =
+        (key, row, pages) -> holdings.open(read.claimant(), List.of(key)).export(key, row, pages);
+    Supplier<HolderReply> reply =
+        () -> HolderReply.of(rows.encode(read, node.local().encoding(), exports));
+    Completion<HolderReply> closing =
+        Completions.of(
+            done::success,
+            cause -> {
+              rows.close();
+              done.failure(cause);
+            });
+    if (rows.isHeavy()) {
+      node.local().store().execute(reply, closing);
+    } else {
+      Completions.<Boolean, HolderReply>attempt(closing, now -> reply.get()).success(true);
+    }
+  }
+
+  void pages(HolderRequest.Pages asked, Completion<HolderReply> done) {
+    Holding holding = holdings.find(asked.claimant());
+    PageExport export = holding == null ? null : holding.exportOf(asked.key());
+    if (export == null) {
+      done.success(HolderReply.CONFLICT);
+    } else {
+      node.local()
+          .store()
+          .execute(() -> HolderReply.of(export.pages(asked.id(), asked.more())), done);
+    }
+  }
+
+  /** It never waits at a mark: two transactions may each have marked what the other has read. */
+  void validate(HolderRequest.Validate asked, Completion<HolderReply> done) {
+    long deadlineNanos = node.deadline(asked.keys().size(), 0);
+    Loop.forEach(
+        asked.keys(),
+        Parts.KEYS_AT_ONCE,
+        (used, valid) ->
+            node.reads()
+                .read(
+                    Reads.Request.ofVersionOrMark(
+                        used.key(), asked.claimant().level(), deadlineNanos),
+                    Completions.<@Nullable Entry, HolderReply>map(
+                        HolderReply.required(valid),
+                        stored ->
+                            HolderReply.of(
+                                Entry.clockOf(stored).mark() == null
+                                    && used.isCurrent(stored, node.local().nowMillis())))),
+        Completions.orElseOn(
+            ConflictException.class,
+            Completions.map(
+                done,
+                all -> {
+                  holdings.release(
+                      asked.claimant(), asked.releases() ? Parts.keysOf(asked.keys()) : List.of());
+                  return HolderReply.DONE;
+                }),
+            conflict -> done.success(HolderReply.CONFLICT)));
+  }
+
+  void writeAll(HolderRequest.WriteAll write, Client client, Completion<HolderReply> done) {
+    Transaction<HolderReply> work =
+        view -> {
+          if (!write.keys().stream()
+              .allMatch(used -> used.isCurrent(view.stored(used.key()), view.nowMillis()))) {
+            return HolderReply.CONFLICT;
+          }
+          write.keys().forEach(used -> used.applyTo(view));
+          return HolderReply.DONE;
+        };
+    write(
+        write.claimant(),
+        write.keys(),
+        Writes.Mode.SLOPPY,
+        client,
+        hasLease -> hasLease && write.lacksLease() ? view -> HolderReply.CONFLICT : work,
+        done);
+  }
+
+  /** A write whose claim has ended is protected by its version. Without a lease, changes merge. */
+  void write(HolderRequest.Write write, Completion<HolderReply> done) {
+    UsedKey used = write.used();
+    if (!used.isChanged()) {
+      holdings.release(write.claimant(), List.of(used.key()));
+      done.success(HolderReply.DONE);
+      return;
+    }
+    Claims.Claim claim = holdings.claimOf(write.claimant());
+    write(
+        write.claimant(),
+        List.of(used),
+        write.isTarget() ? Writes.Mode.STRICT : Writes.Mode.SLOPPY,
+        Client.NONE,
+        hasLease ->
+            view -> {
+              Entry stored = view.stored(used.key()); // a key without a row was flushed, or is new
+              boolean merges = !hasLease && claim != null && claim.has(used.key());
+              if (stored != null && !merges && !used.isCurrent(stored, view.nowMillis())) {
+                throw ClusterException.timeout("a key has changed since the command read it");
+              }
+              used.applyTo(view);
+              return HolderReply.DONE;
+            },
+        done);
+  }
+
+  /** Runs a write under the attempt's claim, and releases its keys as soon as it is applied. */
+  void write(
+      Claimant claimant,
+      List<UsedKey> used,
+      Writes.Mode mode,
+      Client client,
+      CoordinatedWrites.Work<HolderReply> work,
+      Completion<HolderReply> done) {
+    List<Key> keys = Parts.keysOf(used);
+    long deadlineNanos = node.deadline(keys.size(), Parts.bytesOf(used));
+    Runnable release = () -> holdings.release(claimant, keys);
+    node.coordinated()
+        .transact(
+            Writes.Request.of(keys, claimant.level(), deadlineNanos).in(mode),
+            client.turn(),
+            hasLease ->
+                work.choose(hasLease)
+                    .by(client.origin(), null, null)
+                    .under(holdings.claimOf(claimant)),
+            release,
+            Completions.after(release, done));
+  }
+}

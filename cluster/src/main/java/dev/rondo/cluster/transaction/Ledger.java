@@ -1,0 +1,125 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.version.Mark;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The hash that decides the transactions whose marks name its slot: {@code
+ * cluster/TRANSACTIONS.md}, "The ledger". It is read and written as any other key. Pure.
+ */
+final class Ledger {
+  private static final byte CLOSED = 'c';
+  private static final byte PART = 't';
+  private static final int PART_NAME_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES;
+
+  /** With many small fields, a write of one transaction is a delta that leaves out the others. */
+  private static final int PART_BYTES = 64 << 10;
+
+  /** For each slot, the lowest name of two bytes that has it. */
+  private static final char[] NAMES = names();
+
+  private final @Nullable MapElements fields;
+
+  /**
+   * @param current null if the ledger is empty
+   */
+  Ledger(@Nullable Entry current) {
+    this.fields = current == null ? null : (MapElements) current.shownElements();
+  }
+
+  private static char[] names() {
+    char[] names = new char[Slots.COUNT];
+    for (int name = Character.MAX_VALUE; name >= 0; name--) {
+      names[Slots.of(bytesOf(name))] = (char) name;
+    }
+    return names;
+  }
+
+  private static byte[] bytesOf(int name) {
+    return new byte[] {(byte) (name >> 8), (byte) name};
+  }
+
+  static Key keyOf(int slot) {
+    return new Key(Key.HIDDEN_DATABASE, bytesOf(NAMES[slot]));
+  }
+
+  /** The time up to which the marks of a mark's executor can no longer commit; 0 for none. */
+  long closedUpTo(Mark mark) {
+    byte[] time = get(closedName(mark));
+    return time == null ? 0 : ByteBuffer.wrap(time).getLong();
+  }
+
+  static void close(Mark mark, ElementEdits edits) {
+    byte[] time = ByteBuffer.allocate(Long.BYTES).putLong(mark.time()).array();
+    edits.put(closedName(mark), HashFields.encode(time));
+  }
+
+  /** Adds an encoded {@link LedgerEntry}. */
+  static void enter(Mark mark, byte[] entry, ElementEdits edits) {
+    for (int from = 0; from < entry.length; from += PART_BYTES) {
+      byte[] part = Arrays.copyOfRange(entry, from, Math.min(entry.length, from + PART_BYTES));
+      edits.put(partName(mark, from / PART_BYTES), HashFields.encode(part));
+    }
+  }
+
+  /** The encoded entry of a transaction; empty if there is none. */
+  byte[] entryOf(Mark mark) {
+    ByteArrayOutputStream entry = new ByteArrayOutputStream();
+    for (int i = 0; has(partName(mark, i)); i++) {
+      entry.writeBytes(Objects.requireNonNull(get(partName(mark, i))));
+    }
+    return entry.toByteArray();
+  }
+
+  void remove(Mark mark, ElementEdits edits) {
+    for (int i = 0; has(partName(mark, i)); i++) {
+      edits.remove(partName(mark, i));
+    }
+  }
+
+  /** The marks of all entries. */
+  Set<Mark> marks() {
+    Set<Mark> marks = new LinkedHashSet<>();
+    for (int i = 0; fields != null && i < fields.size(); i++) {
+      ByteBuffer name = ByteBuffer.wrap(fields.key(i));
+      if (name.get() == PART) {
+        marks.add(new Mark(name.getLong(), name.getLong()));
+      }
+    }
+    return marks;
+  }
+
+  private boolean has(byte[] name) {
+    return fields != null && fields.contains(name);
+  }
+
+  private byte @Nullable [] get(byte[] name) {
+    byte[] stored = fields == null ? null : fields.get(name);
+    return stored == null ? null : HashFields.value(stored);
+  }
+
+  private static byte[] closedName(Mark mark) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put(CLOSED).putLong(mark.origin()).array();
+  }
+
+  private static byte[] partName(Mark mark, int index) {
+    return ByteBuffer.allocate(PART_NAME_BYTES)
+        .put(PART)
+        .putLong(mark.time())
+        .putLong(mark.origin())
+        .putInt(index)
+        .array();
+  }
+}

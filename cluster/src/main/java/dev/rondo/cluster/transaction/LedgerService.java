@@ -1,0 +1,141 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.forward.FieldWriter;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.version.Mark;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads and writes the ledgers of the slots whose leases this node holds. Thread-safe. */
+final class LedgerService {
+  private static final Logger LOG = LoggerFactory.getLogger(LedgerService.class);
+
+  /** A finished transaction leaves its ledger with the next commit there, or after this time. */
+  private static final long FORGET_MILLIS = 100;
+
+  private record Finished(long dueNanos, List<Mark> marks) {}
+
+  private final Parts node;
+
+  /** By their slots, the oldest first. Guarded by this. */
+  private final Map<Integer, Finished> finished = new LinkedHashMap<>();
+
+  LedgerService(Parts node) {
+    this.node = node;
+  }
+
+  void enter(HolderRequest.Enter asked, Completion<HolderReply> done) {
+    Mark mark = asked.mark();
+    List<Mark> leaving = takeFinished(mark.ledgerSlot());
+    update(
+        mark.ledgerSlot(),
+        asked.claimant().level(),
+        asked.changes().length,
+        (ledger, edits) -> {
+          leaving.forEach(earlier -> ledger.remove(earlier, edits));
+          long closed = ledger.closedUpTo(mark);
+          if (mark.time() <= closed) {
+            return new HolderReply(
+                HolderReply.Status.CONFLICT, new FieldWriter().i64(closed).done());
+          }
+          Ledger.enter(mark, asked.changes(), edits);
+          return HolderReply.DONE;
+        },
+        done);
+  }
+
+  void decide(HolderRequest.Decide asked, Completion<HolderReply> done) {
+    Mark mark = asked.mark();
+    update(
+        mark.ledgerSlot(),
+        Level.Named.QUORUM,
+        0,
+        (ledger, edits) -> {
+          byte[] entry = ledger.entryOf(mark);
+          if (entry.length > 0) {
+            return HolderReply.of(entry);
+          }
+          if (ledger.closedUpTo(mark) < mark.time()) {
+            Ledger.close(mark, edits);
+          }
+          return HolderReply.CONFLICT;
+        },
+        done);
+  }
+
+  synchronized void forget(Mark mark) {
+    finished
+        .computeIfAbsent(
+            mark.ledgerSlot(),
+            slot -> new Finished(node.requests().deadlineIn(FORGET_MILLIS), new ArrayList<>(1)))
+        .marks()
+        .add(mark);
+  }
+
+  private synchronized List<Mark> takeFinished(int slot) {
+    Finished taken = finished.remove(slot);
+    return taken == null ? List.of() : taken.marks();
+  }
+
+  /** Removes the finished transactions that are due. After a failure the {@link Resolver} does. */
+  void tick(long nowNanos) {
+    List<Integer> due;
+    synchronized (this) {
+      due =
+          finished.entrySet().stream()
+              .takeWhile(each -> nowNanos - each.getValue().dueNanos() >= 0)
+              .map(Map.Entry::getKey)
+              .toList();
+    }
+    for (int slot : due) {
+      List<Mark> leaving = takeFinished(slot);
+      update(
+          slot,
+          Level.Named.QUORUM,
+          0,
+          (ledger, edits) -> {
+            leaving.forEach(mark -> ledger.remove(mark, edits));
+            return HolderReply.DONE;
+          },
+          Completions.of(
+              removed -> {}, cause -> LOG.debug("finished transactions stay in a ledger", cause)));
+    }
+  }
+
+  private void update(
+      int slot,
+      Level level,
+      long bytes,
+      BiFunction<Ledger, ElementEdits, HolderReply> work,
+      Completion<HolderReply> done) {
+    if (node.state().leaseName() == 0) {
+      done.failure(ClusterException.unavailable("this node does not have the newest ring yet"));
+      return;
+    }
+    node.coordinated()
+        .update(
+            new Writes.Request(
+                List.of(Ledger.keyOf(slot)),
+                null,
+                level,
+                Writes.Mode.LEASED,
+                node.deadline(0, bytes)),
+            (current, nowMillis) -> {
+              ElementEdits edits = new ElementEdits();
+              return Change.edit(work.apply(new Ledger(current), edits), DataType.HASH, edits);
+            },
+            done);
+  }
+}

@@ -1,0 +1,162 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.CommitStep;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.cluster.transaction.HolderRequest.Claimant;
+import dev.rondo.cluster.transaction.Holdings.Holding;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.VectorClock;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Sets and ends the marks of the keys whose leases this node holds. Thread-safe. */
+final class MarkService {
+  private final Parts node;
+  private final Holdings holdings;
+  private final OpenMarks open;
+
+  MarkService(Parts node, Holdings holdings, OpenMarks open) {
+    this.node = node;
+    this.holdings = holdings;
+    this.open = open;
+  }
+
+  /** Waits for nothing, because readers wait at the marks that other holders have set. */
+  void set(HolderRequest.SetMarks asked, Completion<HolderReply> done) {
+    if (asked.addsData() && !node.local().store().isWritable()) {
+      done.success(new HolderReply(HolderReply.Status.DISK_FULL));
+      return;
+    }
+    List<Key> keys = Parts.keysOf(asked.keys());
+    Holding holding = holdings.open(asked.claimant(), keys);
+    holding.claim.add(keys);
+    if (!keys.stream().allMatch(holding.claim::has)) {
+      done.success(HolderReply.CONFLICT);
+      return;
+    }
+    keys.forEach(key -> open.tend(key, asked.mark()));
+    if (!holding.marking(keys, asked.mark())) {
+      keys.forEach(key -> open.ended(key, asked.mark()));
+      done.success(HolderReply.CONFLICT);
+      return;
+    }
+    Loop.forEach(
+        node.byCoordinator(asked.keys(), UsedKey::key),
+        Parts.KEYS_AT_ONCE,
+        (group, marked) -> set(asked, group, marked),
+        Completions.orElseOn(
+            ConflictException.class,
+            Completions.map(done, all -> HolderReply.DONE),
+            conflict -> done.success(HolderReply.CONFLICT)));
+  }
+
+  private void set(HolderRequest.SetMarks asked, List<UsedKey> group, Completion<Boolean> done) {
+    Writes.Request request = requestOf(asked.claimant(), group, asked.keys().size());
+    if (node.state().leaseName() == 0 || node.writes().hasToWait(request)) {
+      done.failure(ClusterException.unavailable("a slot's lease was not granted in time"));
+      return;
+    }
+    Transaction<Boolean> work =
+        view -> {
+          if (!group.stream().allMatch(used -> mayMark(used, asked.mark(), view))) {
+            throw new ConflictException(null);
+          }
+          group.forEach(used -> setMark(used.key(), asked.mark(), view));
+          return true;
+        };
+    node.coordinated().transact(request, new CommitStep(asked.nowMillis(), 0, work), done);
+  }
+
+  /** A key may have the mark already: a write-back is repeated if no majority confirms it. */
+  private boolean mayMark(UsedKey used, Mark mark, Transaction.View view) {
+    Entry stored = view.stored(used.key());
+    Mark present = Entry.clockOf(stored).mark();
+    return (present == null || present.equals(mark))
+        && used.isCurrent(stored, node.local().nowMillis());
+  }
+
+  private void setMark(Key key, @Nullable Mark mark, Transaction.View view) {
+    Change.Effect effect =
+        new Change.SetMark(mark, node.local().store().flushedUpTo(key.database()));
+    view.update(key, (current, nowMillis) -> new Change<>(true, effect, Change.PUBLISHED));
+  }
+
+  /** Succeeds when a majority has each key without the mark. */
+  void end(HolderRequest.EndMarks asked, Client client, Completion<HolderReply> done) {
+    if (node.state().leaseName() == 0) {
+      done.failure(ClusterException.unavailable("this node does not have the newest ring yet"));
+      return;
+    }
+    Collection<List<UsedKey>> groups = node.byCoordinator(asked.keys(), UsedKey::key);
+    AllOf<HolderReply> all = new AllOf<>(groups.size(), HolderReply.DONE, done);
+    // a group that fails keeps no other from its end
+    Loop.forEach(
+        groups,
+        Parts.KEYS_AT_ONCE,
+        (group, next) ->
+            end(asked, group, client, Completions.after(() -> next.success(true), all)),
+        Completions.always(() -> {}));
+  }
+
+  private void end(
+      HolderRequest.EndMarks asked, List<UsedKey> group, Client client, Completion<Boolean> done) {
+    List<Key> keys = Parts.keysOf(group);
+    Holding holding = holdings.find(asked.claimant());
+    if (holding != null) {
+      holding.ending(keys);
+    }
+    Runnable wake =
+        () -> {
+          holdings.release(asked.claimant(), keys);
+          keys.forEach(key -> open.ended(key, asked.mark()));
+        };
+    Transaction<Boolean> work =
+        view -> {
+          group.forEach(used -> end(used, asked.mark(), view));
+          return true;
+        };
+    node.coordinated()
+        .transact(
+            requestOf(asked.claimant(), group, asked.keys().size()),
+            null,
+            hasLease -> new CommitStep(asked.nowMillis(), client.origin(), work),
+            wake,
+            Completions.after(wake, done));
+  }
+
+  private void end(UsedKey used, Mark mark, Transaction.View view) {
+    VectorClock version = Entry.clockOf(view.stored(used.key()));
+    if (!mark.equals(version.mark())) {
+      return; // it has ended before, or was never set, or its database was flushed
+    }
+    (version.changes().equals(used.version()) ? used : besideWeakWrites(used)).applyTo(view);
+    if (Entry.clockOf(view.stored(used.key())).mark() != null) {
+      setMark(used.key(), null, view);
+    }
+  }
+
+  private static UsedKey besideWeakWrites(UsedKey used) {
+    List<Change.Effect> effects =
+        used.effects().stream()
+            .<Change.Effect>map(effect -> new Change.Concurrent(effect, used.version()))
+            .toList();
+    return new UsedKey(used.key(), used.version(), used.validUntilMillis(), effects);
+  }
+
+  private Writes.Request requestOf(Claimant claimant, List<UsedKey> group, int allKeys) {
+    long deadlineNanos = node.deadline(allKeys, Parts.bytesOf(group));
+    return Writes.Request.of(Parts.keysOf(group), claimant.level(), deadlineNanos)
+        .in(Writes.Mode.LEASED);
+  }
+}

@@ -1,0 +1,116 @@
+package dev.rondo.cluster.transaction;
+
+import dev.rondo.cluster.forward.FieldReader;
+import dev.rondo.cluster.forward.FieldWriter;
+import dev.rondo.cluster.replica.RowEncoding;
+import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.TreeElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction.Held;
+import dev.rondo.storage.tree.PageExport;
+import dev.rondo.storage.tree.PageImport;
+import dev.rondo.storage.tree.PageSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+/**
+ * The result of a {@link HolderRequest.Read}. Its receiver closes the rows.
+ *
+ * @param rows in the order of the keys, with tombstones
+ * @param isLeased whether a writer's keys were all read under their leases
+ * @param isSnapshot whether they were read at one moment
+ */
+record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot) {
+  /** A larger value is sent only when it is needed. */
+  private static final long SMALL_BYTES = 64 << 10;
+
+  /** After so many bytes, a reply has only versions. */
+  private static final long MAX_BYTES = 16 << 20;
+
+  /** Whether encoding them may wait for the disk, or takes long. */
+  boolean isHeavy() {
+    return rows.stream()
+        .map(Held::entry)
+        .anyMatch(
+            entry ->
+                entry != null
+                    && (entry.isTemporary() || entry.elements().weightBytes() > SMALL_BYTES));
+  }
+
+  void close() {
+    rows.forEach(Held::close);
+  }
+
+  /** Keeps a tree readable for the node that has asked. */
+  interface Exports {
+    void add(Key key, Held row, PageExport export);
+  }
+
+  /** Encodes the rows for another node, and closes those that it does not export. */
+  byte[] encode(HolderRequest.Read read, RowEncoding encoding, Exports exports) {
+    FieldWriter out = new FieldWriter().flag(isLeased).flag(isSnapshot);
+    long bytes = 0;
+    for (int i = 0; i < rows.size(); i++) {
+      Held held = rows.get(i);
+      Entry entry = held.entry();
+      if (entry != null && entry.elements() instanceof TreeElements tree) {
+        PageExport export = new PageExport();
+        out.bytes(EntryCodec.encodeStored(StoredRow.of(entry.with(tree.exportedBy(export)))));
+        byte[] pages = bytes < MAX_BYTES ? export.ends() : new byte[0];
+        out.bytes(pages);
+        bytes += pages.length;
+        exports.add(read.keys().get(i), held, export);
+        continue;
+      }
+      byte[] row = entry == null ? new byte[0] : encode(entry, read, bytes < MAX_BYTES, encoding);
+      out.bytes(row).bytes(new byte[0]);
+      bytes += row.length;
+      held.close();
+    }
+    return out.done();
+  }
+
+  private static byte[] encode(
+      Entry entry, HolderRequest.Read read, boolean hasRoom, RowEncoding encoding) {
+    boolean isWanted = read.needsElements() || entry.elements().weightBytes() <= SMALL_BYTES;
+    return entry.isLoaded() && (entry.isTombstone() || (hasRoom && isWanted))
+        ? encoding.encode(entry)
+        : EntryCodec.encodeOffer(entry);
+  }
+
+  /**
+   * Decodes the rows of another node; throws an unchecked exception if they are malformed.
+   *
+   * @param imports makes the source of a tree's pages
+   */
+  static Rows decode(byte[] bytes, List<Key> keys, Function<Key, PageImport> imports) {
+    FieldReader in = new FieldReader(bytes);
+    boolean isLeased = in.flag();
+    boolean isSnapshot = in.flag();
+    List<Held> rows = new ArrayList<>(keys.size());
+    for (Key key : keys) {
+      byte[] row = in.bytes(bytes.length);
+      byte[] pages = in.bytes(bytes.length);
+      LongFunction<PageSource> source =
+          collection -> {
+            PageImport tree = imports.apply(key);
+            tree.add(pages);
+            return tree;
+          };
+      rows.add(Held.of(row.length == 0 ? null : decode(row, source)));
+    }
+    in.end();
+    return new Rows(rows, isLeased, isSnapshot);
+  }
+
+  private static Entry decode(byte[] row, LongFunction<PageSource> pages) {
+    return EntryCodec.isOffer(row)
+        ? EntryCodec.decodeRowOrOffer(row)
+        : EntryCodec.decodeStored(ByteCursor.wrap(row), pages).entry();
+  }
+}

@@ -1,0 +1,31 @@
+package dev.rondo.cluster.transaction;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** What the transactions over several keys have done on this node since its start. Thread-safe. */
+public final class TransactionCounts {
+  final LongAdder commits = new LongAdder();
+  final LongAdder conflicts = new LongAdder();
+  final LongAdder repetitions = new LongAdder();
+  final LongAdder resolved = new LongAdder();
+
+  /** The transactions that were committed with marks. */
+  public long commits() {
+    return commits.sum();
+  }
+
+  /** The attempts that another transaction or write has ended. */
+  public long conflicts() {
+    return conflicts.sum();
+  }
+
+  /** The attempts after the first, because of conflicts or failures. */
+  public long repetitions() {
+    return repetitions.sum();
+  }
+
+  /** The marks that were ended without their executor. */
+  public long resolved() {
+    return resolved.sum();
+  }
+}

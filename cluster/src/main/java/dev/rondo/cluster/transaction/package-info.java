@@ -1,0 +1,21 @@
+/**
+ * Transactions over any keys, as {@code cluster/TRANSACTIONS.md} states them.
+ *
+ * <ul>
+ *   <li>The <i>executor</i> runs the work: a {@code ClusterTransaction} reads its {@code Inputs},
+ *       and ends with a {@code Commit}, or with {@code DirectWrites} where there are no leases.
+ *   <li>The <i>holders</i> of the keys answer it: {@code HolderService} passes its requests to
+ *       {@code KeyService}, {@code MarkService} and {@code LedgerService}.
+ *   <li>The {@code Resolver} ends what an executor has left open.
+ * </ul>
+ *
+ * <p>{@link dev.rondo.cluster.transaction.Transactions} connects them.
+ *
+ * <p>In this module it may use {@code clone}, {@code coordinator}, {@code forward}, {@code
+ * keyspace}, {@code peer}, {@code quorum}, {@code read}, {@code replica}, {@code scratch} and
+ * {@code transport}.
+ */
+@NullMarked
+package dev.rondo.cluster.transaction;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package dev.rondo.storage.tree;
+
+import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Varint;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The pages of a collection on another node, which are fetched from its {@link PageExport} when
+ * they are needed. A reader of neighbours gets twice as many each time, and one that misses often
+ * gets more, too. So a whole collection takes few requests. Thread-safe.
+ */
+public final class PageImport implements PageSource {
+  /** After so many misses, each brings one more page. */
+  private static final int MISSES_FOR_A_PAGE = 8;
+
+  private static final int MAX_MORE = 1 << 16;
+
+  /** Asks the other node. */
+  public interface Fetcher {
+    /**
+     * Returns when the result of {@link PageExport#pages} was {@linkplain #add added}, or throws.
+     */
+    void fetch(long id, int more, PageImport into);
+  }
+
+  private final Fetcher fetcher;
+  private final Map<Long, Page> pages = new ConcurrentHashMap<>();
+
+  // Guarded by this.
+  private long bytes;
+  private int misses;
+  private int ahead;
+
+  public PageImport(Fetcher fetcher) {
+    this.fetcher = fetcher;
+  }
+
+  /**
+   * Takes pages as the export has encoded them.
+   *
+   * @throws dev.rondo.storage.StoreException CORRUPT
+   */
+  public synchronized void add(byte[] encoded) {
+    bytes += encoded.length;
+    for (ByteCursor from = ByteCursor.wrap(encoded); from.hasRemaining(); ) {
+      pages.put(Varint.read(from), PageCodec.decode(Varint.readBytes(from)));
+    }
+  }
+
+  /** The size of all pages that were fetched. */
+  public synchronized long bytes() {
+    return bytes;
+  }
+
+  @Override
+  public Page load(long id) {
+    if (!pages.containsKey(id)) {
+      fetcher.fetch(id, more(id), this);
+    }
+    return Objects.requireNonNull(pages.get(id), "a page was not sent");
+  }
+
+  private synchronized int more(long id) {
+    boolean followsOne = pages.containsKey(id - 1);
+    boolean precedesOne = pages.containsKey(id + 1);
+    ahead = followsOne || precedesOne ? Math.min(MAX_MORE, 2 * ahead + 1) : 0;
+    int more = Math.max(ahead, ++misses / MISSES_FOR_A_PAGE);
+    return precedesOne && !followsOne ? -more : more;
+  }
+}
