@@ -93,9 +93,10 @@ final class ClaimSimulationTest {
               new LinkQuality(Duration.ofMillis(60), Duration.ofMillis(60), 0, 0));
           for (int i = 1; i <= 5; i++) {
             s.a.node().leases().endTerms();
-            var unused = s.begin(s.a, "SADD " + key + "source " + i);
+            CompletableFuture<Answer> added = s.begin(s.a, "SADD " + key + "source " + i);
             String stored = s.done(s.a, "SUNIONSTORE %starget %ssource".formatted(key, key));
             assertThat(Integer.parseInt(stored)).isBetween(i - 1, i);
+            assertThat(s.await(added).text()).isEqualTo("1");
           }
         });
   }
@@ -161,9 +162,9 @@ final class ClaimSimulationTest {
         });
   }
 
-  /** The lease of the grant has ended, but no other node has taken over. */
+  /** The lease of the claim has ended, but no other node has taken over. */
   @Test
-  void claimOutlastsItsLease() {
+  void commandOutlastsTheLeaseOfItsClaim() {
     scenes(
         s -> {
           String key = s.cluster.keyOf(s.b, "k");
@@ -172,22 +173,22 @@ final class ClaimSimulationTest {
             s.afterNext(s.b, Message.ForwardBatchReply.class, s.a::pause);
             CompletableFuture<Answer> first = s.begin(s.a, line);
             s.pass(10);
-            CompletableFuture<Answer> second = s.begin(s.b, "SET " + key + " 2");
+            CompletableFuture<Answer> second = s.begin(s.b, "SET " + key + " 2 GET");
             s.pass(5);
             s.b.pause();
             s.a.resume();
             s.pass(millis);
             s.b.resume();
             assertThat(s.await(first).text()).as("after %d ms", millis).isEqualTo("OK");
-            assertThat(s.await(second).text()).isEqualTo("OK");
-            assertThat(s.done(s.c, "GET " + key)).isEqualTo("2");
+            assertThat(s.await(second).text() + " then " + s.done(s.c, "GETDEL " + key))
+                .isIn("1 then 2", Answer.NIL + " then 1");
             s.pass(3000);
           }
         });
   }
 
   @Test
-  void claimOfAPausedNodeEndsAndItsLateWriteIsRefused() {
+  void claimOfAPausedNodeEndsAndItsCommandRunsAgain() {
     scenes(
         s -> {
           String key = s.cluster.keyOf(s.b, "k");
@@ -196,16 +197,14 @@ final class ClaimSimulationTest {
           CompletableFuture<Answer> late =
               s.begin(s.a, "DEL " + key + " " + s.cluster.keyOf(s.a, "other"));
           s.pass(10);
-          assertThat(s.done(s.b, "SET " + key + " new")).isEqualTo("OK");
+          assertThat(s.done(s.b, "GETDEL " + key)).isEqualTo("old");
           s.a.resume();
-          assertThat(s.await(late).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
-          s.cluster.heal();
-          assertThat(s.done(s.b, "GET " + key)).isEqualTo("new");
+          assertThat(s.await(late).text()).isEqualTo("0");
         });
   }
 
   @Test
-  void moveWhoseSourceFailsIsHalfDoneAndNotRepeated() {
+  void moveWhoseExecutorFailsAfterItsReadsDoesNothingAndIsNotRepeated() {
     scenes(
         s -> {
           String queue = s.cluster.keyOf(s.a, "queue");
@@ -216,7 +215,7 @@ final class ClaimSimulationTest {
           assertThat(moved.outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
           s.cluster.heal();
           assertThat(s.done(s.c, "LRANGE " + queue + " 0 -1")).isEqualTo("first, second");
-          assertThat(s.done(s.c, "LRANGE " + working + " 0 -1")).isEqualTo("second");
+          assertThat(s.done(s.c, "LRANGE " + working + " 0 -1")).isEmpty();
         });
   }
 
@@ -238,7 +237,7 @@ final class ClaimSimulationTest {
   }
 
   @Test
-  void failedTransactionComesBackInAllItsKeys() {
+  void transactionWithoutAMajorityChangesNoKey() {
     scenes(
         s -> {
           String tag = s.cluster.keyOf(s.a, "jobs");
@@ -252,10 +251,11 @@ final class ClaimSimulationTest {
                       "SREM " + tag + "queue job",
                       "SADD " + tag + "working job",
                       "EXEC"));
-          assertThat(failed.outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+          assertThat(failed.outcome()).isEqualTo(Answer.Outcome.REFUSED);
           s.done(s.b, "SADD " + tag + "working other");
           s.cluster.heal();
-          assertThat(s.done(s.c, "SUNION " + tag + "queue " + tag + "working")).contains("job");
+          assertThat(s.done(s.c, "SMEMBERS " + tag + "queue")).isEqualTo("job");
+          assertThat(s.done(s.c, "SMEMBERS " + tag + "working")).isEqualTo("other");
         });
   }
 
@@ -327,7 +327,7 @@ final class ClaimSimulationTest {
   }
 
   @Test
-  void deletionThatWasAppliedIsNotReportedAsRefused() {
+  void deletionThatIsRefusedBehindAFailedWriteDeletesNothing() {
     scenes(
         s -> {
           String tag = s.cluster.keyOf(s.a, "k");
@@ -335,8 +335,10 @@ final class ClaimSimulationTest {
           s.cutOff(s.a);
           CompletableFuture<Answer> first = s.begin(s.a, "DEL " + tag + "one");
           Answer both = s.await(s.begin(s.a, "DEL " + tag + "one " + tag + "other"));
-          assertThat(List.of(s.await(first), both))
-              .allMatch(answer -> answer.outcome() == Answer.Outcome.UNKNOWN);
+          assertThat(s.await(first).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+          assertThat(both.outcome()).isEqualTo(Answer.Outcome.REFUSED);
+          s.cluster.heal();
+          assertThat(s.done(s.a, "GET " + tag + "other")).isEqualTo("v");
         });
   }
 

@@ -3,7 +3,6 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.Message;
@@ -17,22 +16,17 @@ import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * A failed write of a former lease holder turns up late. A, B and C are the replicas of two keys
- * with the value 1. A holds the lease, and has not seen that B wrote 2 when it held it.
+ * A failed write of a former lease holder turns up late. A, B and C are the replicas of a key with
+ * the value 1. A holds the lease, and has not seen that B wrote 2 when it held it.
  */
 final class FailedWriteSimulationTest {
   private static final Key ONE = new Key(0, SimCommand.bytes("{k}1"));
-  private static final Key OTHER = new Key(0, SimCommand.bytes("{k}2"));
-  private static final String READ_BOTH = "MGET {k}1 {k}2";
   private static final FormedRings RINGS = new FormedRings();
 
   private static final class Scene {
@@ -41,7 +35,7 @@ final class FailedWriteSimulationTest {
     final SimMember a;
     final SimMember b;
     final SimMember c;
-    final Map<Key, Entry> failed = new HashMap<>();
+    final Entry failed;
 
     Scene(Simulation simulation) {
       this.simulation = simulation;
@@ -54,11 +48,11 @@ final class FailedWriteSimulationTest {
       this.b = replicas.get(1);
       this.c = replicas.get(2);
       awaitLease();
-      assertThat(reply(a, "MSET {k}1 1 {k}2 1")).isEqualTo("OK");
+      assertThat(reply(a, "SET {k}1 1")).isEqualTo("OK");
       pass(100);
-      List.of(ONE, OTHER).forEach(key -> failed.put(key, writtenByB(key)));
+      this.failed = writtenByB(ONE);
       a.crash();
-      a.start(); // so that its lease is younger than these writes
+      a.start(); // so that its lease is younger than this write
       awaitLease();
       pass(12_000); // the nodes learn how long answers usually take
     }
@@ -86,7 +80,7 @@ final class FailedWriteSimulationTest {
     }
 
     void turnUpAt(SimMember member) {
-      failed.forEach(member::alter);
+      member.alter(ONE, failed);
     }
 
     /** A has the value 2 without expiry; for B and C the key has expired long ago. */
@@ -97,15 +91,6 @@ final class FailedWriteSimulationTest {
       pass(2000);
       b.alter(ONE, expiring);
       c.alter(ONE, expiring);
-    }
-
-    /** A gets one row of the failed write. */
-    void deliverHint(Key key) {
-      byte[] row = EntryCodec.encode(StoredRow.of(Objects.requireNonNull(failed.get(key))));
-      a.receive(
-          b.id(),
-          new Message.Write(1, a.node().state().epoch(), key, row, null, Message.Write.NO_CLIENT),
-          reply -> {});
     }
 
     /** Sends a command; the result waits for its reply. */
@@ -178,7 +163,7 @@ final class FailedWriteSimulationTest {
   void writeThatAntiEntropyBringsToTheHolderIsNotReadFromItAlone() {
     play(
         s -> {
-          byte[] row = EntryCodec.encode(StoredRow.of(Objects.requireNonNull(s.failed.get(ONE))));
+          byte[] row = EntryCodec.encode(StoredRow.of(s.failed));
           s.a.receive(
               s.b.id(),
               new Message.RepairRow(1, s.a.node().state().epoch(), 0, ONE, row),
@@ -259,32 +244,6 @@ final class FailedWriteSimulationTest {
           long lostNanos = s.simulation.nowNanos();
           assertThat(s.reply(s.c, "GET {k}1")).isEqualTo("2");
           assertThat(s.simulation.nowNanos() - lostNanos).isBetween(400_000_000L, 800_000_000L);
-        });
-  }
-
-  @Test
-  void transactionIsSeenWholeAfterItsFirstHint() {
-    play(
-        s -> {
-          s.turnUpAt(s.b);
-          s.deliverHint(ONE);
-          s.pass(10);
-          assertThat(s.reply(s.a, READ_BOTH)).isEqualTo("2, 2");
-        });
-  }
-
-  @Test
-  void transactionIsSeenWholeIfARowArrivesDuringATakeover() {
-    play(
-        s -> {
-          LinkQuality slow = new LinkQuality(Duration.ofMillis(50), Duration.ofMillis(50), 0, 0);
-          s.cluster.network.setQuality(s.c.machine, s.a.machine, slow);
-          s.a.node().leases().endTerms();
-          Supplier<String> read = s.send(s.a, READ_BOTH);
-          s.pass(20); // B has answered, C has not
-          s.turnUpAt(s.b);
-          s.deliverHint(ONE);
-          assertThat(read.get()).isEqualTo("2, 2");
         });
   }
 }

@@ -20,7 +20,6 @@ import static dev.rondo.server.simulation.Step.Kind.RESTART;
 import static dev.rondo.server.simulation.Step.Kind.RESTORE;
 import static dev.rondo.server.simulation.Step.Kind.SEVER;
 import static dev.rondo.server.simulation.Step.Kind.STOP;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -214,29 +213,24 @@ final class StorySimulationTest {
     areMerged(1, shape, Plot.all(CUT_OFF.of("ABC", "A", "D"), 1, 2));
   }
 
-  /** Whether one of the first seeds has a story of the bank that fails. */
-  private static boolean findsATear(Plot plot, Function<Transcript, @Nullable String> judge) {
-    return IntStream.rangeClosed(1, 10)
-        .mapToObj(Simulation::new)
-        .map(simulation -> play(simulation, THREE, List.of(plot), List.of(Subject.BANK), judge))
-        .anyMatch(failed -> failed.toString().contains("no single node would reply"));
+  private static void areWhole(Plot plot, Function<Transcript, @Nullable String> judge) {
+    Seeds.run(
+        Seeds.count(1),
+        simulation ->
+            assertNone(play(simulation, THREE, List.of(plot), List.of(Subject.BANK), judge)));
   }
 
-  /** A known limit: the keys of a failed transaction merge one by one. */
+  /** The keys of a failed transaction must not merge one by one. */
   @Test
-  void findsThatAFailedTransactionIsTorn() {
-    assertThat(findsATear(Plot.of(CUT_OFF.of("A")), Transcript::unlikeOneNode)).isTrue();
+  void failedTransactionIsNotTorn() {
+    areWhole(Plot.of(CUT_OFF.of("A")), Transcript::unlikeOneNode);
   }
 
-  /** A known limit: a later write takes one key of a failed transaction to the other replicas. */
+  /** A later write must not take one key of a failed transaction to the other replicas. */
   @Test
-  void findsThatHalfATransactionOutlivesItsCoordinator() {
-    Plot plot = Plot.of(join(List.of(DROP.of("A").get(0).lasting(300, false)), STOP.of("A")));
-    Function<Transcript, @Nullable String> untilItReturns =
-        transcript -> {
-          transcript.requests.removeIf(request -> request.endedNanos >= plot.beginNanos(2));
-          return transcript.unlikeOneNode();
-        };
-    assertThat(findsATear(plot, untilItReturns)).isTrue();
+  void noHalfOfATransactionOutlivesItsCoordinator() {
+    areWhole(
+        Plot.of(join(List.of(DROP.of("A").get(0).lasting(300, false)), STOP.of("A"))),
+        Transcript::unlikeOneNode);
   }
 }
