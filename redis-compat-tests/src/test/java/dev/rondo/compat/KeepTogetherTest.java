@@ -104,9 +104,9 @@ final class KeepTogetherTest {
     try (Jedis one = connect(0);
         Jedis other = connect(2)) {
       one.configSet("cluster-keep-together", "no");
-      assertThatThrownBy(() -> transact(other, "a", "b"))
+      assertThat(transact(other, "apart:a", "apart:b")).containsExactly(1L, 1L);
+      assertThatThrownBy(() -> other.eval("return redis.call('flushdb')"))
           .isInstanceOf(JedisDataException.class)
-          .hasMessageStartingWith("CROSSSLOT Keys in request don't hash to the same slot")
           .hasMessageContaining("cluster-keep-together");
       other.configSet("cluster-keep-together", "yes");
       assertThat(transact(one, "s1", "s2")).containsExactly(1L, 1L);

@@ -14,6 +14,7 @@ import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.cluster.transaction.HolderRequest.Claimant;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.ClonedRanges;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
@@ -55,6 +56,10 @@ final class ClusterTransaction implements OpenTransaction {
       Transaction<?> work) {
     boolean isScript() {
       return kind == Claims.Kind.OPTIMISTIC;
+    }
+
+    boolean isIsolated() {
+      return isScript() || work.kind() == Transaction.Kind.ISOLATED;
     }
   }
 
@@ -264,12 +269,13 @@ final class ClusterTransaction implements OpenTransaction {
     boolean isLeased = isLeased(attempt, used, level);
     boolean hasOneCoordinator = all.haveOneCoordinator(Parts.keysOf(used));
     boolean isClone = plan.kind() == Claims.Kind.CLONE;
+    boolean fitsLedger = Parts.bytesOf(used) <= MAX_LEDGER_BYTES;
     boolean wantsMarks =
         used.size() > 1
             && !isClone
             && !node.state().isUpgrading()
             && needsLeases(used, level)
-            && Parts.bytesOf(used) <= MAX_LEDGER_BYTES;
+            && fitsLedger;
     boolean moves = plan.work().kind() == Transaction.Kind.MOVES;
     if (wantsMarks && isLeased) {
       Runnable committed =
@@ -282,6 +288,12 @@ final class ClusterTransaction implements OpenTransaction {
     } else if (hasOneCoordinator && !isClone && !(moves && isLeased && used.size() > 1)) {
       // a failed move could come back in its source alone, so it is no single write under a lease
       new DirectWrites(all, attempt.attempt, level).together(used, wantsMarks, done);
+    } else if (!fitsLedger && plan.isIsolated()) {
+      done.failure(
+          StoreException.tooLarge(
+              "a transaction over several slots can change at most "
+                  + (MAX_LEDGER_BYTES >> 20)
+                  + " MB"));
     } else if (mayWriteOneByOne(done)) {
       writeOneByOne(attempt, view, used, level, done);
     }
@@ -289,12 +301,9 @@ final class ClusterTransaction implements OpenTransaction {
 
   /** If not, the attempt is ended. */
   private boolean mayWriteOneByOne(Completion<Boolean> done) {
-    boolean isIsolated = plan.isScript() || plan.work().kind() == Transaction.Kind.ISOLATED;
-    if (isIsolated && !plan.level().isLocal()) {
+    if (plan.isIsolated() && !plan.level().isLocal()) {
       done.failure(
-          ClusterException.unavailable(
-              "a transaction over several slots needs a majority of each, and at most %d MB of changes"
-                  .formatted(MAX_LEDGER_BYTES >> 20)));
+          ClusterException.unavailable("a transaction needs a majority of each of its slots"));
       return false;
     }
     if (!claims) {

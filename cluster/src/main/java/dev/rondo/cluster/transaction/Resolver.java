@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,11 @@ final class Resolver {
   /** With four sweeps a second, all ledgers are seen in half a minute. */
   private static final int SLOTS_PER_SWEEP = 128;
 
+  /** Longer than the time between two sweeps of a ledger. */
+  private static final long STUCK_MILLIS = 60_000;
+
+  private record Failure(StuckTransaction what, long forgetNanos) {}
+
   private final Parts node;
   private final Holders holders;
   private final TransactionCounts counts;
@@ -49,6 +55,8 @@ final class Resolver {
    * The marks whose ledgers are being asked, with those that wait for the answer. Guarded by this.
    */
   private final Map<Mark, List<Completion<Optional<LedgerEntry>>>> deciding = new HashMap<>();
+
+  private final AtomicReference<@Nullable Failure> lastFailure = new AtomicReference<>();
 
   /** Used only by the thread that sweeps. */
   private int nextSlot;
@@ -112,6 +120,7 @@ final class Resolver {
             found -> takeWaiting(mark).forEach(each -> each.success(found)),
             cause -> takeWaiting(mark).forEach(each -> each.failure(cause)));
     this.<HolderReply>insist(
+        mark,
         reply -> holders.atLedger(mark, new HolderRequest.Decide(claimant(), mark), reply),
         deadlineNanos,
         Completions.attempt(
@@ -130,6 +139,7 @@ final class Resolver {
   void finish(Mark mark, LedgerEntry entry) {
     if (finishing.add(mark)) {
       this.<Boolean>insist(
+          mark,
           done -> endMarks(mark, entry, done),
           node.deadline(entry.keys().size(), 0),
           Completions.after(
@@ -160,17 +170,34 @@ final class Resolver {
         done);
   }
 
-  private <T> void insist(Consumer<Completion<T>> step, long deadlineNanos, Completion<T> done) {
+  private <T> void insist(
+      Mark mark, Consumer<Completion<T>> step, long deadlineNanos, Completion<T> done) {
     step.accept(
         Completions.of(
-            done::success,
+            result -> {
+              lastFailure.updateAndGet(
+                  last -> last != null && last.what().mark().equals(mark) ? null : last);
+              done.success(result);
+            },
             cause -> {
               if (node.hasTime(deadlineNanos)) {
-                node.requests().later(Parts.RETRY_MILLIS, () -> insist(step, deadlineNanos, done));
-              } else {
-                done.failure(cause);
+                node.requests()
+                    .later(Parts.RETRY_MILLIS, () -> insist(mark, step, deadlineNanos, done));
+                return;
               }
+              StuckTransaction what =
+                  new StuckTransaction(mark, String.valueOf(cause.getMessage()));
+              lastFailure.set(new Failure(what, node.requests().deadlineIn(STUCK_MILLIS)));
+              done.failure(cause);
             }));
+  }
+
+  /** The last transaction that this node has recently failed to end; null for none. */
+  @Nullable StuckTransaction stuck() {
+    Failure last = lastFailure.get();
+    return last != null && node.requests().deadlineIn(0) - last.forgetNanos() < 0
+        ? last.what()
+        : null;
   }
 
   /** One that claims nothing. */

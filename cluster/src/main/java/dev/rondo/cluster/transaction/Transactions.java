@@ -175,6 +175,11 @@ public final class Transactions implements OpenTransaction.Factory {
     }
   }
 
+  /** The last transaction that this node has failed to end in the last minute; null for none. */
+  public @Nullable StuckTransaction stuck() {
+    return resolver.stuck();
+  }
+
   public TransactionCounts counts() {
     return counts;
   }

@@ -265,12 +265,12 @@ final class HolderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "SNAPSHOT, QUORUM, ALL,    found false",
-    "SNAPSHOT, ALL,    QUORUM, read=ALL cannot be met: 2 of 3 replicas can be reached",
-    "PREPARES, QUORUM, ALL,    write=ALL cannot be met: 2 of 3 replicas can be reached",
-    "PREPARES, ALL,    QUORUM, found false"
+    "READS, QUORUM, ALL,    found false",
+    "READS, ALL,    QUORUM, read=ALL cannot be met: 2 of 3 replicas can be reached",
+    "READS_AS_WRITER, QUORUM, ALL,    write=ALL cannot be met: 2 of 3 replicas can be reached",
+    "READS_AS_WRITER, ALL,    QUORUM, found false"
   })
-  void snapshotHasTheLevelOfReadsUnlessItPreparesAWrite(
+  void snapshotHasTheLevelOfReadsUnlessItReadsAsAWriter(
       Transaction.Kind kind, Level.Named read, Level.Named write, String answer) {
     peers.suspected = Set.of(C);
     peers.fallbacks = List.of();

@@ -113,7 +113,6 @@ final class Lockstep implements AutoCloseable {
     final RawClient reference;
     final RawClient subject;
     final List<Command> queued = new ArrayList<>();
-    final List<Command> watches = new ArrayList<>();
     boolean inMulti;
 
     Link(RedisUnderTest reference, RedisUnderTest subject) {
@@ -124,7 +123,6 @@ final class Lockstep implements AutoCloseable {
     void endTransaction() {
       inMulti = false;
       queued.clear();
-      watches.clear();
     }
 
     @Override
@@ -246,12 +244,7 @@ final class Lockstep implements AutoCloseable {
 
   /** Whether the subject refused a transaction that it may refuse. */
   private boolean isRefused(Command command, Link link, Reply actual) {
-    if (!link.inMulti || !command.name().equals("EXEC") || !normalization.mayBeRefusal(actual)) {
-      return false;
-    }
-    List<Command> transaction = new ArrayList<>(link.queued);
-    transaction.addAll(link.watches);
-    return SlotsOfTransaction.areSeveral(reference.control, subject.control, transaction);
+    return link.inMulti && command.name().equals("EXEC") && normalization.mayBeRefusal(actual);
   }
 
   private boolean isDifferent(Command command, Link link, Reply expected, Reply actual) {
@@ -271,7 +264,6 @@ final class Lockstep implements AutoCloseable {
     }
     boolean bare = command.words().size() == 1;
     switch (command.name()) {
-      case "WATCH" -> link.watches.add(command);
       case "MULTI" -> link.inMulti |= !reply.isError();
       case "EXEC", "DISCARD" -> {
         // A rejected EXEC ends the transaction as well, and says so.

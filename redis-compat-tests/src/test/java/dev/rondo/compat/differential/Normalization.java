@@ -268,12 +268,13 @@ final class Normalization {
   }
 
   /**
-   * Whether the subject may refuse a transaction with this reply, provided that it reaches beyond
-   * one slot: no node coordinates several slots, and what one refuses and the other does cannot be
-   * compared any further.
+   * Whether the subject may refuse a transaction with this reply: no node of a cluster can empty a
+   * database inside one. What one refuses and the other does cannot be compared any further.
    */
   boolean mayBeRefusal(Reply subject) {
-    return ofCluster && subject.isError() && subject.string().startsWith("CROSSSLOT ");
+    return ofCluster
+        && subject.isError()
+        && subject.string().matches("EXECABORT .*: FLUSH(DB|ALL) in a transaction .*");
   }
 
   /** Whether the subject may show later what the reference shows now; asking again is harmless. */

@@ -35,9 +35,10 @@ class NormalizationTest {
 
   @Test
   void aClusterMayRefuseTransactionsAndCountReplicas() {
-    Reply refusal = Reply.line("-CROSSSLOT Keys in request don't hash to the same slot");
+    Reply refusal =
+        Reply.line("-EXECABORT Transaction discarded because of: FLUSHDB in a transaction or");
     assertThat(Normalization.OF_CLUSTER.mayBeRefusal(refusal)).isTrue();
-    assertThat(Normalization.OF_CLUSTER.mayBeRefusal(Reply.line("-ERR CROSSSLOT"))).isFalse();
+    assertThat(Normalization.OF_CLUSTER.mayBeRefusal(Reply.line("-CROSSSLOT Keys"))).isFalse();
     assertThat(ONE_NODE.mayBeRefusal(refusal)).isFalse();
     Reply none = Reply.line(":0");
     Reply two = Reply.line(":2");

@@ -15,6 +15,7 @@ public enum Check {
   RECOVERY_INCOMPLETE(Severity.WARNING),
   NODE_CATCHING_UP(Severity.WARNING),
   NO_SPARE_REPLICA(Severity.WARNING),
+  TRANSACTION_OPEN(Severity.WARNING),
   RING_CHANGE_STUCK(Severity.WARNING),
   DISK_LOW(Severity.WARNING),
   MAXMEMORY_NEAR(Severity.WARNING),
@@ -27,7 +28,8 @@ public enum Check {
   BUS_WITHOUT_SECRET(Severity.ADVICE),
   BACKUP_MISSING(Severity.ADVICE),
   BACKUP_OLD(Severity.ADVICE),
-  OLDER_VERSION(Severity.ADVICE);
+  OLDER_VERSION(Severity.ADVICE),
+  SCRIPT_OVER_SLOTS(Severity.ADVICE);
 
   private final Severity severity;
 

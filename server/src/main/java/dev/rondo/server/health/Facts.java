@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param isBusOpen whether it admits other nodes without a secret or a certificate
  * @param minReplicas {@code min-replicas-to-write}; null if it is not in force
  * @param recovery null unless it may have lost writes
+ * @param openTransaction null unless it has recently failed to end one
+ * @param spreadScript the busiest script with keys of several slots; null for none
  * @param settings those that should be equal on all nodes
  */
 public record Facts(
@@ -33,6 +35,8 @@ public record Facts(
     boolean isBusOpen,
     @Nullable Long minReplicas,
     @Nullable Recovery recovery,
+    @Nullable OpenTransaction openTransaction,
+    @Nullable SpreadScript spreadScript,
     Map<String, String> settings) {
 
   /**
@@ -102,4 +106,18 @@ public record Facts(
    * @param stillMillis for how long it has seen no progress
    */
   public record Move(long slotsDone, long slots, long stillMillis) {}
+
+  /**
+   * A transaction whose keys wait for its end.
+   *
+   * @param id the time and the origin of its mark
+   */
+  public record OpenTransaction(String id, long ledgerSlot, long ageMillis, String reason) {}
+
+  /**
+   * A script or function.
+   *
+   * @param runs on this node, in about the last minute
+   */
+  public record SpreadScript(String name, long runs) {}
 }

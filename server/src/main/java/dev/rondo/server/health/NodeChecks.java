@@ -21,6 +21,9 @@ final class NodeChecks {
   /** Fewer reads in a minute say nothing about the caches. */
   private static final long MIN_READS = 1000;
 
+  /** Ten a second. */
+  private static final long BUSY_SCRIPT_RUNS = 600;
+
   private static final int MAX_DISK_READS_PERCENT = 10;
   private static final int NEAR_LIMIT_PERCENT = 90;
   private static final int OVERDUE_INTERVALS = 3;
@@ -45,6 +48,8 @@ final class NodeChecks {
       checks.disk(facts.disk(), node.id());
       checks.memory(facts.memory());
       Optional.ofNullable(facts.recovery()).ifPresent(checks::recovery);
+      Optional.ofNullable(facts.openTransaction()).ifPresent(checks::transaction);
+      Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
       facts.hints().forEach(checks::hints);
       Optional.ofNullable(facts.repair()).ifPresent(checks::repair);
       Optional.ofNullable(facts.certificateExpiresMillis()).ifPresent(checks::certificate);
@@ -189,6 +194,26 @@ final class NodeChecks {
               .formatted(name, others.isEmpty() ? "the other replicas" : "the copies of " + others),
           "Start the nodes that are down, and wait:",
           "rondo doctor --wait");
+    }
+  }
+
+  private void transaction(Facts.OpenTransaction open) {
+    found(
+        Check.TRANSACTION_OPEN,
+        "%s cannot end the transaction %s, which began %d s ago in slot %d: %s."
+            .formatted(name, open.id(), open.ageMillis() / 1000, open.ledgerSlot(), open.reason()),
+        "Its keys get CLUSTERDOWN until each of its slots has a majority. Start the nodes that are down, and wait:",
+        "rondo doctor --wait");
+  }
+
+  private void script(Facts.SpreadScript script) {
+    if (script.runs() >= BUSY_SCRIPT_RUNS) {
+      found(
+          Check.SCRIPT_OVER_SLOTS,
+          "%s ran the script %s %d times in a minute with keys of several slots."
+              .formatted(name, script.name(), script.runs()),
+          "A common hash tag in its keys makes it faster; for BullMQ, set the prefix to {bull}.",
+          "");
     }
   }
 

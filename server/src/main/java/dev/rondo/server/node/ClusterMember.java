@@ -342,7 +342,11 @@ final class ClusterMember implements OtherNodes {
   @Override
   public void bindMeters(MeterRegistry registry) {
     RepairMeters.bind(registry, node.repair()::status);
-    ClusterMeters.bind(registry, node.clocks()::offsetMillis, node.leases()::count);
+    ClusterMeters.bind(
+        registry,
+        node.clocks()::offsetMillis,
+        node.leases()::count,
+        node.keyspace().transactions().counts());
   }
 
   @Override

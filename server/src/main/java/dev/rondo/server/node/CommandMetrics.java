@@ -7,6 +7,7 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.load.LoadMeter;
+import dev.rondo.server.load.SpreadScripts;
 import dev.rondo.server.metrics.CommandStatistics;
 import dev.rondo.server.metrics.ErrorStatistics;
 import dev.rondo.server.metrics.LatencyMonitor;
@@ -24,6 +25,7 @@ record CommandMetrics(
     SlowLog slowLog,
     LatencyMonitor latency,
     LoadMeter load,
+    SpreadScripts spreadScripts,
     InstantSource clock)
     implements CommandObserver {
   private static final long NANOS_PER_MICRO = 1_000;
@@ -47,6 +49,7 @@ record CommandMetrics(
         slowLog,
         latency,
         new LoadMeter(nanoClock),
+        new SpreadScripts(nanoClock),
         clock);
   }
 
@@ -100,6 +103,11 @@ record CommandMetrics(
   @Override
   public void lookedUp(boolean found) {
     server.lookedUp(found);
+  }
+
+  @Override
+  public void spreadScript(String name) {
+    spreadScripts.ran(name);
   }
 
   private void failed(String error) {

@@ -8,6 +8,7 @@ import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.repair.RepairStatus;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.transaction.StuckTransaction;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
@@ -17,6 +18,8 @@ import dev.rondo.server.json.Json;
 import dev.rondo.server.routing.DoctorQuestion;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.Mark;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -184,6 +187,20 @@ final class MemberStanding implements Standing {
     boolean counts = !node.recovery().isMerging();
     List<String> unmerged = node.recovery().unmerged().stream().map(NodeId::toString).toList();
     return counts && unmerged.isEmpty() ? null : new Facts.Recovery(counts, unmerged);
+  }
+
+  @Override
+  public Facts.@Nullable OpenTransaction openTransaction() {
+    StuckTransaction stuck = node.keyspace().transactions().stuck();
+    if (stuck == null) {
+      return null;
+    }
+    Mark mark = stuck.mark();
+    return new Facts.OpenTransaction(
+        "%x-%x".formatted(mark.time(), mark.origin()),
+        mark.ledgerSlot(),
+        clock.millis() - HybridClock.millisOf(mark.time()),
+        stuck.reason());
   }
 
   private long millisSince(long nanos) {

@@ -85,6 +85,13 @@ final class NodeFacts implements Supplier<Facts> {
             && config.get(TlsSettings.CLUSTER) != TlsSettings.BetweenNodes.YES,
         unlessZero(StorageSettings.minReplicas(config)),
         standing.recovery(),
+        standing.openTransaction(),
+        parts
+            .metrics()
+            .spreadScripts()
+            .busiest()
+            .map(most -> new Facts.SpreadScript(most.name(), most.inAMinute()))
+            .orElse(null),
         settings());
   }
 

@@ -28,6 +28,8 @@ interface Standing {
 
   Facts.@Nullable Recovery recovery();
 
+  Facts.@Nullable OpenTransaction openTransaction();
+
   /** Sends a topic and its arguments to another node, which answers with JSON. */
   void ask(NodeId node, List<String> words, Completion<String> done);
 
@@ -60,6 +62,11 @@ interface Standing {
 
     @Override
     public Facts.@Nullable Recovery recovery() {
+      return null;
+    }
+
+    @Override
+    public Facts.@Nullable OpenTransaction openTransaction() {
       return null;
     }
 

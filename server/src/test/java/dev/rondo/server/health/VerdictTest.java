@@ -150,6 +150,23 @@ class VerdictTest {
   }
 
   @Test
+  void namesAnOpenTransactionAndABusyScriptOverSlots() {
+    String facts =
+        "\"open-transaction\":{\"id\":\"6-7\",\"ledger-slot\":7,\"age-millis\":9000,\"reason\":\"cut\"},"
+            + "\"spread-script\":{\"name\":\"abc\",\"runs\":%d},\"settings\"";
+    factsOfAll("\"settings\"", facts.formatted(600));
+    assertThat(verdict("uuu", "123").findings())
+        .extracting(Finding::text)
+        .anyMatch(text -> text.endsWith("the transaction 6-7, which began 9 s ago in slot 7: cut."))
+        .anyMatch(text -> text.contains("ran the script abc 600 times in a minute"));
+
+    factsOfAll("\"settings\"", facts.formatted(599));
+    assertThat(verdict("uuu", "123").findings())
+        .extracting(Finding::text)
+        .noneMatch(text -> text.contains("abc"));
+  }
+
+  @Test
   void namesTheCopiesThatARecoveryMisses() {
     String recovery =
         "\"recovery\":{\"counts\":%s,\"unmerged\":[\"0000000000000003\"]},\"settings\"";

@@ -233,7 +233,7 @@ final class FrontEnds implements AutoCloseable {
               new UnconfirmedKeys(SlotLeases.NONE));
       ClusterKeyspace keyspace = new ClusterKeyspace(peers, coordinator, replica);
       CommandTable table = new CommandTable(rows());
-      ClusterRouting routing = new ClusterRouting(peers, replica, () -> false);
+      ClusterRouting routing = new ClusterRouting(peers, replica, () -> true);
       CommandObserver observer = observer();
       reads = new ReadService(this, replica, SlotLeases.NONE);
       writes =
@@ -381,7 +381,7 @@ final class FrontEnds implements AutoCloseable {
               clock,
               nanos::get,
               () -> policy,
-              new ClusterRouting(peers, replica, () -> false),
+              new ClusterRouting(peers, replica, () -> true),
               null,
               DataLimit.NONE,
               dispatcher.access());

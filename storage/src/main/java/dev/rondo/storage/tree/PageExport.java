@@ -71,21 +71,28 @@ public final class PageExport {
   /**
    * A page, and some of those after or before it that were not sent yet. May wait for the disk.
    *
-   * @param more how many others are wanted; negative for earlier ones
+   * @param more how many others are wanted; negative to prefer earlier ones
    * @throws IllegalArgumentException if no page that was sent refers to this id
    */
   public synchronized byte[] pages(long id, int more) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     write(id, out);
-    int step = Integer.signum(more);
-    int left = more;
-    for (long next = id + step; left != 0 && next >= 1 && next <= pages.size(); next += step) {
-      if (known(next).children == null && out.size() < MAX_REPLY_BYTES) {
-        write(next, out);
-        left -= step;
+    int step = more < 0 ? -1 : 1;
+    // the children of an earlier parent have higher ids if that was sent later
+    writeUnsent(id, -step, writeUnsent(id, step, Math.abs(more), out), out);
+    return out.toByteArray();
+  }
+
+  /** Returns how many of the wanted pages were not written. */
+  private int writeUnsent(long from, int step, int wanted, ByteArrayOutputStream out) {
+    int left = wanted;
+    for (long id = from + step; left > 0 && id >= 1 && id <= pages.size(); id += step) {
+      if (known(id).children == null && out.size() < MAX_REPLY_BYTES) {
+        write(id, out);
+        left--;
       }
     }
-    return out.toByteArray();
+    return left;
   }
 
   private Known known(long id) {

@@ -32,6 +32,7 @@ public final class PageImport implements PageSource {
   private long bytes;
   private int misses;
   private int ahead;
+  private boolean goesBack;
 
   public PageImport(Fetcher fetcher) {
     this.fetcher = fetcher;
@@ -65,8 +66,9 @@ public final class PageImport implements PageSource {
   private synchronized int more(long id) {
     boolean followsOne = pages.containsKey(id - 1);
     boolean precedesOne = pages.containsKey(id + 1);
-    ahead = followsOne || precedesOne ? Math.min(MAX_MORE, 2 * ahead + 1) : 0;
+    ahead = followsOne || precedesOne ? Math.min(MAX_MORE, 2 * ahead + 1) : ahead / 2;
+    goesBack = followsOne == precedesOne ? goesBack : precedesOne;
     int more = Math.max(ahead, ++misses / MISSES_FOR_A_PAGE);
-    return precedesOne && !followsOne ? -more : more;
+    return goesBack ? -more : more;
   }
 }

@@ -389,7 +389,7 @@ class LogCodecTest {
     assertThat(written(new BatchOperation.MarkOverflow(5, true)))
         .isEqualTo("0a01" + "0000000000000005" + " [MarkOverflow[target=5, overflown=true]]");
     assertThat(written(new BatchOperation.MapDatabases(DatabaseMap.initial(2))))
-        .startsWith("06" + "00000034" + "02020001")
+        .startsWith("06" + "00000035" + "03020001")
         .endsWith(" [databases 2]");
   }
 

@@ -18,14 +18,14 @@ class DataDirectoryTest {
     Path made = directory.resolve("a/b");
     assertThat(DataDirectory.open(made, () -> 0x1234L).actor()).isEqualTo(0x1234L);
     assertThat(Files.readString(made.resolve("NODE")))
-        .isEqualTo("format 8\nactor 0000000000001234\n");
+        .isEqualTo("format 9\nactor 0000000000001234\n");
     assertThat(DataDirectory.open(made, () -> 99L).actor()).isEqualTo(0x1234L);
     assertThat(DataDirectory.open(directory.resolve("n"), () -> -2L).actor()).isEqualTo(-2L);
   }
 
   @Test
   void refusesWhatItDoesNotUnderstand() throws IOException {
-    for (String text : new String[] {"", "format 9\nactor 0000000000001234\n", "format 1\n"}) {
+    for (String text : new String[] {"", "format 10\nactor 0000000000001234\n", "format 1\n"}) {
       Files.writeString(directory.resolve("NODE"), text);
       assertThatThrownBy(() -> DataDirectory.open(directory, () -> 1L))
           .isInstanceOfSatisfying(
@@ -47,10 +47,10 @@ class DataDirectoryTest {
   @Test
   void aStoreOfANewerFormatIsNotOpened() throws IOException {
     TestStore.open(directory).close();
-    Files.writeString(directory.resolve("NODE"), "format 9\nactor 0000000000001234\n");
+    Files.writeString(directory.resolve("NODE"), "format 10\nactor 0000000000001234\n");
     assertThatThrownBy(() -> TestStore.open(directory))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 9");
+        .hasMessageContaining("format 10");
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.engine.TestStore;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -52,7 +53,7 @@ class MetaRowsTest {
   void mapOfDatabases() {
     DatabaseMap map = DatabaseMap.initial(3).withFlushedUpTo(0, 9).flush(1, 200).swap(0, 2);
     assertThat(hex(map.encode()))
-        .isEqualTo("02" + "03" + "02c800" + "02" + "00".repeat(31) + "00".repeat(23) + "09");
+        .isEqualTo("03" + "03" + "02c800" + "02" + "00".repeat(31) + "00".repeat(23) + "09" + "ff");
     DatabaseMap read = DatabaseMap.decode(map.encode());
     assertThat(read.physical(0)).isEqualTo(2);
     assertThat(read.physical(1)).isEqualTo(200);
@@ -75,12 +76,25 @@ class MetaRowsTest {
   }
 
   @Test
+  void hiddenDatabaseOfAnOlderMapTakesTheHighestUnusedIdAndKeepsIt() {
+    byte[] old =
+        HexFormat.of().parseHex("02" + "01" + "ff" + "00".repeat(31) + "40" + "00".repeat(8));
+    DatabaseMap read = DatabaseMap.decode(old);
+    assertThat(read.physical(Key.HIDDEN_DATABASE)).isEqualTo(253);
+    assertThat(read.logical(253)).isEqualTo(Key.HIDDEN_DATABASE);
+    assertThat(read.unused().get(253)).isFalse();
+
+    DatabaseMap later = DatabaseMap.decode(read.purged(read.dropped()).encode());
+    assertThat(later.physical(Key.HIDDEN_DATABASE)).isEqualTo(253);
+  }
+
+  @Test
   void refusesAMalformedMap() {
     byte[] bytes = DatabaseMap.initial(16).encode();
     assertThatThrownBy(() -> DatabaseMap.decode(new byte[0])).isInstanceOf(StoreException.class);
     assertThatThrownBy(() -> DatabaseMap.decode(Arrays.copyOf(bytes, bytes.length - 1)))
         .isInstanceOf(StoreException.class);
-    bytes[0] = 3;
+    bytes[0] = 4;
     assertThatThrownBy(() -> DatabaseMap.decode(bytes)).isInstanceOf(StoreException.class);
   }
 

@@ -45,4 +45,7 @@ public interface CommandObserver {
 
   /** A read-only command looked up a key. */
   void lookedUp(boolean found);
+
+  /** A script or function runs with keys that have different coordinators. */
+  default void spreadScript(String name) {}
 }

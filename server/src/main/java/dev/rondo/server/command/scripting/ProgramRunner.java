@@ -81,8 +81,12 @@ final class ProgramRunner {
       keys.add(call.key(i));
     }
     boolean oneSlot = needsOneSlot.getAsBoolean();
-    if (oneSlot && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
-      throw new CommandException(ErrorReplies.CROSS_SLOT);
+    boolean isTogether = call.dispatcher().keyspace().canLockAll();
+    if (!isTogether && keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
+      if (oneSlot) {
+        throw new CommandException(ErrorReplies.CROSS_SLOT);
+      }
+      call.dispatcher().observer().spreadScript(program.name());
     }
     if (mayWrite && program.declaresFlags() && call.dispatcher().minReplicas().refuses(keys)) {
       throw new CommandException(MinReplicas.REFUSAL);
@@ -95,14 +99,7 @@ final class ProgramRunner {
       throw new CommandException(DataLimit.REFUSAL);
     }
     boolean onlyReads = readOnly || !mayWrite;
-    Rights rights =
-        new Rights(
-            onlyReads,
-            refusesData,
-            inCluster,
-            oneSlot,
-            call.dispatcher().keyspace().canLockAll(),
-            keys);
+    Rights rights = new Rights(onlyReads, refusesData, inCluster, oneSlot, isTogether, keys);
     Transaction<Ended> work = view -> runOn(view, call, program, keyCount, rights);
     onScriptThread(
         call,

@@ -1,0 +1,84 @@
+package dev.rondo.cluster.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.UsedKey;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.Mark;
+import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The bytes of a ledger are fixed: they are stored. */
+class LedgerTest {
+  private static final Mark MARK = new Mark(6, 7);
+  private static final HexFormat HEX = HexFormat.of();
+
+  private static Ledger ledgerOf(ElementEdits edits) {
+    Elements fields = MapElements.of(edits, new Dot(1, 1, 1));
+    return new Ledger(
+        new Entry(DataType.HASH, VectorClock.EMPTY.advance(1, 1), Entry.NO_EXPIRY, 0, fields));
+  }
+
+  @Test
+  void eachSlotHasItsLedger() {
+    assertThat(IntStream.range(0, Slots.COUNT)).allMatch(slot -> Ledger.keyOf(slot).slot() == slot);
+    assertThat(Ledger.keyOf(0x1021)).isEqualTo(new Key(255, new byte[] {0, 1}));
+  }
+
+  @Test
+  void fields() {
+    UsedKey used =
+        new UsedKey(
+            new Key(5, new byte[] {'k'}), VectorClock.EMPTY, 9, List.of(new Change.Delete()));
+    ElementEdits edits = new ElementEdits();
+    Ledger.close(MARK, edits);
+    Ledger.enter(MARK, new LedgerEntry(4, List.of(used)).encode(), edits);
+    List<String> fields = new ArrayList<>();
+    edits.forEachPut((name, value) -> fields.add(HEX.formatHex(name) + " " + HEX.formatHex(value)));
+
+    assertThat(fields)
+        .containsExactly(
+            "630000000000000007 00" + "0000000000000006",
+            "7400000000000000060000000000000007"
+                + "00000000 00"
+                + "01"
+                + "0000000000000004"
+                + "01"
+                + "05016b"
+                + "00"
+                + "0000000000000009"
+                + "0101");
+    assertThat(ledgerOf(edits).closedUpTo(new Mark(1, 7))).isEqualTo(6);
+    assertThat(ledgerOf(edits).closedUpTo(new Mark(1, 8))).isZero();
+    assertThat(LedgerEntry.decode(ledgerOf(edits).entryOf(MARK)).keys()).containsExactly(used);
+  }
+
+  @Test
+  void longEntryHasSeveralPartsThatLeaveTogether() {
+    byte[] entry = new byte[150_000];
+    new SplittableRandom(1).nextBytes(entry);
+    ElementEdits edits = new ElementEdits();
+    Ledger.enter(MARK, entry, edits);
+    Ledger ledger = ledgerOf(edits);
+    ElementEdits removal = new ElementEdits();
+    ledger.remove(MARK, removal);
+
+    assertThat(ledger.marks()).containsExactly(MARK);
+    assertThat(ledger.entryOf(MARK)).isEqualTo(entry);
+    assertThat(ledger.entryOf(new Mark(6, 8))).isEmpty();
+    assertThat(removal.keys()).hasSize(3).allMatch(edits::puts);
+  }
+}
