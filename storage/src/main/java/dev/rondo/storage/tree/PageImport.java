@@ -15,6 +15,9 @@ public final class PageImport implements PageSource {
   /** After so many misses, each brings one more page. */
   private static final int MISSES_FOR_A_PAGE = 8;
 
+  /** About the children of two parents. */
+  private static final int NEAR_IDS = 64;
+
   private static final int MAX_MORE = 1 << 16;
 
   /** Asks the other node. */
@@ -32,7 +35,7 @@ public final class PageImport implements PageSource {
   private long bytes;
   private int misses;
   private int ahead;
-  private boolean goesBack;
+  private long lastId;
 
   public PageImport(Fetcher fetcher) {
     this.fetcher = fetcher;
@@ -66,9 +69,11 @@ public final class PageImport implements PageSource {
   private synchronized int more(long id) {
     boolean followsOne = pages.containsKey(id - 1);
     boolean precedesOne = pages.containsKey(id + 1);
-    ahead = followsOne || precedesOne ? Math.min(MAX_MORE, 2 * ahead + 1) : ahead / 2;
-    goesBack = followsOne == precedesOne ? goesBack : precedesOne;
+    boolean isNear =
+        followsOne || precedesOne || (ahead > 0 && Math.abs(id - lastId) <= NEAR_IDS + ahead);
+    lastId = id;
+    ahead = isNear ? Math.min(MAX_MORE, 2 * ahead + 1) : ahead / 2;
     int more = Math.max(ahead, ++misses / MISSES_FOR_A_PAGE);
-    return goesBack ? -more : more;
+    return precedesOne && !followsOne ? -more : more;
   }
 }
