@@ -12,12 +12,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.Transaction;
 
@@ -90,6 +92,26 @@ class AnyKeysTest {
               }
               assertThat(sum(own.mget(ALL))).isZero();
             }
+          }
+        });
+  }
+
+  @Test
+  void scriptsThatShareCommitsKeepTheOrderOfEachPipeline() {
+    String script = "redis.call('rpush', KEYS[1], ARGV[2]) return redis.call('incr', ARGV[1])";
+    List<Long> numbers = LongStream.rangeClosed(1, 20).boxed().toList();
+    atOnce(
+        KEYS.size(),
+        number -> {
+          String counter = KEYS.get(number);
+          List<String> entries = numbers.stream().map(i -> counter + " " + i).toList();
+          try (Jedis own = connect(number)) {
+            Pipeline pipeline = own.pipelined();
+            entries.forEach(entry -> pipeline.eval(script, 1, "log", counter, entry));
+            assertThat(pipeline.syncAndReturnAll()).isEqualTo(numbers);
+            assertThat(own.lrange("log", 0, -1))
+                .filteredOn(entry -> entry.startsWith(counter + " "))
+                .isEqualTo(entries);
           }
         });
   }

@@ -93,6 +93,14 @@ public final class Execution {
     attached.clear();
   }
 
+  /** Makes it wait again as if no attempt had begun. A request to cancel it stays. */
+  void reset() {
+    begun = false;
+    stopped = null;
+    applying(false);
+    afterCommit.discard();
+  }
+
   /** To be called when a script or a function begins. */
   public void begins(Running now) {
     running = now;

@@ -68,6 +68,25 @@ final class ScriptQueue {
     waiting.computeIfAbsent(task.slot(), slot -> new ArrayDeque<>()).addFirst(task);
   }
 
+  /** The first tasks that wait for a slot. */
+  List<Task> first(int slot, int max) {
+    Deque<Task> ofSlot = waiting.get(slot);
+    return ofSlot == null ? List.of() : ofSlot.stream().limit(max).toList();
+  }
+
+  /** Removes a waiting task; returns false if it does not wait. */
+  boolean withdraw(Task task) {
+    Deque<Task> ofSlot = waiting.get(task.slot());
+    if (ofSlot == null || !ofSlot.remove(task)) {
+      return false;
+    }
+    if (ofSlot.isEmpty()) {
+      waiting.remove(task.slot());
+    }
+    waitingCount--;
+    return true;
+  }
+
   /** Whether a task could run now. */
   boolean hasNext() {
     return waiting.entrySet().stream()

@@ -1,6 +1,8 @@
 package dev.rondo.server.script;
 
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.scratch.ScratchView;
@@ -12,57 +14,87 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** One transaction with scripts, with all its attempts; see {@link ScriptTransactions}. */
+/** One transaction with scripts, with all its attempts. A script may run in a {@link Convoy}. */
 final class ScriptRun<T extends @Nullable Object>
     implements ScriptQueue.Task, OpenTransaction.Host {
+  private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
 
   private static final long MAX_WAIT_MILLIS = 30_000;
 
   /** After this time a thread that waits lets others take over. */
   private static final long POLL_MILLIS = 25;
 
-  private final ScriptThreads scriptThreads;
-  private final LongPredicate memory;
-  private final Set<Key> declared;
-  private final Transaction<T> work;
-  private final boolean isOneScript;
-  private final Completion<T> done;
-  private final Execution execution;
-  private final OpenTransaction open;
+  /** No further script joins a convoy whose changes take this much memory. */
+  private static final long MAX_CONVOY_BYTES = 1 << 20;
 
   /**
-   * @param opening opens its transaction
+   * What a client asks for.
+   *
+   * @param isOneScript if not, it is a MULTI
    */
+  record Request<T extends @Nullable Object>(
+      Keyspace keyspace,
+      List<Key> keys,
+      Consistency consistency,
+      Transaction<T> work,
+      boolean isOneScript) {}
+
+  private final ScriptThreads scriptThreads;
+  private final OpenTransaction.Factory transactions;
+  private final LongPredicate memory;
+  private final Request<T> request;
+  private final Set<Key> declared;
+  private final Completion<T> done;
+  private final Execution execution;
+  private final Convoy convoy;
+
+  /** Null until it has an attempt of its own. From then on it may have claims. */
+  private volatile @Nullable OpenTransaction open;
+
+  /** Whether it neither follows nor leads other scripts. */
+  private volatile boolean isAlone;
+
+  /** On whose view it runs; itself unless it follows. */
+  private ScriptRun<?> leader = this;
+
+  /** Of its last run as a follower. */
+  private Runnable reply = () -> {};
+
+  private boolean wasTooSlow;
+  private long reservedBytes;
+
   ScriptRun(
       ScriptThreads scriptThreads,
-      Function<OpenTransaction.Host, OpenTransaction> opening,
+      OpenTransaction.Factory transactions,
       long maxLuaBytes,
       LongPredicate memory,
       AfterCommit afterCommit,
-      List<Key> keys,
-      Transaction<T> work,
-      boolean isOneScript,
+      Request<T> request,
       Completion<T> done) {
     this.scriptThreads = scriptThreads;
+    this.transactions = transactions;
     this.memory = memory;
-    this.declared = new LinkedHashSet<>(keys);
-    this.work = work;
-    this.isOneScript = isOneScript;
+    this.request = request;
+    this.declared = new LinkedHashSet<>(request.keys());
     this.done = done;
-    this.open = opening.apply(this);
+    this.convoy = new Convoy(scriptThreads);
+    this.isAlone =
+        !request.isOneScript() || declared.isEmpty() || request.work().kind().onlyReads();
     this.execution =
         new Execution(
             used -> scriptThreads.mayUse(used, maxLuaBytes),
-            () -> scriptThreads.checkIfSlow(this),
-            open::isDoomed,
+            () -> scriptThreads.checkIfSlow(leader),
+            this::mustStop,
             afterCommit);
   }
 
@@ -92,14 +124,130 @@ final class ScriptRun<T extends @Nullable Object>
   /** One attempt, on a script thread. */
   @Override
   public void run() {
-
-    execution.begin(scriptThreads.nanoTime());
-    scriptThreads.began(execution);
+    begin();
     try {
       attempt();
     } catch (RuntimeException | Error e) {
-      fail(e);
+      failTogether(e);
     }
+  }
+
+  private void begin() {
+    execution.begin(scriptThreads.nanoTime());
+    scriptThreads.began(execution);
+  }
+
+  private OpenTransaction transaction() {
+    OpenTransaction transaction = open;
+    if (transaction == null) {
+      transaction =
+          transactions.open(
+              request.keyspace(), request.keys(), request.consistency(), request.work(), this);
+      open = transaction;
+    }
+    return transaction;
+  }
+
+  private void attempt() {
+    OpenTransaction transaction = transaction();
+    if (!isAlone) {
+      convoy.choose(this);
+    }
+    var unused = this.<Boolean>await(transaction::begin);
+    ScratchView view = transaction.newView();
+    long begunNanos = scriptThreads.nanoTime();
+    T result;
+    try {
+      result = request.work().run(view);
+    } catch (RuntimeException failure) {
+      transaction.validate(unlessRepeated(() -> fail(failure)));
+      return;
+    }
+    Execution.Stop stop = execution.stopped();
+    if (stop != null && !request.isOneScript() && view.isChanged()) {
+      throw stop.failure(); // the other commands' replies describe changes that are discarded
+    } else if (stop != null) {
+      succeed(result);
+    } else if (convoy.run(this, view, begunNanos, this::hasRoom) || transaction.isDoomed()) {
+      commit(transaction, result); // that of a doomed attempt only leads to the next one
+    } else {
+      repeatAlone();
+    }
+  }
+
+  private boolean hasRoom() {
+    return reservedBytes < MAX_CONVOY_BYTES && !transaction().isDoomed();
+  }
+
+  /** A convoy keeps its thread until it is committed: the next one would only conflict with it. */
+  private void commit(OpenTransaction transaction, T result) {
+    Completion<Boolean> committed = unlessRepeated(() -> succeed(result));
+    if (convoy.isEmpty()) {
+      transaction.commit(committed);
+      return;
+    }
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    transaction.commit(
+        Completions.of(
+            hasEnded -> {
+              committed.success(hasEnded);
+              ended.complete(true);
+            },
+            cause -> {
+              committed.failure(cause);
+              ended.complete(true);
+            }));
+    boolean unused = isDoneInTime(ended);
+  }
+
+  private Completion<Boolean> unlessRepeated(Runnable whenEnded) {
+    return Completions.of(
+        hasEnded -> {
+          if (hasEnded) {
+            whenEnded.run();
+          } else {
+            repeat();
+          }
+        },
+        this::failTogether);
+  }
+
+  private void repeat() {
+    execution.applying(false);
+    convoy.disband();
+    scriptThreads.repeat(this);
+  }
+
+  /** Discards the view, which has the changes of followers. */
+  private void repeatAlone() {
+    isAlone = true;
+    close();
+    repeat();
+  }
+
+  private void succeed(T result) {
+    List<ScriptRun<?>> followers = convoy.take();
+    try {
+      end(() -> execution.done(() -> done.success(result)));
+    } finally {
+      followers.forEach(follower -> follower.reply.run());
+    }
+  }
+
+  /** One member may be the cause. So if nothing was done, each gets the result of its own run. */
+  private void failTogether(Throwable cause) {
+    if (!convoy.isEmpty() && Convoy.didNothing(cause)) {
+      convoy.followers().forEach(follower -> follower.isAlone = true);
+      repeatAlone();
+    } else {
+      fail(cause);
+      convoy.take().forEach(follower -> follower.fail(cause));
+    }
+  }
+
+  private void fail(Throwable cause) {
+    execution.failed();
+    end(() -> done.failure(cause));
   }
 
   /** The last step, whatever the outcome: other writes to the keys may continue. */
@@ -108,60 +256,77 @@ final class ScriptRun<T extends @Nullable Object>
     try {
       answer.run();
     } finally {
-      open.close();
+      close();
     }
   }
 
-  private void attempt() {
-    var unused = this.<Boolean>await(open::begin);
-    ScratchView view = open.newView();
-    T result;
+  private void close() {
+    OpenTransaction transaction = open;
+    open = null;
+    if (transaction != null) {
+      transaction.close();
+    }
+  }
+
+  // As a follower in a convoy.
+
+  /** Whether one commit is right for both. */
+  boolean mayFollow(ScriptRun<?> other) {
+    return !isAlone
+        && open == null
+        && request.keys().get(0).equals(other.request.keys().get(0))
+        && request.keyspace().equals(other.request.keyspace())
+        && request.consistency().equals(other.request.consistency())
+        && request.work().origin() == other.request.work().origin();
+  }
+
+  /**
+   * Runs on the view of another script, on that one's thread.
+   *
+   * @return false if it has not reached its end. It then runs alone next time
+   */
+  boolean follow(ScriptRun<?> other, ScratchView view) {
+    leader = other;
+    begin();
     try {
-      result = work.run(view);
-    } catch (RuntimeException failure) {
-      open.validate(unlessRepeated(() -> fail(failure)));
-      return;
+      T result = scriptThreads.runHere(execution, () -> request.work().run(view));
+      reply = () -> succeed(result);
+      isAlone = wasTooSlow || execution.stopped() != null || other.transaction().isDoomed();
+    } catch (RuntimeException | Error failure) {
+      LOG.debug("a script failed in a convoy, and will run alone", failure);
+      isAlone = true;
     }
-    Execution.Stop stop = execution.stopped();
-    if (stop == null) {
-      open.commit(unlessRepeated(() -> succeed(result)));
-    } else if (!isOneScript && view.isChanged()) {
-      throw stop.failure(); // the other commands' replies describe changes that are discarded
-    } else {
-      succeed(result);
-    }
+    return !isAlone;
   }
 
-  private Completion<Boolean> unlessRepeated(Runnable reply) {
-    return Completions.of(
-        hasEnded -> {
-          if (hasEnded) {
-            reply.run();
-          } else {
-            execution.applying(false);
-            scriptThreads.repeat(this);
-          }
-        },
-        this::fail);
+  /** A slow follower would hold up the replies of those before it. */
+  private boolean mustStop() {
+    boolean isTooSlow = leader != this && scriptThreads.isSlow(execution);
+    wasTooSlow |= isTooSlow;
+    return isTooSlow || leader.transaction().isDoomed();
   }
 
-  private void succeed(T result) {
-    end(() -> execution.done(() -> done.success(result)));
+  /** Its run as a follower was discarded. */
+  void returnToQueue() {
+    leader = this;
+    scriptThreads.ended(execution);
+    execution.reset();
+    scriptThreads.repeat(this);
   }
 
-  private void fail(Throwable cause) {
-    execution.failed();
-    end(() -> done.failure(cause));
-  }
+  // As the host of its transaction.
 
   @Override
   public boolean reserve(long bytes) {
-    return memory.test(bytes);
+    boolean isReserved = memory.test(bytes);
+    reservedBytes += isReserved ? bytes : 0;
+    return isReserved;
   }
 
   @Override
   public void committing() {
     execution.applying(true);
+    convoy.followers().forEach(follower -> follower.execution.applying(true));
   }
 
   /** Waits for an operation on the keyspace, which only script threads may do. */
@@ -171,20 +336,34 @@ final class ScriptRun<T extends @Nullable Object>
     operation.accept(
         Completions.of(
             value -> future.complete(value), cause -> future.completeExceptionally(cause)));
+    if (!isDoneInTime(future)) {
+      throw Thread.currentThread().isInterrupted()
+          ? Execution.Stop.CLOSING.failure()
+          : new CommandException("TIMEOUT a script waited too long for its keys");
+    }
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(e.getCause());
+    }
+  }
+
+  private boolean isDoneInTime(CompletableFuture<?> future) {
     for (long waited = 0; waited < MAX_WAIT_MILLIS; waited += POLL_MILLIS) {
       try {
-        return future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (ExecutionException e) {
-        throw e.getCause() instanceof RuntimeException cause
-            ? cause
-            : new IllegalStateException(e.getCause());
+        future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return true;
+      } catch (ExecutionException failed) {
+        return true;
       } catch (TimeoutException e) {
         scriptThreads.checkIfSlow(this);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new CommandException("ERR the server is shutting down");
+        return false;
       }
     }
-    throw new CommandException("TIMEOUT a script waited too long for its keys");
+    return false;
   }
 }

@@ -59,6 +59,17 @@ public final class ScriptThread {
     }
   }
 
+  /** Runs the work of another execution within the running task. */
+  <T extends @Nullable Object> T runAs(Execution other, Supplier<T> work) {
+    Execution own = execution;
+    execution = other;
+    try {
+      return work.get();
+    } finally {
+      execution = own;
+    }
+  }
+
   /** The dialect is a constant of the interpreter, so another one needs a new interpreter. */
   private void dropIfOutdated() {
     LuaState state = lua;

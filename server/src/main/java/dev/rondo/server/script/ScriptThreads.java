@@ -5,10 +5,12 @@ import dev.rondo.server.lua.Dialect;
 import dev.rondo.server.script.ScriptQueue.Task;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,21 @@ public final class ScriptThreads implements AutoCloseable {
   synchronized void repeat(Task task) {
     queue.addFirst(task);
     useThreads();
+  }
+
+  /** The first tasks that wait for the slot of another one. */
+  synchronized List<Task> waitingBehind(Task task, int max) {
+    return queue.first(task.slot(), max);
+  }
+
+  /** Takes a task from the queue if it still waits, and if a condition holds while it does. */
+  synchronized boolean withdraw(Task task, BooleanSupplier condition) {
+    return condition.getAsBoolean() && queue.withdraw(task);
+  }
+
+  /** Runs the work of a task that was withdrawn, on the calling script thread. */
+  <T extends @Nullable Object> T runHere(Execution execution, Supplier<T> work) {
+    return Objects.requireNonNull(current()).runAs(execution, work);
   }
 
   private @Nullable Execution obstacle(Task task) {
@@ -209,7 +226,7 @@ public final class ScriptThreads implements AutoCloseable {
     return execution.runNanos(nanoTime());
   }
 
-  private boolean isSlow(@Nullable Execution execution) {
+  boolean isSlow(@Nullable Execution execution) {
     return execution != null && runNanos(execution) > SLOW_NANOS;
   }
 

@@ -72,13 +72,11 @@ public final class ScriptTransactions implements TransactionRunner {
       Completion<T> done) {
     new ScriptRun<>(
             scriptThreads,
-            host -> transactions.open(keyspace, keys, consistency, work, host),
+            transactions,
             maxLuaBytes,
             memory,
             new AfterCommit(new ScratchMemory(memory), whenArrived),
-            keys,
-            work,
-            isOneScript,
+            new ScriptRun.Request<>(keyspace, keys, consistency, work, isOneScript),
             done)
         .start();
   }

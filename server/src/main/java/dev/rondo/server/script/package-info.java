@@ -5,8 +5,9 @@
  * dev.rondo.server.script.ScriptTransactions} reads the keys at one moment, lets the script change
  * a {@link dev.rondo.cluster.scratch.ScratchView} of them, and applies the changes in one
  * transaction if no other client has changed the keys. Otherwise the script runs again, and other
- * writes to its keys wait. {@link dev.rondo.server.script.ScriptThreads} has the threads. A {@link
- * dev.rondo.server.script.ScriptCache} keeps scripts by their SHA-1.
+ * writes to its keys wait. Scripts that wait with the same first key share one commit, in a {@link
+ * dev.rondo.server.script.Convoy}. {@link dev.rondo.server.script.ScriptThreads} has the threads. A
+ * {@link dev.rondo.server.script.ScriptCache} keeps scripts by their SHA-1.
  *
  * <p>The package uses the keyspace and the interpreter, but not the commands that scripts call.
  *
