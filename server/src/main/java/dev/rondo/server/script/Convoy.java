@@ -1,12 +1,12 @@
 package dev.rondo.server.script;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.scratch.ScratchView;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * The scripts that follow another one, the leader, in one of its attempts. They waited with the
@@ -21,6 +21,9 @@ final class Convoy {
 
   /** No further script joins after this time, because the earlier ones wait for their replies. */
   private static final long MAX_NANOS = 100_000_000;
+
+  /** Nor after the members have written so much, because a commit has a limit. */
+  private static final long MAX_BYTES = 1 << 20;
 
   private final ScriptThreads scriptThreads;
   private final List<ScriptRun<?>> candidates = new ArrayList<>();
@@ -47,12 +50,11 @@ final class Convoy {
    * Runs the chosen scripts that still wait.
    *
    * @param sinceNanos when the leader began on this view
-   * @param hasRoom whether the view may take more changes
    * @return false if one has not reached its end, so that the view must be discarded
    */
-  boolean run(ScriptRun<?> leader, ScratchView view, long sinceNanos, BooleanSupplier hasRoom) {
+  boolean run(ScriptRun<?> leader, ScratchView view, long sinceNanos) {
     for (ScriptRun<?> next : candidates) {
-      if (scriptThreads.nanoTime() - sinceNanos > MAX_NANOS || !hasRoom.getAsBoolean()) {
+      if (scriptThreads.nanoTime() - sinceNanos > MAX_NANOS || valueBytes(view) > MAX_BYTES) {
         break;
       }
       if (scriptThreads.withdraw(next, () -> next.mayFollow(leader))) {
@@ -63,6 +65,10 @@ final class Convoy {
       }
     }
     return true;
+  }
+
+  private static long valueBytes(ScratchView view) {
+    return view.usedKeys().stream().mapToLong(UsedKey::valueBytes).sum();
   }
 
   boolean isEmpty() {

@@ -34,9 +34,6 @@ final class ScriptRun<T extends @Nullable Object>
   /** After this time a thread that waits lets others take over. */
   private static final long POLL_MILLIS = 25;
 
-  /** No further script joins a convoy whose changes take this much memory. */
-  private static final long MAX_CONVOY_BYTES = 1 << 20;
-
   /**
    * What a client asks for.
    *
@@ -71,7 +68,6 @@ final class ScriptRun<T extends @Nullable Object>
   private Runnable reply = () -> {};
 
   private boolean wasTooSlow;
-  private long reservedBytes;
 
   ScriptRun(
       ScriptThreads scriptThreads,
@@ -168,15 +164,11 @@ final class ScriptRun<T extends @Nullable Object>
       throw stop.failure(); // the other commands' replies describe changes that are discarded
     } else if (stop != null) {
       succeed(result);
-    } else if (convoy.run(this, view, begunNanos, this::hasRoom) || transaction.isDoomed()) {
+    } else if (convoy.run(this, view, begunNanos) || transaction.isDoomed()) {
       commit(transaction, result); // that of a doomed attempt only leads to the next one
     } else {
       repeatAlone();
     }
-  }
-
-  private boolean hasRoom() {
-    return reservedBytes < MAX_CONVOY_BYTES && !transaction().isDoomed();
   }
 
   /** A convoy keeps its thread until it is committed: the next one would only conflict with it. */
@@ -318,9 +310,7 @@ final class ScriptRun<T extends @Nullable Object>
 
   @Override
   public boolean reserve(long bytes) {
-    boolean isReserved = memory.test(bytes);
-    reservedBytes += isReserved ? bytes : 0;
-    return isReserved;
+    return memory.test(bytes);
   }
 
   @Override

@@ -18,6 +18,8 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.lua.Dialect;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreSettings;
@@ -305,6 +307,21 @@ class ConvoyTest {
       assertThatThrownBy(result::join).hasRootCauseMessage("unknown");
     }
     assertThat(commits).hasValue(1);
+  }
+
+  @Test
+  void whatTheMembersWriteIsBoundedButNotTheSizeOfTheirCollections() {
+    replies(startTogether(List.of(add(0, 3000), add(3000, 1), add(3001, 1), add(3002, 1))));
+    assertThat(commits).hasValue(2);
+  }
+
+  /** Adds members of 1 KB to a set. */
+  private static Transaction<String> add(int first, int count) {
+    ElementEdits edits = new ElementEdits();
+    for (int i = first; i < first + count; i++) {
+      edits.add("%1000d".formatted(i).getBytes(UTF_8));
+    }
+    return view -> view.update(KEY, (current, now) -> Change.edit("", DataType.SET, edits));
   }
 
   @Test
