@@ -56,7 +56,7 @@ public record Script(String sha, byte[] body, byte[] code, boolean declaresFlags
    *
    * @throws CommandException when its first line is invalid
    */
-  public static Script of(byte[] body) {
+  static Script of(byte[] body) {
     String sha = LuaState.sha1(body);
     if (body.length < 2 || body[0] != '#' || body[1] != '!') {
       return new Script(sha, body, body, false, Set.of());

@@ -1,10 +1,12 @@
 package dev.rondo.server.script;
 
 import dev.rondo.server.command.CommandException;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,10 @@ public final class ScriptCache {
 
   private final Map<String, Script> evaluated = new LinkedHashMap<>(16, 0.75f, true);
   private final Map<String, Script> loaded = new LinkedHashMap<>();
+
+  /** One of the known scripts for each length. */
+  private final Map<Integer, Script> byLength = new ConcurrentHashMap<>();
+
   private long evaluatedBytes;
   private long loadedBytes;
   private final Runnable whenEvicted;
@@ -37,16 +43,30 @@ public final class ScriptCache {
     return script == null ? evaluated.get(lower) : script;
   }
 
+  /**
+   * The script with a text. Other nodes forward each call with the whole text, and comparing that
+   * is much cheaper than its SHA-1.
+   *
+   * @throws CommandException when its first line is invalid
+   */
+  public Script of(byte[] body) {
+    Script known = byLength.get(body.length);
+    return known != null && Arrays.equals(known.body(), body) ? known : Script.of(body);
+  }
+
   /** Caches a script that may be evicted later. */
   public synchronized void evaluated(Script script) {
     if (loaded.containsKey(script.sha()) || evaluated.get(script.sha()) != null) {
       return;
     }
     evaluated.put(script.sha(), script);
+    byLength.put(script.body().length, script);
     evaluatedBytes += script.body().length;
     Iterator<Script> oldest = evaluated.values().iterator();
     while (evaluated.size() > MAX_EVALUATED || evaluatedBytes > MAX_EVALUATED_BYTES) {
-      evaluatedBytes -= oldest.next().body().length;
+      int length = oldest.next().body().length;
+      evaluatedBytes -= length;
+      byLength.remove(length);
       oldest.remove();
       whenEvicted.run();
     }
@@ -66,6 +86,7 @@ public final class ScriptCache {
           "ERR the cache of scripts is full, SCRIPT FLUSH makes room for new ones");
     }
     loaded.put(script.sha(), script);
+    byLength.put(script.body().length, script);
     loadedBytes += script.body().length;
     if (evaluated.remove(script.sha()) != null) {
       evaluatedBytes -= script.body().length;
@@ -76,6 +97,7 @@ public final class ScriptCache {
   public synchronized void clear() {
     evaluated.clear();
     loaded.clear();
+    byLength.clear();
     evaluatedBytes = 0;
     loadedBytes = 0;
   }

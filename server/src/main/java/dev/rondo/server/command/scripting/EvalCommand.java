@@ -71,7 +71,7 @@ final class EvalCommand {
   /** Runs the script given as source code. */
   void eval(Invocation call, boolean readOnly) {
     int keys = ProgramRunner.keyCount(call, NOT_A_NUMBER);
-    run(call, Script.of(call.argument(SCRIPT)), keys, readOnly);
+    run(call, cache.of(call.argument(SCRIPT)), keys, readOnly);
   }
 
   /** Runs the cached script with the given SHA-1. */
@@ -103,9 +103,9 @@ final class EvalCommand {
   }
 
   /** Whether a call of EVAL may change data, according to its script's flags. */
-  static boolean mayWrite(byte[][] arguments) {
+  boolean mayWrite(byte[][] arguments) {
     try {
-      return !Script.of(arguments[SCRIPT]).is(Script.Flag.NO_WRITES);
+      return !cache.of(arguments[SCRIPT]).is(Script.Flag.NO_WRITES);
     } catch (CommandException e) {
       return true;
     }
@@ -138,7 +138,7 @@ final class EvalCommand {
     }
     Script script;
     try {
-      script = Script.of(arguments[SCRIPT]);
+      script = cache.of(arguments[SCRIPT]);
     } catch (CommandException e) {
       return; // the reply names the mistake in its first line
     }
@@ -147,7 +147,7 @@ final class EvalCommand {
 
   /** Compiles a script on a script thread, and returns its SHA-1 if that succeeds. */
   void load(Invocation call) {
-    Script script = Script.of(call.argument(2));
+    Script script = cache.of(call.argument(2));
     Transaction<String> work =
         view -> {
           ScriptThread scriptThread = scriptThreads.current();

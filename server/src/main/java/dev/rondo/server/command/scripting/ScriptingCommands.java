@@ -90,7 +90,7 @@ public final class ScriptingCommands {
   public List<CommandSpec> rows() {
     return List.of(
         writing("eval", call -> eval.eval(call, false))
-            .mayWriteWhen(EvalCommand::mayWrite)
+            .mayWriteWhen(eval::mayWrite)
             .afterForwarding(eval::ranElsewhere)
             .keys(keys("RW", "access", "update").withNotes(WORST + "RW and UPDATE"))
             .since("2.6.0")
