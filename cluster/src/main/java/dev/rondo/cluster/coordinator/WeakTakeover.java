@@ -1,0 +1,165 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings this node's copies up to date for a write without a lease, if another node may have
+ * coordinated them a moment ago. It merges those of a majority, or all that can be reached. For a
+ * write at a LOCAL level it is a majority of this data centre.
+ */
+final class WeakTakeover {
+  /** Reading smaller entries as a whole costs little, and repairs the other copies, too. */
+  private static final long LARGE_BYTES = 16 << 10;
+
+  private final ClusterState state;
+  private final Replica local;
+  private final ReplicaClient client;
+  private final CoordinatorTakeover.Reader reader;
+
+  /** The keys whose copies are being merged, with the writes that wait for that. */
+  private final Map<Key, List<Runnable>> merging = new ConcurrentHashMap<>();
+
+  WeakTakeover(
+      ClusterState state, Replica local, ReplicaClient client, CoordinatorTakeover.Reader reader) {
+    this.state = state;
+    this.local = local;
+    this.client = client;
+    this.reader = reader;
+  }
+
+  /** As {@link CoordinatorTakeover#run}. */
+  void run(Writes.Request request, Runnable write, Completion<?> done) {
+    List<NodeId> replicas = state.replicasOfLevel(request.level(), state.replicas(request.slot()));
+    if (!request.isForAny(slot -> mayMissWrites(slot, replicas))) {
+      write.run();
+      return;
+    }
+    Level level = levelFor(request, replicas);
+    Loop.forEach(
+        request.keys(),
+        CoordinatorTakeover.KEYS_AT_ONCE,
+        (key, merged) -> bringUpToDate(request, key, level, merged),
+        Completions.then(done, all -> write.run()));
+  }
+
+  /** Whether another node may have coordinated writes a moment ago that this one does not have. */
+  private boolean mayMissWrites(int slot, List<NodeId> replicasOfLevel) {
+    return replicasOfLevel.indexOf(state.self()) != 0
+        || !state.isCaughtUp(state.self())
+        || state.isNewReplica(slot);
+  }
+
+  /**
+   * A majority of the replicas, or all that can be reached. A transaction over several keys asks
+   * all that can be reached: a former one may have arrived at a single replica, and with different
+   * majorities for the keys this node would get a part of it.
+   */
+  private Level levelFor(Writes.Request request, List<NodeId> replicasOfLevel) {
+    int majority = replicasOfLevel.size() / 2 + 1;
+    int live = state.live(replicasOfLevel).size();
+    if (replicasOfLevel.size() < state.replicas(request.slot()).size()) {
+      return live < majority ? Level.Named.LOCAL_ONE : Level.Named.LOCAL_QUORUM;
+    }
+    boolean isTransaction = request.keys().size() > 1;
+    return new Level.Count(Math.max(1, isTransaction ? live : Math.min(majority, live)));
+  }
+
+  private static boolean isLarge(@Nullable Entry mine) {
+    return mine != null && mine.elements().weightBytes() >= LARGE_BYTES;
+  }
+
+  private void bringUpToDate(
+      Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+    local.stored(
+        key,
+        false,
+        Completions.<@Nullable Entry>then(
+            done,
+            mine -> {
+              List<NodeId> others = others(request, level);
+              if (!isLarge(mine) || others.isEmpty()) {
+                merge(request, key, level, done);
+              } else {
+                // fetching the missed changes costs less than the whole entries
+                Loop.forEach(
+                    others,
+                    others.size(),
+                    (node, one) -> client.fetchMissed(node, key, request.deadlineNanos(), one),
+                    Completions.orElse(done, () -> mergeOnce(request, key, level, done)));
+              }
+            }));
+  }
+
+  /**
+   * The replicas whose versions are to be compared with this node's: with it a majority, or, if it
+   * may have missed writes, a majority without it. Fewer when not so many are live, and none if
+   * those are too few for the level.
+   */
+  private List<NodeId> others(Writes.Request request, Level level) {
+    List<NodeId> replicas = state.replicas(request.slot());
+    List<NodeId> others = state.readers(state.replicasOfLevel(request.level(), replicas));
+    boolean counts = others.remove(state.self()) && state.isCaughtUp(state.self());
+    int required = level.required(replicas.size());
+    if (!level.isLocal() && others.size() + 1 < required) {
+      return List.of();
+    }
+    return others.subList(0, Math.min(counts ? required - 1 : required, others.size()));
+  }
+
+  /**
+   * Merges the copies, unless another write of the key does so. It then compares versions again
+   * afterwards: ten writes need the contents only once.
+   */
+  private void mergeOnce(Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+    boolean[] isFirst = {false};
+    merging.compute(
+        key,
+        (same, waiting) -> {
+          if (waiting == null) {
+            isFirst[0] = true;
+            return new ArrayList<>();
+          }
+          waiting.add(() -> bringUpToDate(request, key, level, done));
+          return waiting;
+        });
+    if (isFirst[0]) {
+      merge(request, key, level, Completions.after(() -> mergeEnded(key), done));
+    }
+  }
+
+  private void mergeEnded(Key key) {
+    List<Runnable> waiting = merging.remove(key);
+    if (waiting != null) {
+      waiting.forEach(Runnable::run);
+    }
+  }
+
+  private void merge(Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+    reader.read(
+        new Reads.Request(key, true, level, request.deadlineNanos()),
+        Completions.<@Nullable Entry>then(
+            done,
+            stored -> {
+              if (stored == null) {
+                done.success(true);
+              } else {
+                client.mergeHere(key, stored, request.deadlineNanos(), done);
+              }
+            }));
+  }
+}
