@@ -38,11 +38,20 @@ public final class WaitPolicy {
     return TimeUnit.NANOSECONDS.toMillis(deadlineNanos) - timeoutMillis;
   }
 
+  /** The deadline of a request that is not to wait for replicas, because an earlier one has. */
+  public long deadlineAfterWaiting() {
+    return requests.deadlineIn(leftMillis());
+  }
+
+  private long leftMillis() {
+    return timeoutMillis - Math.min(MAX_MILLIS, timeoutMillis * 3 / 4);
+  }
+
   public boolean isWorthWaiting(
       ClusterException obstacle, List<NodeId> replicas, long deadlineNanos) {
-    long leftMillis = timeoutMillis - Math.min(MAX_MILLIS, timeoutMillis * 3 / 4);
+
     return obstacle.kind() == ClusterException.Kind.UNAVAILABLE
-        && requests.deadlineIn(leftMillis) - deadlineNanos < 0
+        && requests.deadlineIn(leftMillis()) - deadlineNanos < 0
         && (obstacle instanceof UnknownTimeException
             || state.isRecovering()
             || replicas.stream()

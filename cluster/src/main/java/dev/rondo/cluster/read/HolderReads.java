@@ -11,6 +11,7 @@ import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Mark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,9 @@ public final class HolderReads {
     private long term;
     private int repetitions;
 
+    /** The first mark that it met on a version of {@link #term}; null for none. */
+    private @Nullable Mark firstMark;
+
     Read(Reads.Request request, Completion<@Nullable Entry> done) {
       this.request = request;
       this.done = done;
@@ -84,7 +88,9 @@ public final class HolderReads {
         done.failure(ClusterException.unconfirmed());
         return;
       }
-      term = leases.term(request.slot());
+      long present = leases.term(request.slot());
+      firstMark = present == term ? firstMark : null;
+      term = present;
       local.stored(request.key(), request.needsElements(), this);
     }
 
@@ -98,7 +104,7 @@ public final class HolderReads {
       // checked after the read: this process may have paused before it
       if (leases.held(request.slot()) == null) {
         done.failure(new LeaseEndedException());
-      } else if (stored != null && stored.isMarked()) {
+      } else if (stored != null && stored.isMarked() && !isMarkedSinceStart(stored)) {
         atMark(stored);
       } else if (stored == null ? !leases.isSettled(request.slot()) : ballotOf(stored) < term) {
         writeBack();
@@ -120,11 +126,22 @@ public final class HolderReads {
         done.success(stored);
         return;
       }
+      firstMark = firstMark == null && ballotOf(stored) >= term ? stored.clock().mark() : firstMark;
       repetitions--; // the deadline ends this
       marks.await(
           MarkedException.at(request.key(), stored.clock()),
           request.deadlineNanos(),
           Completions.then(done, ended -> start()));
+    }
+
+    /**
+     * A second mark was set during this read, so the version under it was the latest then. Without
+     * this, a read of a busy key could meet one mark after the other.
+     */
+    private boolean isMarkedSinceStart(Entry stored) {
+      return firstMark != null
+          && !firstMark.equals(stored.clock().mark())
+          && stored.firstEndMillis() >= local.nowMillis();
     }
 
     private long ballotOf(Entry stored) {

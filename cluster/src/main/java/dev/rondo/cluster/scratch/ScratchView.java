@@ -119,11 +119,13 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return stored != null && stored.mayBeTree() && copy.isChanged() ? null : stored;
   }
 
-  /** Throws if the work {@link #repeats}, and could undo what others wrote. */
-  public void checkRepetition() {
+  /** Does the work. Throws if it {@link #repeats}, and could undo what others wrote. */
+  public <T extends @Nullable Object> T run(Transaction<T> work) {
+    T result = work.run(this);
     if (repeated != null) {
       repeated.check(nowMillis);
     }
+    return result;
   }
 
   /** Limits the memory taken by contents that were only read. */

@@ -88,6 +88,9 @@ final class ClusterTransaction implements OpenTransaction {
 
   private volatile @Nullable Current current;
 
+  /** A host that has waited too long closes it while a step is under way. */
+  private volatile boolean isClosed;
+
   /** The open attempt. */
   private static final class Current {
     final Attempt attempt;
@@ -124,6 +127,10 @@ final class ClusterTransaction implements OpenTransaction {
     Current next = new Current(attempt, new Inputs(node, all.holders, attempt, way, host));
     current = next;
     all.began(attempt);
+    if (isClosed) {
+      endAttempt();
+      return;
+    }
     Completion<Boolean> read =
         Completions.of(
             rows -> hasRead(next, done), cause -> repeat(cause, () -> begin(done), done));
@@ -231,7 +238,7 @@ final class ClusterTransaction implements OpenTransaction {
     }
     try {
       if (commits) {
-        view.checkRepetition();
+
         host.committing();
       }
     } catch (RuntimeException refused) {
@@ -374,12 +381,14 @@ final class ClusterTransaction implements OpenTransaction {
 
   /** An attempt has failed: ends it, and lets another follow if that may succeed. */
   private void repeat(Throwable cause, Runnable again, Completion<Boolean> done) {
-    if (current == null) {
-      done.failure(cause); // its host has given up
+    Current failed = current;
+    if (failed == null) {
+      done.failure(cause);
       return;
     }
-    current().inputs.versions().forEach(used -> known.add(used.key()));
-    close();
+    failed.inputs.versions().forEach(used -> known.add(used.key()));
+    endAttempt();
+    claims |= plan.asWriter();
     if (cause instanceof ConflictException conflict) {
       afterConflict(conflict, again, done);
     } else if (cause instanceof Final) {
@@ -402,7 +411,7 @@ final class ClusterTransaction implements OpenTransaction {
     all.counts.conflicts.increment();
     awaited = conflict.awaited();
     conflicts += awaited == null ? 1 : 0;
-    claims |= plan.asWriter() || conflicts >= CONFLICTS_BEFORE_A_READER_CLAIMS;
+    claims |= conflicts >= CONFLICTS_BEFORE_A_READER_CLAIMS;
     if (conflicts == MAX_CONFLICTS || (!plan.isScript() && !hasTime())) {
       done.failure(plan.isScript() ? OpenTransaction.tooManyConflicts() : conflict);
     } else {
@@ -434,6 +443,11 @@ final class ClusterTransaction implements OpenTransaction {
 
   @Override
   public void close() {
+    isClosed = true;
+    endAttempt();
+  }
+
+  private void endAttempt() {
     Current attempt = current;
     current = null;
     if (attempt != null) {

@@ -48,6 +48,10 @@ final class Holdings {
   /** What one attempt has. */
   final class Holding {
     final Claims.Claim claim;
+
+    /** The deadline of a read that has done without a lease; null if there was none. */
+    volatile @Nullable Long unleasedDeadlineNanos;
+
     private final Id id;
     private volatile long endNanos;
 

@@ -153,6 +153,10 @@ final class KeyService {
 
     private synchronized boolean noteLease(boolean hasLease) {
       isLeased &= hasLease;
+      Holding holding = hasLease ? null : holdings.find(read.claimant());
+      if (holding != null) {
+        holding.unleasedDeadlineNanos = deadlineNanos;
+      }
       return true;
     }
 
@@ -290,7 +294,7 @@ final class KeyService {
       CoordinatedWrites.Work<HolderReply> work,
       Completion<HolderReply> done) {
     List<Key> keys = Parts.keysOf(used);
-    long deadlineNanos = node.deadline(keys.size(), Parts.bytesOf(used));
+    long deadlineNanos = deadlineOfWrite(claimant, used);
     Runnable release = () -> holdings.release(claimant, keys);
     node.coordinated()
         .transact(
@@ -302,5 +306,16 @@ final class KeyService {
                     .under(holdings.claimOf(claimant)),
             release,
             Completions.after(release, done));
+  }
+
+  /** If the attempt has waited in vain for a majority, it does not wait again. */
+  private long deadlineOfWrite(Claimant claimant, List<UsedKey> used) {
+    Holding holding = holdings.find(claimant);
+    Long ofRead = holding == null ? null : holding.unleasedDeadlineNanos;
+    if (ofRead == null) {
+      return node.deadline(used.size(), Parts.bytesOf(used));
+    }
+    long soon = node.waitPolicy().deadlineAfterWaiting();
+    return ofRead - soon > 0 ? ofRead : soon;
   }
 }

@@ -118,8 +118,8 @@ final class MarkService {
     }
     Runnable wake =
         () -> {
+          keys.forEach(key -> open.ended(key, asked.mark())); // readers come before the next claim
           holdings.release(asked.claimant(), keys);
-          keys.forEach(key -> open.ended(key, asked.mark()));
         };
     Transaction<Boolean> work =
         view -> {

@@ -56,7 +56,7 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
   private void run() {
     T result;
     try {
-      result = work.run(open.newView());
+      result = open.newView().run(work);
     } catch (Suspended suspended) {
       var unused = Objects.requireNonNull(missing).whenComplete((value, cause) -> runSoon());
       return;

@@ -154,7 +154,7 @@ final class ScriptRun<T extends @Nullable Object>
     long begunNanos = scriptThreads.nanoTime();
     T result;
     try {
-      result = request.work().run(view);
+      result = view.run(request.work());
     } catch (RuntimeException failure) {
       transaction.validate(unlessRepeated(() -> fail(failure)));
       return;
@@ -281,7 +281,7 @@ final class ScriptRun<T extends @Nullable Object>
     leader = other;
     begin();
     try {
-      T result = scriptThreads.runHere(execution, () -> request.work().run(view));
+      T result = scriptThreads.runHere(execution, () -> view.run(request.work()));
       reply = () -> succeed(result);
       isAlone = wasTooSlow || execution.stopped() != null || other.transaction().isDoomed();
     } catch (RuntimeException | Error failure) {

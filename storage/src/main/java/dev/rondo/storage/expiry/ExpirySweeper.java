@@ -281,7 +281,9 @@ public final class ExpirySweeper {
       return null;
     }
     Key key = physical.inDatabase(logical);
-    if (!row.entry().isExpired(now) || row.entry().isMarked()) {
+    // a single node may have a mark in the copy of a cluster's data, and nothing ends that
+    if (!row.entry().isExpired(now)
+        || (row.entry().isMarked() && !rules.purge().mayPurge(key, row.entry()))) {
       long first = row.entry().firstEndMillis();
       long retry = now + Math.max(MIN_FIELDS_RETRY_MILLIS, now - first);
       long end = row.entry().isExpired(now) ? retry : row.entry().endMillis();
