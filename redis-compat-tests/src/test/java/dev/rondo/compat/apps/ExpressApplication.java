@@ -28,6 +28,7 @@ public final class ExpressApplication implements AutoCloseable {
           "package-lock.json",
           "application.js",
           "browser.js",
+          "queues.js",
           "servers.js",
           "sessions.js");
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(3);

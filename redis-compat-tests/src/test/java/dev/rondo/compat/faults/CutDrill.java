@@ -46,15 +46,9 @@ final class CutDrill implements AutoCloseable {
   private void start() {
     for (int i = 0; i < NODES; i++) {
       nodes.add(
-          RondoProcess.startIn(
-              namespaces.prefix(i),
-              RondoProcess.jvmOptions("256m"),
-              "--port",
-              Integer.toString(PORT),
-              "--bind",
-              Namespaces.busHost(i) + " " + Namespaces.clientHost(i),
-              "--protected-mode",
-              "no",
+          namespaces.startNode(
+              i,
+              PORT,
               "--cluster-request-timeout",
               RondoCluster.PATIENCE_MILLIS,
               "--seeds",

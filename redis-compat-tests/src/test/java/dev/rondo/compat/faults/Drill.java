@@ -7,9 +7,9 @@ import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ThinkTime;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /** Runs a program that makes {@link Namespaces}, in a namespace of its own, if that is possible. */
@@ -21,7 +21,7 @@ final class Drill {
   private Drill() {}
 
   /** Runs it, requires success, and prints its output. */
-  static void run(Class<?> program) {
+  static void run(Class<?> program, String... arguments) {
     RondoProcess.requirePackaged();
     Assumptions.assumeTrue(
         mayMakeNamespaces(), "no network namespaces here: needs unshare, iproute2 and the right");
@@ -40,7 +40,8 @@ final class Drill {
                     "-Drondo.faults.seconds=" + Integer.getInteger("rondo.faults.seconds", 4),
                     "-cp",
                     System.getProperty("java.class.path"),
-                    program.getName())));
+                    program.getName()),
+                List.of(arguments)));
     System.out.println(result.output());
     assertThat(result.exitCode()).isZero();
   }
@@ -71,7 +72,12 @@ final class Drill {
     }
   }
 
-  private static List<String> concat(List<String> one, List<String> other) {
-    return Stream.concat(one.stream(), other.stream()).toList();
+  @SafeVarargs
+  private static List<String> concat(List<String>... parts) {
+    List<String> all = new ArrayList<>();
+    for (List<String> part : parts) {
+      all.addAll(part);
+    }
+    return all;
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.compat.faults;
 
 import dev.rondo.compat.support.Program;
+import dev.rondo.compat.support.RondoProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -71,6 +72,15 @@ final class Namespaces implements AutoCloseable {
   /** What goes before a command line so that it runs in a node's namespace. */
   List<String> prefix(int i) {
     return List.of("nsenter", "-t", Long.toString(holders.get(i).pid()), "-n");
+  }
+
+  /** Starts a node in its namespace, for other nodes and for clients. */
+  RondoProcess startNode(int i, int port, String... options) {
+    List<String> all = new ArrayList<>(List.of(options));
+    all.addAll(List.of("--port", Integer.toString(port), "--protected-mode", "no"));
+    all.addAll(List.of("--bind", busHost(i) + " " + clientHost(i)));
+    return RondoProcess.startIn(
+        prefix(i), RondoProcess.jvmOptions("256m"), all.toArray(String[]::new));
   }
 
   /** Cuts a node off from the others. */
