@@ -225,18 +225,21 @@ final class RangeSimulationTest {
   }
 
   @Test
-  void commandOverTwoSlotsLoadsTheCollectionOnlyIfItNeedsTheElements() {
+  void commandOverTwoSlotsDoesNotCopyTheCollection() {
     scenes(
         scene -> {
           List<Key> keys = List.of(KEY, new Key(0, SimCommand.bytes("other")));
-          Update<Boolean> delete =
-              Update.ofVersion(
-                  (current, now) -> Change.delete(Objects.requireNonNull(current).isLoaded()));
-          boolean readIsLoaded =
+          Update<Boolean> delete = Update.ofVersion((current, now) -> Change.delete(true));
+          scene.sentBytes = 0;
+
+          boolean isLoaded =
               scene.transact(keys, view -> Objects.requireNonNull(view.read(KEY)).isLoaded());
-          boolean deletedIsLoaded = scene.transact(keys, view -> view.update(KEY, delete));
-          assertThat(readIsLoaded).isTrue();
-          assertThat(deletedIsLoaded).isFalse();
+          boolean isDeleted =
+              scene.transact(
+                  keys, view -> view.peek(keys.get(1)) == null && view.update(KEY, delete));
+
+          assertThat(isLoaded && isDeleted).isTrue();
+          assertThat(scene.sentBytes).isLessThan(WHOLE_BYTES);
           assertThat(scene.cluster.copies(KEY)).allMatch(Entry::isTombstone);
         });
   }
