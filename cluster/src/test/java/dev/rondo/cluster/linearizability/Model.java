@@ -106,6 +106,7 @@ public final class Model {
       case "MSET" -> setAll(arguments, "OK");
       case "SETNX", "MSETNX" -> setIfAbsent(arguments);
       case "INCRBY" -> increment(key, Long.parseLong(rest.get(0)));
+      case "PAY", "SCRIPTPAY" -> pay(key, rest.get(0), rest.get(1), Long.parseLong(rest.get(2)));
       case "DEL" -> "" + arguments.stream().filter(each -> !put(each, List.of()).isEmpty()).count();
       case "PEXPIRE" -> number(!get(key).isEmpty() && expire(prefix(key), rest.get(0)));
       case "PERSIST" -> number(expiries.remove(prefix(key)) != null);
@@ -126,7 +127,6 @@ public final class Model {
       case "SDIFFSTORE" ->
           store(
               key, get(rest.get(0)).stream().filter(member -> !get(rest.get(1)).contains(member)));
-      case "STORE" -> store(key, rest.stream()); // the last step of those two
       case "HSET" -> setFields(key, rest);
       case "HSETNX" -> hasField(key, rest.get(0)) ? "0" : setFields(key, rest);
       case "HDEL" -> number(remove(key, isField(rest.get(0))));
@@ -183,10 +183,26 @@ public final class Model {
     return pairs.stream().anyMatch(values::containsKey) ? "0" : setAll(pairs, "1");
   }
 
+  private long balance(String key) {
+    return get(key).isEmpty() ? 0 : Long.parseLong(get(key).get(0));
+  }
+
   private String increment(String key, long by) {
-    String sum = "" + (by + (get(key).isEmpty() ? 0 : Long.parseLong(get(key).get(0))));
+    String sum = "" + (balance(key) + by);
     put(key, List.of(sum));
     return sum;
+  }
+
+  /** Moves an amount to the account that the number in another key chooses; replies its sum. */
+  private String pay(String from, String pointer, String prefix, long amount) {
+    String payee = payee(prefix, balance(pointer));
+    increment(from, -amount);
+    return increment(payee, amount);
+  }
+
+  /** One of three accounts. */
+  public static String payee(String prefix, long pointer) {
+    return prefix + Math.floorMod(pointer, 3);
   }
 
   private boolean expire(String prefix, String millis) {

@@ -150,7 +150,7 @@ final class Performance {
       print(node + " receives " + line.replace('@', 'k'));
     }
     unanswered++;
-    String sent = line.replace("@", concerned.get(0).tag).replace("~", FILLING);
+    String sent = concerned.get(0).named(line).replace("~", FILLING);
     stage
         .node(node)
         .connect(Witness.NONE, level)
@@ -201,7 +201,7 @@ final class Performance {
             .allMatch(read -> read.answer.isDone());
     String mistake = isReadable ? judge.apply(transcript) : "the healed cluster fails a read";
     for (String name : transcript.story.subject().keys()) {
-      Key key = new Key(0, SimCommand.bytes(name.replace("@", transcript.tag)));
+      Key key = new Key(0, SimCommand.bytes(transcript.named(name)));
       if (mistake == null && !cluster.hasEqualCopies(key)) {
         mistake = "the replicas differ after a repair: " + cluster.copies(key);
       }
@@ -219,7 +219,7 @@ final class Performance {
     traced = transcript;
     cluster.history.observe(
         (node, key, row) -> {
-          if (SimCommand.text(key.bytes()).startsWith(transcript.tag)) {
+          if (transcript.hasKey(SimCommand.text(key.bytes()))) {
             print("    %c stores %s: %s".formatted(stage.letterOf(node), key, row));
           }
         });

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
@@ -11,13 +12,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Commands on several keys, in clusters of three and of five nodes. */
+/** Commands and transactions on several keys beside plain ones are strictly serializable. */
 final class SeveralKeysSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(8);
   private static final FormedRings RINGS = new FormedRings();
 
   /**
-   * Commands on the keys {@code <a}, {@code <b} and {@code <c}.
+   * Commands on the keys {@code <0}, {@code <1} and {@code <2}.
    *
    * @param read of one key
    */
@@ -27,69 +28,89 @@ final class SeveralKeysSimulationTest {
             "session",
             "GET %s",
             List.of(
-                "SET <a $",
-                "SET <a $",
-                "SETNX <b $",
-                "GETDEL <a",
-                "GETDEL <b",
-                "DEL <a",
-                "DEL <b <a",
-                "DEL <a <c",
-                "RENAME <a <b",
-                "RENAME <b <a",
-                "RENAMENX <b <c",
-                "COPY <c <a",
-                "COPY <a <c REPLACE",
-                "MSET <a $ <b $",
-                "MSETNX <c $ <b $"));
+                "SET <0 $",
+                "SET <0 $",
+                "SETNX <1 $",
+                "GETDEL <0",
+                "GETDEL <1",
+                "DEL <0",
+                "DEL <1 <0",
+                "DEL <0 <2",
+                "RENAME <0 <1",
+                "RENAME <1 <0",
+                "RENAMENX <1 <2",
+                "COPY <2 <0",
+                "COPY <0 <2 REPLACE",
+                "MSET <0 $ <1 $",
+                "MGET <0 <1 <2",
+                "MSETNX <2 $ <1 $"));
     static final Family QUEUES =
         new Family(
             "queue",
             "LRANGE %s 0 -1",
             List.of(
-                "LPUSH <a $",
-                "LPUSH <a $",
-                "LPUSH <a $",
-                "RPOPLPUSH <a <b",
-                "LMOVE <a <c RIGHT LEFT",
-                "BLMOVE <a <b RIGHT LEFT 0.02",
-                "RPOPLPUSH <b <a",
-                "RPOP <b",
-                "RPOP <c",
-                "LMPOP 2 <c <b RIGHT"));
+                "LPUSH <0 $",
+                "LPUSH <0 $",
+                "LPUSH <0 $",
+                "RPOPLPUSH <0 <1",
+                "LMOVE <0 <2 RIGHT LEFT",
+                "BLMOVE <0 <1 RIGHT LEFT 0.02",
+                "RPOPLPUSH <1 <0",
+                "MULTI; RPOP <1; LPUSH <2 $; EXEC",
+                "RPOP <1",
+                "RPOP <2",
+                "LMPOP 2 <2 <1 RIGHT"));
     static final Family SETS =
         new Family(
             "set",
             "SMEMBERS %s",
             List.of(
-                "SADD <a %",
-                "SADD <a %",
-                "SADD <b %",
-                "SREM <a %",
-                "SREM <b %",
-                "SREM <c %",
-                "SMOVE <a <b %",
-                "SMOVE <b <a %",
-                "SUNIONSTORE <c <a <b",
-                "SDIFFSTORE <c <a <b",
-                "DEL <b <c"));
+                "SADD <0 %",
+                "SADD <0 %",
+                "SADD <1 %",
+                "SREM <0 %",
+                "SREM <1 %",
+                "SREM <2 %",
+                "SMOVE <0 <1 %",
+                "SMOVE <1 <0 %",
+                "SUNIONSTORE <2 <0 <1",
+                "SDIFFSTORE <2 <0 <1",
+                "DEL <1 <2"));
     static final Family HASHES =
         new Family(
             "hash",
             "HGETALL %s",
-            List.of("HSET <a % $", "HSET <b % $", "HSET <a % $", "HDEL <a %", "DEL <a <b"));
-    static final List<Family> ALL = List.of(SESSIONS, QUEUES, SETS, HASHES);
+            List.of("HSET <0 % $", "HSET <1 % $", "HSET <0 % $", "HDEL <0 %", "DEL <0 <1"));
+    static final Family BANK =
+        new Family(
+            "account",
+            "GET %s",
+            List.of(
+                "PAY <0 <1 < 1",
+                "PAY <2 <0 < 10",
+                "SCRIPTPAY <1 <0 < 1",
+                "SCRIPTPAY <0 <2 < 10",
+                "SCRIPTPAY <2 <1 < 1",
+                "MULTI; INCRBY <1 -5; INCRBY <2 5; GET <0; EXEC",
+                "MGET <0 <1 <2",
+                "GET <0",
+                "GET <1",
+                "GET <2",
+                "SET <0 $",
+                "SET <1 $",
+                "GETDEL <2"));
+    static final List<Family> ALL = List.of(SESSIONS, QUEUES, SETS, HASHES, BANK);
 
     /** With names that the seed chooses; for one in four they have the same slot. */
     Family named(RandomGenerator random) {
-      String word = name + random.nextInt(1000);
+      String word = name + random.nextInt(1000) + ":";
       String prefix = random.nextInt(4) == 0 ? "{" + word + "}" : word;
       return new Family(
           prefix, read, writes.stream().map(line -> line.replace("<", prefix)).toList());
     }
 
     List<String> keys() {
-      return Stream.of("a", "b", "c").map(letter -> name + letter).toList();
+      return Stream.of(0, 1, 2).map(digit -> name + digit).toList();
     }
 
     List<String> reads() {
@@ -103,10 +124,21 @@ final class SeveralKeysSimulationTest {
     final RandomGenerator random;
     final Map<Family, Traffic> traffics = new LinkedHashMap<>();
 
-    Scene(Simulation simulation, int nodes) {
+    Scene(Simulation simulation, int nodes, int replicas) {
       random = simulation.newRandom();
+      // with one replica, any fault is the loss of a majority, and fallback nodes would take writes
+      boolean sloppy = random.nextBoolean() && replicas > 1;
       cluster =
-          RINGS.formed(new SimCluster(simulation, nodes, random.nextBoolean(), random.nextInt(20)));
+          RINGS.formed(
+              new SimCluster(
+                  simulation,
+                  nodes,
+                  1,
+                  sloppy,
+                  random.nextInt(20),
+                  RepairSettings.DEFAULT,
+                  List.of(""),
+                  replicas));
       simulation.runFor(Duration.ofSeconds(1)); // until the leases are granted
       Family.ALL.forEach(family -> traffics.put(family.named(random), new Traffic(cluster)));
     }
@@ -124,11 +156,17 @@ final class SeveralKeysSimulationTest {
       traffics.forEach(
           (family, traffic) -> {
             family.reads().forEach(traffic::ask);
-            if (family.read().equals(Family.QUEUES.read())) {
-              traffic.checkNoItemIsLost(family.keys());
-            }
             check.accept(traffic);
           });
+    }
+
+    void checkUnderFaults(Runnable meanwhile) {
+      write(Duration.ofMillis(100), STORM);
+      read(Duration.ofMillis(50), STORM);
+      Faults.startOneAtATime(cluster, Faults.THAT_KEEP_DISKS, STORM);
+      meanwhile.run();
+      cluster.simulation.runFor(STORM);
+      check(Traffic::checkIsAsOnOneServerThatFails);
     }
 
     void changeRing() {
@@ -139,16 +177,20 @@ final class SeveralKeysSimulationTest {
     }
   }
 
+  /** In turn: five nodes with three replicas, three nodes, and five with five replicas. */
   private static void scenes(int count, Consumer<Scene> test) {
     Seeds.run(
         Seeds.count(count),
-        simulation -> test.accept(new Scene(simulation, simulation.seed() % 2 == 0 ? 3 : 5)));
+        simulation -> {
+          int turn = Math.floorMod(simulation.seed(), 3);
+          test.accept(new Scene(simulation, turn == 2 ? 3 : 5, turn == 0 ? 5 : 3));
+        });
   }
 
   @Test
   void writesOverSeveralSlotsActAsOnOneServer() {
     scenes(
-        4,
+        3,
         scene -> {
           scene.write(Duration.ofMillis(3), Duration.ofMillis(500));
           scene.check(Traffic::checkIsAsOnOneServer);
@@ -168,15 +210,17 @@ final class SeveralKeysSimulationTest {
   }
 
   @Test
-  void eachOfSeveralKeysIsLinearizableUnderFaults() {
-    scenes(
-        6,
-        scene -> {
-          scene.write(Duration.ofMillis(100), STORM);
-          scene.read(Duration.ofMillis(50), STORM);
-          Faults.startOneAtATime(scene.cluster, Faults.THAT_KEEP_DISKS, STORM);
-          scene.cluster.simulation.runFor(STORM);
-          scene.check(Traffic::checkEachKeyIsLinearizable);
-        });
+  void severalKeysActAsOnOneServerUnderFaults() {
+    scenes(6, scene -> scene.checkUnderFaults(() -> {}));
+  }
+
+  @Test
+  void severalKeysActAsOnOneServerWhileSlotsMoveUnderFaults() {
+    scenes(3, scene -> scene.checkUnderFaults(scene::changeRing));
+  }
+
+  @Test
+  void severalKeysWithOneReplicaActAsOnOneServerUnderFaults() {
+    Seeds.run(Seeds.count(1), simulation -> new Scene(simulation, 3, 1).checkUnderFaults(() -> {}));
   }
 }

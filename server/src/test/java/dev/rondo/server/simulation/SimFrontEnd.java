@@ -57,7 +57,8 @@ import java.util.stream.Stream;
 
 /**
  * The command layer of one run of a node, wired as in service: dispatcher, handlers, routing,
- * forwarding and blocked clients. Scripts and copies in steps need threads, and are left out.
+ * forwarding and blocked clients. Scripts and copies in steps need threads, and are left out;
+ * {@link Payments} stand in for scripts.
  */
 final class SimFrontEnd implements ForwardHandler {
   private static final int DATABASES = 1;
@@ -130,6 +131,7 @@ final class SimFrontEnd implements ForwardHandler {
             new SortedSetCommands(random).rows(),
             new StreamCommands(clock).rows(),
             new TransactionCommands().rows(),
+            Payments.rows(node.keyspace().transactions()),
             new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
         .toList();

@@ -41,10 +41,10 @@ final class Stage {
   /** A step that purges takes so long. */
   static final int PURGE_MILLIS = 9000;
 
-  private static final int SETTLE_AGE_MILLIS = 4000;
+  static final int SETTLE_AGE_MILLIS = 4000;
 
   /** Only when asked, so that it hides nothing before the last reads. */
-  private static final RepairSettings REPAIR =
+  static final RepairSettings REPAIR =
       new RepairSettings(() -> 100L << 20, 3_600_000, 3_600_000, 200, SETTLE_AGE_MILLIS, 2000);
 
   /** Up to the time of a failover, and a little more. */

@@ -24,9 +24,9 @@ import static dev.rondo.server.simulation.Step.Kind.STOP;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.Stage.Shape;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,14 @@ import org.junit.jupiter.api.Test;
  * of that plot's enumeration.
  */
 final class StorySimulationTest {
-  private static final int STORIES = 200;
+  /** So many stories of a seed are about some subjects. */
+  private record Cast(List<Subject> subjects, int stories) {}
+
+  private static final List<Cast> OF_ONE_NODE =
+      List.of(new Cast(Subject.OF_ONE_KEY, 200), new Cast(Subject.OF_SEVERAL_KEYS, 50));
+  private static final List<Cast> MERGED = List.of(new Cast(Subject.MERGED, 200));
+  private static final List<Cast> BANKS =
+      List.of(new Cast(List.of(Subject.BANK, Subject.SPREAD_BANK), 200));
 
   /** How many of a seed's failed stories are printed. */
   private static final int SHOWN = Integer.getInteger("rondo.simulation.shown", 3);
@@ -83,17 +90,20 @@ final class StorySimulationTest {
       Simulation simulation,
       Shape shape,
       List<Plot> plots,
-      List<Subject> subjects,
+      List<Cast> casts,
       Function<Transcript, @Nullable String> judge) {
     long seed = simulation.seed();
     Plot plot = plots.get(Math.floorMod((seed - 1) % plots.size() * STRIDE, plots.size()));
     // each plot begins elsewhere in its enumeration
-    long first = (Math.floorDiv(seed - 1, plots.size()) + (seed - 1) % plots.size()) * STORIES;
+    long round = Math.abs(Math.floorDiv(seed - 1, plots.size()) + (seed - 1) % plots.size());
     Stage stage = new Stage(simulation, shape);
-    List<Story> stories =
-        IntStream.range(0, STORIES)
-            .mapToObj(i -> Story.at(Math.abs(first) + i, i, subjects, plot, stage.letters(), seed))
-            .toList();
+    List<Story> stories = new ArrayList<>();
+    for (Cast cast : casts) {
+      for (int i = 0; i < cast.stories(); i++) {
+        long place = round * cast.stories() + i;
+        stories.add(Story.at(place, stories.size(), cast.subjects(), plot, stage.letters(), seed));
+      }
+    }
     return new Performance(stage, plot, stories).play(judge);
   }
 
@@ -110,7 +120,7 @@ final class StorySimulationTest {
   }
 
   private static void actAsOneNode(Simulation simulation, Shape shape, List<Plot> plots) {
-    assertNone(play(simulation, shape, plots, Subject.OF_ONE_KEY, Transcript::unlikeOneNode));
+    assertNone(play(simulation, shape, plots, OF_ONE_NODE, Transcript::unlikeOneNode));
   }
 
   private static void actAsOneNode(int seeds, Shape shape, List<Plot> plots) {
@@ -120,8 +130,7 @@ final class StorySimulationTest {
   private static void areMerged(int seeds, Shape shape, List<Plot> plots) {
     Seeds.run(
         Seeds.count(seeds),
-        simulation ->
-            assertNone(play(simulation, shape, plots, Subject.MERGED, MergedValue::mistakeIn)));
+        simulation -> assertNone(play(simulation, shape, plots, MERGED, MergedValue::mistakeIn)));
   }
 
   @Test
@@ -213,24 +222,22 @@ final class StorySimulationTest {
     areMerged(1, shape, Plot.all(CUT_OFF.of("ABC", "A", "D"), 1, 2));
   }
 
-  private static void areWhole(Plot plot, Function<Transcript, @Nullable String> judge) {
+  private static void areWhole(Plot plot) {
     Seeds.run(
         Seeds.count(1),
         simulation ->
-            assertNone(play(simulation, THREE, List.of(plot), List.of(Subject.BANK), judge)));
+            assertNone(play(simulation, THREE, List.of(plot), BANKS, Transcript::unlikeOneNode)));
   }
 
   /** The keys of a failed transaction must not merge one by one. */
   @Test
   void failedTransactionIsNotTorn() {
-    areWhole(Plot.of(CUT_OFF.of("A")), Transcript::unlikeOneNode);
+    areWhole(Plot.of(CUT_OFF.of("A")));
   }
 
   /** A later write must not take one key of a failed transaction to the other replicas. */
   @Test
   void noHalfOfATransactionOutlivesItsCoordinator() {
-    areWhole(
-        Plot.of(join(List.of(DROP.of("A").get(0).lasting(300, false)), STOP.of("A"))),
-        Transcript::unlikeOneNode);
+    areWhole(Plot.of(join(List.of(DROP.of("A").get(0).lasting(300, false)), STOP.of("A"))));
   }
 }

@@ -4,8 +4,8 @@ import java.util.List;
 
 /**
  * What a {@link Story} is about: the commands for one type of value. In them {@code @} stands for
- * the story's hash tag, {@code $} for a new number, and {@code ~} for so many bytes that a
- * collection with them is large.
+ * the story's hash tag, {@code &} for a prefix of keys in any slots, {@code $} for a new number,
+ * and {@code ~} for so many bytes that a collection with them is large.
  *
  * @param keys all that the commands use
  * @param beginnings one of them runs before the first fault; empty for none
@@ -84,6 +84,50 @@ record Subject(
               "MULTI; DEL @y; INCRBY @z 1; EXEC",
               "INCRBY @x 1"),
           List.of("MGET @x @y @z"));
+
+  static final Subject SPREAD_BANK =
+      new Subject(
+          List.of("&0", "&1", "&2"),
+          List.of("", "MSET &0 100 &1 100 &2 100"),
+          List.of(
+              "MGET &0 &1 &2",
+              "GET &1",
+              "SET &2 $",
+              "DEL &0 &1",
+              "MULTI; INCRBY &0 -10; INCRBY &1 10; GET &2; EXEC",
+              "PAY &1 &2 & 1",
+              "SCRIPTPAY &0 &1 & 1",
+              "SCRIPTPAY &2 &0 & 1"),
+          List.of("GET &0", "MGET &0 &1 &2"));
+
+  static final Subject QUEUES =
+      new Subject(
+          List.of("&a", "&b"),
+          List.of("LPUSH &a c d", MANY_ITEMS.replace("@", "&a")),
+          List.of(
+              "LRANGE &b 0 -1",
+              "LPUSH &a $",
+              "RPOP &b",
+              "RPOPLPUSH &a &b",
+              "RENAME &a &b",
+              "MULTI; LPUSH &b $; RPOP &a; EXEC"),
+          List.of("LRANGE &a 0 -1", "LRANGE &b 0 -1"));
+
+  /** Its expiries fall between the faults. */
+  static final Subject SESSIONS =
+      new Subject(
+          List.of("&a", "&b"),
+          List.of("SET &b 0 PX 1500", "MULTI; SET &a 0 PX 4000; SET &b 0 PX 4000; EXEC"),
+          List.of(
+              "GET &b",
+              "MGET &a &b",
+              "MSET &a $ &b $",
+              "MULTI; PEXPIRE &a 900000; PEXPIRE &b 900000; EXEC",
+              "MULTI; SET &a $ PX 3000; GET &b; EXEC"),
+          List.of("MGET &a &b", "PTTL &a", "PTTL &b"));
+
+  static final List<Subject> OF_SEVERAL_KEYS =
+      List.of(BANK, SPREAD_BANK, QUEUES, SESSIONS, SPREAD_BANK);
 
   /** For {@link MergedValue}, which knows these commands. */
   static final List<Subject> MERGED =

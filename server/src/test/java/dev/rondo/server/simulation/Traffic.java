@@ -5,22 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Linearizability;
+import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** Clients that send commands on a few keys to varying nodes, and the checks of their answers. */
 final class Traffic {
   private static final int MEMBERS = 6;
+
+  /** Between two values, so that increments do not make one out of the other. */
+  private static final int INCREMENTS = 1000;
 
   private final SimCluster cluster;
   private final Simulation simulation;
@@ -37,7 +34,7 @@ final class Traffic {
   /**
    * Starts clients that send one command at a time.
    *
-   * @param patterns each as likely as any other; {@code $} becomes a new value, and {@code %} one
+   * @param patterns each as likely as any other; {@code $} becomes a new number, and {@code %} one
    *     of a few members
    * @param thinking the longest pause between an answer and the next command
    */
@@ -65,100 +62,71 @@ final class Traffic {
   private void send(String client, String pattern, Runnable next) {
     List<SimMember> present = cluster.present();
     SimMember at = present.get(random.nextInt(present.size()));
-    if (!at.isServing()) {
+    if (at.isServing()) {
+      String line =
+          pattern
+              .replace("$", "" + (exchanges.size() + 1) * INCREMENTS)
+              .replace("%", "m" + random.nextInt(MEMBERS));
+      send(client, at, line, next);
+    } else {
       next.run();
-      return;
     }
-    String line =
-        pattern.replace("$", "v" + exchanges.size()).replace("%", "m" + random.nextInt(MEMBERS));
-    Exchange exchange = new Exchange(client + " at " + at, line, simulation.nowNanos());
-    exchanges.add(exchange);
-    at.connect(exchange, Level.Named.QUORUM)
-        .send(
-            List.of(line),
-            answer -> {
-              exchange.end(answer, simulation.nowNanos());
-              simulation.trace(exchange + ": " + answer, 0);
-              next.run();
-            });
   }
 
-  /** Sends one command, and returns its reply. */
+  private Exchange send(String client, SimMember at, String line, Runnable next) {
+    Exchange exchange = new Exchange(client + " at " + at, line, simulation.nowNanos());
+    exchanges.add(exchange);
+    at.connect(Witness.NONE, Level.Named.QUORUM)
+        .send(
+            List.of(line.split(Model.THEN)),
+            answer -> {
+              exchange.end(answer, simulation.nowNanos());
+              simulation.trace(exchange.toString(), 0);
+              next.run();
+            });
+    return exchange;
+  }
+
+  /** Sends one command to a node that runs. */
+  Exchange begin(SimMember at, String line) {
+    return send("a client", at, line, () -> {});
+  }
+
+  /** Sends one command to any node, and returns its reply. */
   String ask(String line) {
-    AtomicBoolean isAnswered = new AtomicBoolean();
-    send("the last client", line, () -> isAnswered.set(true));
-    simulation.runUntil("the answer to " + line, Duration.ofSeconds(5), isAnswered::get);
-    Answer answer = exchanges.get(exchanges.size() - 1).answer();
-    assertThat(answer.isDone()).as("%s: %s", line, answer).isTrue();
-    return answer.text();
+    send("the last client", line, () -> {});
+    Exchange last = exchanges.get(exchanges.size() - 1);
+    simulation.runUntil("the answer to " + line, Duration.ofSeconds(5), last::hasEnded);
+    assertThat(last.answer().isDone()).as("%s", last).isTrue();
+    return last.answer().text();
+  }
+
+  boolean hasEnded() {
+    return exchanges.stream().allMatch(Exchange::hasEnded);
+  }
+
+  void checkNoneFailed() {
+    assertThat(exchanges.stream().filter(exchange -> !exchange.answer().isDone())).isEmpty();
   }
 
   /** No command failed, and all had the effect of one order, as on a single Redis server. */
   void checkIsAsOnOneServer() {
-    for (Exchange exchange : exchanges) {
-      assertThat(exchange.answer().isDone()).as("%s: %s", exchange, exchange.answer()).isTrue();
-    }
-    assertThat(check.contradiction(exchanges.stream().map(Exchange::asCall).toList())).isNull();
+    checkNoneFailed();
+    checkOrder(false);
   }
 
-  /** All commands have ended, and what they did to each key had the effect of one order. */
-  void checkEachKeyIsLinearizable() {
-    Map<String, List<List<Call>>> byKey = new TreeMap<>();
-    for (Exchange exchange : exchanges) {
-      assertThat(exchange.answer().outcome())
-          .as("%s", exchange)
-          .isNotEqualTo(Answer.Outcome.UNDER_WAY);
-      exchange.forEachKey(
-          (key, alternatives) ->
-              byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(alternatives));
-    }
-    byKey.forEach((key, calls) -> assertThat(contradiction(calls)).as(key).isNull());
+  /** The same, but commands may fail. Each of those ran whole and once, or not at all. */
+  void checkIsAsOnOneServerThatFails() {
+    assertThat(exchanges.stream().filter(exchange -> !exchange.hasEnded())).isEmpty();
+    checkOrder(true);
   }
 
-  /** Null if one call can be chosen from each list so that the history is linearizable. */
-  private @Nullable String contradiction(List<List<Call>> alternatives) {
-    for (int i = 0; i < alternatives.size(); i++) {
-      List<Call> calls = alternatives.get(i);
-      if (calls.size() > 1) {
-        List<List<Call>> fewer = new ArrayList<>(alternatives);
-        fewer.set(i, calls.subList(0, 1));
-        if (contradiction(fewer) == null) {
-          return null;
-        }
-        fewer.set(i, calls.subList(1, calls.size()));
-        return contradiction(fewer);
-      }
-    }
-    return check.contradiction(alternatives.stream().map(only -> only.get(0)).toList());
-  }
-
-  /**
-   * Each item that was pushed is in one of the lists, or a pop has taken it. Only a command without
-   * a reply may have doubled an item.
-   */
-  void checkNoItemIsLost(List<String> lists) {
-    List<String> found = new ArrayList<>();
-    lists.forEach(list -> found.addAll(List.of(ask("LRANGE " + list + " 0 -1").split(", "))));
-    List<String> pushed = new ArrayList<>();
-    Set<String> doubtful = new HashSet<>();
-    for (Exchange exchange : exchanges) {
-      List<String> items =
-          lists.stream().flatMap(list -> exchange.lastSeen(list).stream()).toList();
-      boolean isPop = exchange.word(0).matches("RPOP|LMPOP");
-      if (exchange.answer().outcome() == Answer.Outcome.UNKNOWN) {
-        doubtful.addAll(items);
-        found.addAll(isPop ? items : List.of());
-      } else if (exchange.answer().isDone() && isPop) {
-        found.add(exchange.answer().text().replaceFirst(".*, ", ""));
-      } else if (exchange.answer().isDone() && exchange.word(0).equals("LPUSH")) {
-        pushed.add(exchange.word(2));
-      }
-    }
-    assertThat(pushed.stream().filter(item -> !found.contains(item))).as("lost").isEmpty();
-    assertThat(
-            pushed.stream()
-                .filter(item -> !doubtful.contains(item) && Collections.frequency(found, item) > 1))
-        .as("doubled")
-        .isEmpty();
+  private void checkOrder(boolean hadFaults) {
+    List<Call> calls =
+        exchanges.stream()
+            .filter(exchange -> exchange.answer().outcome() != Answer.Outcome.REFUSED)
+            .map(exchange -> exchange.asCall(hadFaults))
+            .toList();
+    assertThat(check.contradiction(calls)).isNull();
   }
 }

@@ -90,6 +90,19 @@ final class Transcript {
     this.tag = tag;
   }
 
+  /** A line or a key of the story, with the real names. */
+  String named(String text) {
+    return text.replace("@", tag).replace("&", prefix());
+  }
+
+  boolean hasKey(String name) {
+    return name.startsWith(tag) || name.startsWith(prefix());
+  }
+
+  private String prefix() {
+    return tag.substring(1, tag.length() - 1) + ":";
+  }
+
   /**
    * Why no single node could have given these replies; null if one could.
    *

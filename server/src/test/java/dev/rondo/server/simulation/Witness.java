@@ -3,7 +3,6 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /** Sees what the nodes do for one connection, beyond what its client is told. */
@@ -16,7 +15,4 @@ interface Witness {
 
   /** Its update is applied to a row, which is written right after if it changes. */
   default void applying(Change.Effect effect) {}
-
-  /** Its work looks at the contents of a key. That may happen more than once. */
-  default void saw(Key key, @Nullable Entry entry) {}
 }

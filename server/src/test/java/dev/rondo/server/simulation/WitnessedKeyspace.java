@@ -42,7 +42,6 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
             arguments -> {
               Entry current = (Entry) arguments[0];
               Change<T> change = update.apply(current, (Long) arguments[1]);
-              witness.saw(key, current);
               witness.applying(change.effect());
               return change;
             },
@@ -53,28 +52,7 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
   @Override
   public <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
-    Witness witness = witnesses.current();
-    Transaction<T> witnessed =
-        Proxies.passingOn(
-            Transaction.class,
-            work,
-            arguments -> work.run(witnessed((Transaction.View) arguments[0], witness)),
-            "run");
-    real.transact(keys, consistency, witnessed, done);
-  }
-
-  private static Transaction.View witnessed(Transaction.View view, Witness witness) {
-    return Proxies.passingOn(
-        Transaction.View.class,
-        view,
-        arguments -> {
-          Key key = (Key) arguments[0];
-          Entry entry = view.read(key);
-          witness.saw(key, entry);
-          return entry;
-        },
-        "read",
-        "lookUp");
+    real.transact(keys, consistency, work, done);
   }
 
   @Override

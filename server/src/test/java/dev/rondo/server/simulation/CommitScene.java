@@ -1,0 +1,218 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A cluster in which every message takes the same time, so that a test can act between two steps of
+ * a transaction. It finds the steps by the rows that nodes store.
+ */
+final class CommitScene {
+  static final int HOP_MILLIS = 5;
+
+  private static final FormedRings RINGS = new FormedRings();
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** The sweep of all ledgers, and the age at which it finishes an entry. */
+  private static final Duration SWEEP = Duration.ofSeconds(45);
+
+  final Simulation simulation;
+  final SimCluster cluster;
+  final SimMember a;
+  final SimMember b;
+  final SimMember c;
+
+  private final Set<Key> ledgers = new LinkedHashSet<>();
+  private final Set<Key> marked = new LinkedHashSet<>();
+  private int ledgerRows;
+  private int names;
+
+  CommitScene(Simulation simulation, int nodes, int replicas) {
+    this.simulation = simulation;
+    this.cluster =
+        RINGS.formed(
+            new SimCluster(simulation, nodes, nodes, true, 0, Stage.REPAIR, List.of(""), replicas));
+    List<SimMember> ofLastSlot = replicas(Slots.COUNT - 1);
+    this.a = ofLastSlot.get(0);
+    this.b = ofLastSlot.get(1);
+    this.c = ofLastSlot.get(2);
+    cluster.history.observe(
+        (node, key, row) -> {
+          if (key.isHidden()) {
+            ledgers.add(key);
+            ledgerRows++;
+          } else if (row.isMarked()) {
+            marked.add(key);
+          }
+        });
+    cluster.awaitTime();
+    evenLinks();
+  }
+
+  static Key key(String name) {
+    return new Key(0, SimCommand.bytes(name));
+  }
+
+  /** A new key that a node holds; a tag, so that it can begin other keys of its slot. */
+  String keyOf(SimMember holder) {
+    return cluster.keyOf(holder, ++names + ":");
+  }
+
+  /** A key of A in a late slot: after a start, A sweeps its ledger only after 20 seconds. */
+  String lateKey() {
+    return Stream.generate(() -> keyOf(a))
+        .limit(1000)
+        .filter(name -> key(name).slot() > 11_000)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  List<SimMember> replicas(String name) {
+    return replicas(key(name).slot());
+  }
+
+  private List<SimMember> replicas(int slot) {
+    return cluster.member(0).node().state().replicas(slot).stream()
+        .map(id -> cluster.member((int) id.actor() - 1))
+        .toList();
+  }
+
+  // Clients.
+
+  CompletableFuture<Answer> begin(SimMember at, String line) {
+    return begin(at.connect(Witness.NONE, Level.Named.QUORUM), line);
+  }
+
+  CompletableFuture<Answer> begin(SimConnection client, String line) {
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    client.send(List.of(line.split(Model.THEN)), answer::complete);
+    return answer;
+  }
+
+  Answer await(CompletableFuture<Answer> answer) {
+    simulation.runUntil("the answer", LIMIT, answer::isDone);
+    return answer.join();
+  }
+
+  /** The reply to a command, with members in their order. */
+  String reply(SimMember at, String format, Object... keys) {
+    String line = format.formatted(keys);
+    return Model.sorted(line, await(begin(at, line)).text());
+  }
+
+  // Moments.
+
+  void pass(long millis) {
+    simulation.runFor(Duration.ofMillis(millis));
+  }
+
+  private void until(String what, BooleanSupplier condition) {
+    for (int millis = 0; !condition.getAsBoolean(); millis++) {
+      assertThat(millis).as(what).isLessThan(2000);
+      pass(1);
+    }
+  }
+
+  /** Runs until a key's holder has marked it. */
+  void untilMarked(String name) {
+    until("the mark", () -> marked.contains(key(name)));
+  }
+
+  /**
+   * Begins transactions, and runs until all replicas of their ledgers have them. The answers of
+   * these replicas are on their way, so no key has its effects.
+   */
+  List<CompletableFuture<Answer>> untilCommitted(SimMember at, String... lines) {
+    pass(200); // earlier entries leave their ledgers
+    int rows = ledgerRows + lines.length * cluster.replicas;
+    List<CompletableFuture<Answer>> answers =
+        Stream.of(lines).map(line -> begin(at, line)).toList();
+    until("the commit", () -> ledgerRows >= rows);
+    pass(HOP_MILLIS - 2);
+    return answers;
+  }
+
+  // Faults.
+
+  private static LinkQuality taking(int millis) {
+    return new LinkQuality(Duration.ofMillis(millis), Duration.ofMillis(millis), 0, 0);
+  }
+
+  void delay(SimMember from, SimMember to, int millis) {
+    cluster.network.setQuality(from.machine, to.machine, taking(millis));
+  }
+
+  private void evenLinks() {
+    cluster.members.forEach(from -> cluster.members.forEach(to -> delay(from, to, HOP_MILLIS)));
+  }
+
+  void cutOff(SimMember member) {
+    cluster.network.isolate(List.of(member.machine));
+  }
+
+  /** Afterwards only the disks know of open transactions. */
+  void restartAll() {
+    cluster.members.forEach(SimMember::crash);
+    endFaults();
+  }
+
+  void endFaults() {
+    cluster.endFaults();
+    evenLinks();
+    cluster.awaitService(Duration.ofMinutes(1));
+  }
+
+  // What stays.
+
+  boolean isMarked(SimMember member, String name) {
+    return isMarked(member.applied(key(name)));
+  }
+
+  private static boolean isMarked(Entry row) {
+    return row != null && row.isMarked();
+  }
+
+  /** Waits until no ledger of a running node has an entry. */
+  void awaitEmptyLedgers() {
+    long endNanos = simulation.nowNanos() + SWEEP.toNanos();
+    while (!ledgers.stream().allMatch(this::isEmpty)) {
+      assertThat(simulation.nowNanos()).as("the time of empty ledgers").isLessThan(endNanos);
+      pass(1000);
+    }
+  }
+
+  private boolean isEmpty(Key ledger) {
+    return cluster.running().stream().noneMatch(member -> hasEntry(member.applied(ledger)));
+  }
+
+  private static boolean hasEntry(Entry ledger) {
+    return ledger != null
+        && ledger.elements() instanceof MapElements fields
+        && IntStream.range(0, fields.size()).anyMatch(i -> fields.key(i)[0] == 't');
+  }
+
+  /** After a repair, the replicas of all keys that had marks are equal, and have none. */
+  void checkNoMarkStays() {
+    cluster.repair();
+    for (Key key : marked) {
+      assertThat(cluster.copies(key)).as("%s", key).noneMatch(CommitScene::isMarked);
+      assertThat(cluster.hasEqualCopies(key)).as("equal copies of %s", key).isTrue();
+    }
+  }
+}

@@ -1,0 +1,495 @@
+package dev.rondo.server.simulation;
+
+import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.storage.entry.Entry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Each known way in which the commit of {@code cluster/TRANSACTIONS.md} could go wrong. */
+final class CommitSimulationTest {
+  private static final int BATCH = 500;
+
+  private static void scenes(Consumer<CommitScene> test) {
+    scenes(3, test);
+  }
+
+  private static void scenes(int nodes, Consumer<CommitScene> test) {
+    Seeds.run(Seeds.count(1), simulation -> test.accept(new CommitScene(simulation, nodes, 3)));
+  }
+
+  // One order.
+
+  /** If r were validated early, the payment would be before the SET, and after the later GET. */
+  @Test
+  void keysAreValidatedOnlyAfterAllMarks() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          String r = s.keyOf(s.c);
+          s.delay(s.a, s.b, 150);
+          CompletableFuture<Answer> paid = s.begin(s.a, "SCRIPTPAY %s %s %s 10".formatted(x, r, y));
+          s.untilMarked(x);
+          s.pass(4 * HOP_MILLIS);
+          assertThat(s.reply(s.c, "SET %s 1", r)).isEqualTo("OK");
+          assertThat(s.reply(s.b, "GET %s0", y)).isEqualTo(Answer.NIL);
+          assertThat(s.await(paid).text()).isEqualTo("10");
+          assertThat(s.reply(s.b, "MGET %s0 %<s1", y)).isEqualTo("(nil), 10");
+        });
+  }
+
+  /** Each reads what the other changes, and both have their marks before they validate. */
+  @Test
+  void validationFailsAtAMark() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String r = s.keyOf(s.b);
+          String y = s.keyOf(s.c);
+          String z = s.keyOf(s.c);
+          Traffic traffic = new Traffic(s.cluster);
+          traffic.begin(s.a, "SCRIPTPAY %s %s %s 1".formatted(x, r, y));
+          traffic.begin(s.b, "SCRIPTPAY %s %s %s 1".formatted(r, x, z));
+          s.simulation.runUntil("both end", Duration.ofSeconds(1), traffic::hasEnded);
+          assertThat(traffic.ask("MGET %s0 %s0".formatted(y, z))).isIn("1, (nil)", "(nil), 1");
+          traffic.checkIsAsOnOneServer();
+        });
+  }
+
+  @Test
+  void busyKeysStarveNeitherTransactionsNorReaders() {
+    scenes(
+        s -> {
+          String many = String.join(" ", SimClient.keys("k", 100));
+          Traffic traffic = new Traffic(s.cluster);
+          Duration thinking = Duration.ofMillis(10);
+          Duration duration = Duration.ofSeconds(2);
+          List<String> writes =
+              SimClient.keys("k", 100).stream().map("SET %s $"::formatted).toList();
+          List<String> payments =
+              List.of("PAY a0 a1 a 1", "SCRIPTPAY a1 a0 a 1", "SCRIPTPAY a2 a1 a 1", "INCRBY a0 0");
+          traffic.start(10, writes, thinking, duration);
+          traffic.start(1, List.of("MGET " + many), thinking, duration);
+          traffic.start(12, payments, thinking, duration);
+          s.pass(duration.toMillis());
+          s.simulation.runUntil("all end", Duration.ofSeconds(3), traffic::hasEnded);
+          traffic.checkNoneFailed();
+          assertThat(
+                  Stream.of(traffic.ask("MGET a0 a1 a2").split(", "))
+                      .mapToLong(Long::parseLong)
+                      .sum())
+              .isZero();
+        });
+  }
+
+  // One decision.
+
+  @Test
+  void commitIsRefusedAfterItsMarksWereResolved() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.b);
+          String y = s.keyOf(s.c);
+          CompletableFuture<Answer> late = s.begin(s.a, "MSET %s 1 %s 1".formatted(x, y));
+          s.untilMarked(x);
+          s.a.pause();
+          s.pass(10);
+          assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("(nil), (nil)");
+          s.a.resume();
+          assertThat(s.await(late).text()).isEqualTo("OK");
+          assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("1, 1");
+        });
+  }
+
+  /** The answer to the commit is lost, and the entry has left the ledger when the executor asks. */
+  @Test
+  void finishedTransactionIsNotTakenForAnAbortedOne() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.b);
+          String y = s.keyOf(s.c);
+          CompletableFuture<Answer> paid =
+              s.untilCommitted(s.a, "SCRIPTPAY %s r %s 10".formatted(x, y)).get(0);
+          s.a.pause();
+          s.cutOff(s.a);
+          assertThat(s.reply(s.b, "MGET %s %s0", x, y)).isEqualTo("-10, 10");
+          s.awaitEmptyLedgers();
+          s.endFaults();
+          assertThat(s.await(paid).outcome()).isEqualTo(Answer.Outcome.UNKNOWN);
+          assertThat(s.reply(s.b, "MGET %s %s0", x, y)).isEqualTo("-10, 10");
+        });
+  }
+
+  @Test
+  void onlyMarkedKeysAreRefusedWhileTheirLedgerHasNoMajority() {
+    scenes(
+        5,
+        s -> {
+          String x = s.keyOf(s.a);
+          SimMember second = s.replicas(x).get(1);
+          String y =
+              SimClient.keys("y", 100).stream()
+                  .map("{%s}"::formatted)
+                  .filter(
+                      key ->
+                          s.replicas(key).stream().filter(List.of(s.a, second)::contains).count()
+                              < 2)
+                  .filter(key -> !List.of(s.a, second).contains(s.replicas(key).get(0)))
+                  .findFirst()
+                  .orElseThrow();
+          SimMember holder = s.replicas(y).get(0);
+          s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
+          s.a.crash();
+          second.crash();
+          assertThat(s.reply(holder, "GET %s", y)).startsWith("CLUSTERDOWN");
+          assertThat(s.reply(holder, "SET %s 2", y)).startsWith("CLUSTERDOWN");
+          assertThat(s.reply(holder, "SET %sother 2", y)).isEqualTo("OK");
+          s.endFaults();
+          assertThat(s.reply(holder, "MGET %s %s", x, y)).isEqualTo("1, 1");
+        });
+  }
+
+  // All keys.
+
+  @Test
+  void waitingClientGetsTheItemOfADeadExecutor() {
+    scenes(
+        s -> {
+          String queue = s.keyOf(s.b);
+          CompletableFuture<Answer> worker = s.begin(s.c, "BRPOP " + queue + " 0");
+          s.untilCommitted(
+              s.a, "MULTI; SET %s 1; LPUSH %s job; EXEC".formatted(s.keyOf(s.a), queue));
+          s.a.vanish();
+          s.pass(1600);
+          assertThat(worker.getNow(Answer.BROKEN_OFF).text()).endsWith("job");
+        });
+  }
+
+  @Test
+  void transactionThatNobodyMeetsIsFinished() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
+          s.restartAll();
+          s.awaitEmptyLedgers();
+          s.checkNoMarkStays();
+          assertThat(s.cluster.copies(CommitScene.key(y))).noneMatch(Entry::isTombstone);
+        });
+  }
+
+  /** The replicas agree on a marked row, so only the mark keeps a reader from returning it. */
+  @Test
+  void readersAndWritersWaitAtAMark() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          s.reply(s.b, "MSET %sown 1 %<sother 1 %<swritten 1", y);
+          s.untilCommitted(s.a, "MSET %s 2 %sown 2 %<sother 2 %<swritten 2".formatted(x, y));
+          s.delay(s.a, s.b, 200);
+          s.pass(4 * HOP_MILLIS);
+          assertThat(s.reply(s.a, "GET %s", x)).isEqualTo("2");
+          CompletableFuture<Answer> own = s.begin(s.b, "GET " + y + "own");
+          CompletableFuture<Answer> written = s.begin(s.b, "INCRBY " + y + "written 0");
+          assertThat(s.reply(s.c, "GET %sother", y)).isEqualTo("2");
+          assertThat(Stream.of(own, written).map(s::await)).map(Answer::text).containsOnly("2");
+        });
+  }
+
+  /** The holder has missed the marks, and finds them when it reads a majority. */
+  @Test
+  void newHolderKeepsTheMarksThatItHasMissed() {
+    scenes(
+        s -> {
+          String read = s.keyOf(s.b);
+          String written = s.keyOf(s.b);
+          s.reply(s.b, "MSET %s 1 %s 1", read, written);
+          Entry oldRead = s.b.applied(CommitScene.key(read));
+          Entry oldWritten = s.b.applied(CommitScene.key(written));
+          s.untilCommitted(
+              s.a,
+              "MSET %s 2 %s 2".formatted(s.lateKey(), read),
+              "MSET %s 2 %s 2".formatted(s.lateKey(), written));
+          s.restartAll();
+          s.b.alter(CommitScene.key(read), oldRead);
+          s.b.alter(CommitScene.key(written), oldWritten);
+          s.b.node().leases().endTerms();
+          CompletableFuture<Answer> set = s.begin(s.b, "SET " + written + " 3 GET");
+          assertThat(s.reply(s.b, "GET %s", read)).isEqualTo("2");
+          assertThat(s.await(set).text()).isEqualTo("2");
+          s.awaitEmptyLedgers();
+          assertThat(s.reply(s.c, "MGET %s %s", read, written)).isEqualTo("2, 3");
+        });
+  }
+
+  @Test
+  void markedTombstoneIsNotPurged() {
+    scenes(
+        s -> {
+          String x = s.lateKey();
+          String y = s.keyOf(s.b);
+          s.reply(s.b, "SET %sgone 1", y);
+          s.reply(s.b, "DEL %sgone", y);
+          s.reply(s.a, "SET %s 0", x);
+          s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
+          s.restartAll();
+          assertThat(s.isMarked(s.b, y)).isTrue();
+          s.pass(Stage.SETTLE_AGE_MILLIS + 500);
+          s.cluster.repair();
+          s.simulation.runUntil(
+              "another tombstone of the slot is purged",
+              Duration.ofSeconds(10),
+              () -> s.b.applied(CommitScene.key(y + "gone")) == null);
+          assertThat(s.reply(s.c, "MGET %s %s", x, y)).isEqualTo("1, 1");
+        });
+  }
+
+  @Test
+  void marksAndLedgersMoveWithTheirSlots() {
+    scenes(
+        5,
+        s -> {
+          List<String> keys =
+              IntStream.range(0, 20)
+                  .mapToObj(i -> s.lateKey() + " " + s.keyOf(i % 2 == 0 ? s.a : s.b))
+                  .toList();
+          s.untilCommitted(
+              s.a,
+              keys.stream()
+                  .map(two -> "MSET " + two.replace(" ", " 1 ") + " 1")
+                  .toArray(String[]::new));
+          s.restartAll();
+          s.c.node().admin().leave(s.a.id());
+          s.pass(1000);
+          s.cluster.healAndFinishPlans();
+          assertThat(s.cluster.left).contains(s.a);
+          assertThat(keys).map(two -> s.reply(s.c, "MGET " + two)).containsOnly("1, 1");
+        });
+  }
+
+  @Test
+  void flushRemovesMarksAndTheirEffects() {
+    scenes(
+        s -> {
+          String x = s.lateKey();
+          String y = s.keyOf(s.b);
+          s.reply(s.a, "RPUSH %s old", x);
+          s.untilCommitted(s.a, "MULTI; RPUSH %s new; SET %s 1; EXEC".formatted(x, y));
+          s.restartAll();
+          assertThat(s.reply(s.c, "FLUSHDB")).isEqualTo("OK");
+          assertThat(s.reply(s.c, "MSET %snext 1 %snext 1", x, y)).isEqualTo("OK");
+          s.awaitEmptyLedgers();
+          assertThat(s.reply(s.c, "EXISTS %s %s", x, y)).isEqualTo("0");
+          assertThat(s.reply(s.c, "EXISTS %snext %snext", x, y)).isEqualTo("2");
+          s.checkNoMarkStays();
+        });
+  }
+
+  /** The holder is alone, so it writes without a lease, and keeps the marks. */
+  @Test
+  void effectsSpareWeakWrites() {
+    scenes(
+        s -> {
+          String y = s.keyOf(s.b);
+          String large = "a b c d e f g h i j " + ".".repeat(17_000);
+          s.reply(
+              s.b,
+              "MULTI; RPUSH %slist a; RPUSH %<stree %s; SADD %1$sdeleted a; SADD %1$sadded a; EXEC",
+              y,
+              large);
+          s.untilCommitted(
+              s.a,
+              ("MULTI; SET %s 1; RPUSH %slist own; RPUSH %<stree own; DEL %<sdeleted; SADD %<sadded own; SADD %<snew own; SADD %<stype own; EXEC")
+                  .formatted(s.keyOf(s.a), y));
+          s.cluster.members.forEach(s::cutOff);
+          s.pass(6000);
+          for (String weak :
+              List.of(
+                  "RPUSH @list weak",
+                  "RPUSH @tree weak",
+                  "SADD @deleted weak",
+                  "DEL @added",
+                  "SADD @new weak",
+                  "SET @type weak")) {
+            assertThat(s.cluster.ask(s.b, Level.Named.ONE, List.of(weak.replace("@", y))).isDone())
+                .as(weak)
+                .isTrue();
+          }
+          assertThat(s.isMarked(s.b, y + "list")).isTrue();
+          s.endFaults();
+          assertThat(s.reply(s.c, "LRANGE %slist 0 -1", y)).isIn("a, own, weak", "a, weak, own");
+          assertThat(s.reply(s.c, "LRANGE %stree 11 -1", y)).isIn("own, weak", "weak, own");
+          assertThat(s.reply(s.c, "SMEMBERS %sdeleted", y)).isEqualTo("weak");
+          assertThat(s.reply(s.c, "SMEMBERS %sadded", y)).isEqualTo("own");
+          assertThat(s.reply(s.c, "SMEMBERS %snew", y)).isEqualTo("own, weak");
+          s.checkNoMarkStays();
+        });
+  }
+
+  // Expiry.
+
+  /** The key is read in time, and another client sees that it has ended before the mark comes. */
+  @Test
+  void markFailsAfterItsKeyHasExpired() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          s.reply(s.b, "SET %s 1 PX 220", y);
+          s.delay(s.a, s.b, 150);
+          CompletableFuture<Answer> renewed =
+              s.begin(s.a, "MULTI; SET %s 1; PEXPIRE %s 900000; EXEC".formatted(x, y));
+          s.pass(220);
+          assertThat(s.reply(s.b, "GET %s", y)).isEqualTo(Answer.NIL);
+          assertThat(s.await(renewed).text()).isEqualTo("OK, 0");
+          assertThat(s.reply(s.b, "GET %s", y)).isEqualTo(Answer.NIL);
+        });
+  }
+
+  @Test
+  void markedKeyOutlivesItsEndUntilItHasItsEffects() {
+    scenes(
+        s -> {
+          String y = s.keyOf(s.b);
+          s.reply(
+              s.b,
+              "MULTI; HSET %srenewed a 1; HSET %<sending a 1; HSET %<sfield a 1; PEXPIRE %<srenewed 500; PEXPIRE %<sending 500; HPEXPIRE %<sfield 500 FIELDS 1 a; EXEC",
+              y);
+          s.untilCommitted(
+              s.a,
+              "MULTI; SET %s 1; PERSIST %srenewed; HSET %<sending b 2; HPERSIST %<sfield FIELDS 1 a; EXEC"
+                  .formatted(s.lateKey(), y));
+          s.restartAll();
+          s.cluster.awaitTime();
+          s.pass(2000);
+          assertThat(s.isMarked(s.b, y + "renewed")).isTrue();
+          assertThat(s.reply(s.c, "HGETALL %srenewed", y)).isEqualTo("a, 1");
+          assertThat(s.reply(s.c, "HGETALL %sfield", y)).isEqualTo("a, 1");
+          assertThat(s.reply(s.c, "EXISTS %sending", y)).isEqualTo("0");
+          s.checkNoMarkStays();
+        });
+  }
+
+  // WATCH.
+
+  @Test
+  void watchIgnoresAnAbortedMarkAndSeesTheEffectsOfAResolver() {
+    scenes(
+        s -> {
+          String present = s.keyOf(s.b);
+          String absent = s.keyOf(s.c);
+          String changed = s.keyOf(s.b);
+          s.reply(s.b, "MSET %s 1 %s 1", present, changed);
+          SimConnection first = s.c.connect(Witness.NONE, Level.Named.QUORUM);
+          SimConnection second = s.c.connect(Witness.NONE, Level.Named.QUORUM);
+          s.await(s.begin(first, "WATCH " + present + " " + absent));
+          s.await(s.begin(second, "WATCH " + changed));
+          s.untilCommitted(s.a, "MSET %s 2 %s 2".formatted(s.keyOf(s.a), changed));
+          s.a.crash();
+          assertThat(s.await(s.begin(second, "MULTI; INCR " + changed + "; EXEC")).text())
+              .isEqualTo(Answer.NIL);
+
+          s.endFaults();
+          var unused = s.begin(s.a, "MSET %s 2 %s 2".formatted(present, absent));
+          s.untilMarked(absent);
+          s.a.crash();
+          assertThat(
+                  s.await(
+                          s.begin(
+                              first, "MULTI; INCR %s; INCR %s; EXEC".formatted(present, absent)))
+                      .text())
+              .isEqualTo("2, 1");
+        });
+  }
+
+  // Large collections on other nodes.
+
+  private static void fill(CommitScene s, String command, int size, IntFunction<String> element) {
+    for (int from = 0; from < size; from += BATCH) {
+      String some =
+          IntStream.range(from, from + BATCH).mapToObj(element).collect(Collectors.joining(" "));
+      assertThat(s.await(s.begin(s.b, command + " " + some)).isDone()).isTrue();
+    }
+  }
+
+  private static String item(int i) {
+    return "%050d".formatted(i);
+  }
+
+  /** The bytes between the nodes for one command in a transaction that A runs. */
+  private static long bytesFor(CommitScene s, AtomicLong sent, String line) {
+    s.pass(200);
+    long before = sent.get();
+    assertThat(s.reply(s.a, "MULTI; SET %s 1; %s; EXEC", s.keyOf(s.a), line)).matches("OK, \\d+");
+    s.pass(200);
+    return sent.get() - before;
+  }
+
+  @Test
+  void bytesForAPushDoNotGrowWithTheCollection() {
+    scenes(
+        s -> {
+          AtomicLong sent = new AtomicLong();
+          s.cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                if (connectionClass != ConnectionClass.GOSSIP) {
+                  sent.addAndGet(MessageCodec.frame(message).tailBytes());
+                }
+              });
+          String y = s.keyOf(s.b);
+          fill(s, "RPUSH " + y + "short", 2000, CommitSimulationTest::item);
+          fill(s, "RPUSH " + y + "long", 20_000, CommitSimulationTest::item);
+          fill(s, "ZADD " + y + "scores", 10_000, i -> i + " " + item(i));
+          long few = bytesFor(s, sent, "LPUSH " + y + "short new");
+          assertThat(few).isBetween(1L, 20_000L);
+          assertThat(bytesFor(s, sent, "LPUSH " + y + "long new")).isLessThan(2 * few);
+          assertThat(bytesFor(s, sent, "ZADD " + y + "scores 7000 " + item(7000) + "x"))
+              .isLessThan(50_000L);
+        });
+  }
+
+  /** The list changes, and then its holder restarts, while the executor fetches its pages. */
+  @Test
+  void workSeesOneVersionOfATreeOnAnotherNode() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          fill(s, "RPUSH " + y, 3000, CommitSimulationTest::item);
+          String items =
+              IntStream.range(0, 3000)
+                  .mapToObj(CommitSimulationTest::item)
+                  .collect(Collectors.joining(", "));
+          String readAll = "MULTI; GET %s; LRANGE %s 0 -1; EXEC".formatted(x, y);
+          CompletableFuture<Answer> read = s.begin(s.a, readAll);
+          s.pass(3 * HOP_MILLIS);
+          s.reply(s.b, "MULTI; LSET %s 1000 new; LSET %<s 2000 new; EXEC", y);
+          String changed = items.replace(item(1000), "new").replace(item(2000), "new");
+          assertThat(s.await(read).text()).isIn("(nil), " + items, "(nil), " + changed);
+
+          CompletableFuture<Answer> removed =
+              s.begin(s.a, "MULTI; INCR %s; LREM %s 0 new; EXEC".formatted(x, y));
+          s.pass(3 * HOP_MILLIS);
+          s.b.crash();
+          s.b.start();
+          assertThat(s.await(removed).text()).isEqualTo("1, 2");
+          assertThat(s.reply(s.a, readAll)).isEqualTo("1, " + changed.replace("new, ", ""));
+        });
+  }
+}

@@ -1,0 +1,138 @@
+package dev.rondo.server.simulation;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandGroup;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Work that finds a key as it runs, in place of scripts. {@code PAY from pointer prefix amount} is
+ * specified by the {@link Model}. It runs as a command does, and claims its keys. {@code SCRIPTPAY}
+ * does the same as a script does, so only validation protects its first attempt. Both run on the
+ * client's node.
+ */
+final class Payments {
+  private Payments() {}
+
+  static List<CommandSpec> rows(OpenTransaction.Factory transactions) {
+    return Stream.of(
+            CommandSpec.named("pay", 5, CommandGroup.STRING, Payments::asCommand),
+            CommandSpec.named(
+                "scriptpay",
+                5,
+                CommandGroup.STRING,
+                call -> new Script(call, transactions).begin()))
+        .map(row -> row.flags(CommandFlag.WRITE).keys(KeySpec.at(1, "RW"), KeySpec.at(2, "RO")))
+        .toList();
+  }
+
+  private static Transaction<Long> work(Invocation call) {
+    long amount = Long.parseLong(call.text(4));
+    return Transaction.of(
+        Transaction.Kind.ISOLATED,
+        view -> {
+          String name = Model.payee(call.text(3), balance(view.read(call.key(2))));
+          Key payee = new Key(0, SimCommand.bytes(name));
+          var unused = view.read(payee); // nothing is changed before all keys are there
+          add(view, call.key(1), -amount);
+          return add(view, payee, amount);
+        });
+  }
+
+  private static long balance(Entry account) {
+    return account == null ? 0 : Long.parseLong(SimCommand.text(account.stringValue()));
+  }
+
+  private static long add(Transaction.View view, Key account, long amount) {
+    return view.update(
+        account,
+        (current, nowMillis) -> {
+          long sum = balance(current) + amount;
+          return Change.putString(sum, SimCommand.bytes("" + sum));
+        });
+  }
+
+  private static void asCommand(Invocation call) {
+    call.transact(call.keys(), work(call), (sum, out) -> out.integer(sum));
+  }
+
+  /** Where a script's thread would wait, the work stops. It begins again on the same view. */
+  private static final class Script implements OpenTransaction.Host {
+    private static final class Waits extends RuntimeException {
+      private static final long serialVersionUID = 1L;
+    }
+
+    private final Invocation call;
+    private final OpenTransaction open;
+    private CompletableFuture<?> awaited;
+
+    Script(Invocation call, OpenTransaction.Factory transactions) {
+      this.call = call;
+      this.open =
+          transactions.open(call.keyspace(), call.keys(), call.consistency(), work(call), this);
+    }
+
+    void begin() {
+      open.begin(Completions.of(read -> run(open.newView()), this::fail));
+    }
+
+    private void run(ScratchView view) {
+      long sum;
+      try {
+        sum = work(call).run(view);
+      } catch (Waits waits) {
+        var unused = awaited.whenComplete((value, cause) -> run(view));
+        return;
+      } catch (RuntimeException failure) {
+        open.validate(unlessRepeated(() -> fail(failure)));
+        return;
+      }
+      open.commit(unlessRepeated(() -> succeed(sum)));
+    }
+
+    private Completion<Boolean> unlessRepeated(Runnable reply) {
+      return Completions.of(
+          hasEnded -> (hasEnded ? reply : (Runnable) this::begin).run(), this::fail);
+    }
+
+    private void succeed(long sum) {
+      open.close();
+      call.reply(out -> out.integer(sum));
+    }
+
+    private void fail(Throwable cause) {
+      open.close();
+      call.fail(cause);
+    }
+
+    @Override
+    public <A> A await(Consumer<Completion<A>> operation) {
+      CompletableFuture<A> result = new CompletableFuture<>();
+      awaited = result;
+      operation.accept(Completions.of(result::complete, result::completeExceptionally));
+      throw new Waits();
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+      return true;
+    }
+
+    @Override
+    public void committing() {}
+  }
+}
