@@ -176,7 +176,6 @@ final class EntryRow implements Row {
   private static String nameOf(long actor) {
     if (actor == LEASE) {
       return "L";
-
     } else if (actor == 0) {
       return "floor";
     }

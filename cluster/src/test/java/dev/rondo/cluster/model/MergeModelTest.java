@@ -9,7 +9,6 @@ import static dev.rondo.cluster.model.Command.HSET_B;
 import static dev.rondo.cluster.model.Command.SET;
 import static dev.rondo.cluster.model.Command.WRITE_BACK;
 import static dev.rondo.cluster.model.MergeModel.by;
-import static dev.rondo.cluster.model.Property.COVERING_IS_TRANSITIVE;
 import static dev.rondo.cluster.model.Property.EQUAL_CLOCKS_MEAN_EQUAL_ROWS;
 import static dev.rondo.cluster.model.Property.REMOVALS_STAY;
 import static dev.rondo.cluster.model.Property.REPLACING_NEVER_ERASES;
@@ -35,7 +34,7 @@ class MergeModelTest {
 
   /** All properties but the limits of {@code cluster/WRITES.md}, which have tests of their own. */
   private static final Set<Property> PROMISED =
-      EnumSet.complementOf(EnumSet.of(REMOVALS_STAY, SHOWN_VALUES_STAY, COVERING_IS_TRANSITIVE));
+      EnumSet.complementOf(EnumSet.of(REMOVALS_STAY, SHOWN_VALUES_STAY));
 
   /** The first write, and what may follow. */
   @SuppressWarnings("ImmutableEnumChecker") // moves and their lists never change
@@ -123,12 +122,6 @@ class MergeModelTest {
 
     assertThat(Values.describe(one.values() | other.values())).isEqualTo("[s1 s2]");
     assertThat(one.merge(other).values()).isZero();
-  }
-
-  @Test
-  void coveringIsPartialOrderWithoutTransactions() {
-    assertThat(Scenario.TWO_TYPES.counterexample(PRODUCT, 3, Set.of(COVERING_IS_TRANSITIVE)))
-        .isEmpty();
   }
 
   @Test

@@ -111,6 +111,7 @@ final class CommitScene {
   }
 
   /** The reply to a command, with members in their order. */
+  @SuppressWarnings("AnnotateFormatMethod") // a malformed format fails its test
   String reply(SimMember at, String format, Object... keys) {
     String line = format.formatted(keys);
     return Model.sorted(line, await(begin(at, line)).text());
