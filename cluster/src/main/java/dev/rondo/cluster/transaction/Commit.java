@@ -75,7 +75,17 @@ final class Commit {
         UsedKey::key,
         claimant.level(),
         this::setMarks,
-        Completions.then(valid, marked -> inputs.validate(onlyRead, true, valid)));
+        Completions.then(valid, marked -> validate(valid)));
+  }
+
+  /** The transaction takes effect with its last mark, so the keys before must have lasted. */
+  private void validate(Completion<Boolean> done) {
+    long nowMillis = node.local().nowMillis();
+    if (entry.keys().stream().anyMatch(used -> nowMillis > used.validUntilMillis())) {
+      done.failure(new ConflictException(null));
+    } else {
+      inputs.validate(onlyRead, true, done);
+    }
   }
 
   private void setMarks(NodeId holder, List<UsedKey> keys, Completion<Boolean> done) {

@@ -362,6 +362,24 @@ final class CommitSimulationTest {
         });
   }
 
+  /** The key x is marked in time. But the transaction follows a read of y, and so the end of x. */
+  @Test
+  void transactionFailsIfAMarkedKeyExpiresBeforeTheLastMark() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.b);
+          s.reply(s.a, "SET %s 1 PX 220", x);
+          s.delay(s.a, s.b, 150);
+          CompletableFuture<Answer> renewed =
+              s.begin(s.a, "MULTI; PEXPIRE %s 900000; SET %s 1; EXEC".formatted(x, y));
+          s.pass(250);
+          assertThat(s.isMarked(s.a, x)).isTrue();
+          assertThat(s.reply(s.b, "GET %s", y)).isEqualTo(Answer.NIL);
+          assertThat(s.await(renewed).text()).isEqualTo("0, OK");
+        });
+  }
+
   @Test
   void markedKeyOutlivesItsEndUntilItHasItsEffects() {
     scenes(
