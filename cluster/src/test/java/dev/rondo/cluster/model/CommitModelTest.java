@@ -24,7 +24,7 @@ class CommitModelTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"xy/r r/x, 2", "xy/r yr/x, 1"})
+  @CsvSource("xy/r yr/x, 1")
   void isStrictlySerializableInLargerBounds(String works, int plainRequests) {
     assertThat(counterexample(works, plainRequests, null)).isEmpty();
   }

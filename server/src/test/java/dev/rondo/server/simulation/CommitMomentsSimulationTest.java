@@ -122,7 +122,7 @@ final class CommitMomentsSimulationTest {
   }
 
   /** Half of the cases have no reader, so that nothing but the nodes ends their transactions. */
-  private static List<Exchange> readAndWrite(CommitScene s, List<Case> cases, SimMember at) {
+  private static List<Exchange> readAndWrite(List<Case> cases, SimMember at) {
     List<Exchange> reads = new ArrayList<>();
     for (Case each : cases) {
       if (each.hasReaders) {
@@ -158,7 +158,7 @@ final class CommitMomentsSimulationTest {
           CommitScene s = new CommitScene(simulation, turn == 0 ? 3 : 5, turn == 2 ? 5 : 3);
           List<Case> cases = begin(s);
           fault.accept(s, s.a);
-          List<Exchange> reads = readAndWrite(s, cases, s.c);
+          List<Exchange> reads = readAndWrite(cases, s.c);
           s.pass(FAULT_MILLIS);
           assertThat(reads).allMatch(read -> read.answer().isDone() && read.millis() < 1600);
           check(s, cases);
@@ -192,7 +192,7 @@ final class CommitMomentsSimulationTest {
           CommitScene s = new CommitScene(simulation, 5, 5);
           List<Case> cases = begin(s);
           s.a.crash();
-          var unused = readAndWrite(s, cases, s.c);
+          var unused = readAndWrite(cases, s.c);
           s.pass(simulation.newRandom().nextInt(700));
           s.b.crash();
           s.pass(FAULT_MILLIS);

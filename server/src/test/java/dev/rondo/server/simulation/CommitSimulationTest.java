@@ -33,6 +33,30 @@ final class CommitSimulationTest {
 
   // One order.
 
+  /** A script has no claims, so plain writes come between its reads and its marks. */
+  @Test
+  void validationAndMarksNoticeWritesAfterTheRead() {
+    scenes(
+        s -> {
+          for (boolean isOnlyRead : List.of(true, false)) {
+            String x = s.keyOf(s.b);
+            String r = s.keyOf(s.c);
+            String y = s.keyOf(s.b);
+            Traffic traffic = new Traffic(s.cluster);
+            traffic.ask("MSET %s 0 %s 0 %s0 0".formatted(x, r, y));
+            s.delay(s.a, s.b, 100);
+            traffic.begin(s.a, "SCRIPTPAY %s %s %s 10".formatted(x, r, y));
+            s.pass(120);
+            traffic.begin(s.c, "SET %s 1".formatted(isOnlyRead ? r : x));
+            s.pass(50);
+            traffic.begin(s.b, "GET " + x);
+            s.simulation.runUntil("all end", Duration.ofSeconds(2), traffic::hasEnded);
+            traffic.ask("MGET %s %s0 %<s1".formatted(x, y));
+            traffic.checkIsAsOnOneServer();
+          }
+        });
+  }
+
   /** If r were validated early, the payment would be before the SET, and after the later GET. */
   @Test
   void keysAreValidatedOnlyAfterAllMarks() {
@@ -62,6 +86,7 @@ final class CommitSimulationTest {
           String y = s.keyOf(s.c);
           String z = s.keyOf(s.c);
           Traffic traffic = new Traffic(s.cluster);
+          traffic.ask("MSET %s 0 %s 0".formatted(x, r));
           traffic.begin(s.a, "SCRIPTPAY %s %s %s 1".formatted(x, r, y));
           traffic.begin(s.b, "SCRIPTPAY %s %s %s 1".formatted(r, x, z));
           s.simulation.runUntil("both end", Duration.ofSeconds(1), traffic::hasEnded);

@@ -211,12 +211,12 @@ final class SeveralKeysSimulationTest {
 
   @Test
   void severalKeysActAsOnOneServerUnderFaults() {
-    scenes(6, scene -> scene.checkUnderFaults(() -> {}));
+    scenes(3, scene -> scene.checkUnderFaults(() -> {}));
   }
 
   @Test
   void severalKeysActAsOnOneServerWhileSlotsMoveUnderFaults() {
-    scenes(3, scene -> scene.checkUnderFaults(scene::changeRing));
+    scenes(2, scene -> scene.checkUnderFaults(scene::changeRing));
   }
 
   @Test

@@ -12,6 +12,7 @@
  *     |-- Faults         harms nodes, clocks and network
  *     |-- SimClient      sends commands on one key; History records and checks them
  *     |-- Traffic        sends, records and checks commands on several keys, against the Model
+ *     |-- CommitScene    stops a transaction between two of its steps
  *     '-- Performance    plays many stories at once, and judges them by their replies alone
  *           |-- Stage          harms the nodes, in each Step of a Plot
  *           |-- Story          a few commands of a Subject, chosen by their place in an enumeration
