@@ -12,11 +12,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * The load of scripts/bench-transactions. It measures two things in turns, and prints a table row
- * with their medians and their ratio.
+ * The load of scripts/bench-transactions, and of a scenario of scripts/bench. It measures two things
+ * in turns, and prints a table row with their medians and their ratio.
  *
- * <p>Arguments: {@code scripts ROUNDS REDIS_PORT RONDO_PORT}, or {@code multi}, {@code queue} or
- * {@code rename} with {@code ROUNDS PORT...}.
+ * <p>Arguments: {@code scripts} or {@code several} with {@code ROUNDS OTHER_PORT RONDO_PORT}, or
+ * {@code multi}, {@code queue} or {@code rename} with {@code ROUNDS PORT...}.
  */
 final class TransactionLoad {
   private static final String SADDS =
@@ -45,6 +45,7 @@ final class TransactionLoad {
     List<String> ports = List.of(arguments).subList(2, arguments.length);
     switch (arguments[0]) {
       case "scripts" -> scripts(rounds, new Client(ports.get(0)), new Client(ports.get(1)));
+      case "several" -> several(rounds, new Client(ports.get(0)), new Client(ports.get(1)));
       case "multi" -> multi(rounds, ports);
       case "queue" -> queue(rounds, ports);
       case "rename" -> rename(rounds, ports);
@@ -55,6 +56,30 @@ final class TransactionLoad {
   private static void scripts(int rounds, Client redis, Client rondo) throws Exception {
     compare("100,000 SADDs", rounds, 1, script(redis, SADDS), script(rondo, SADDS));
     compare("10,000 SETs", rounds, 3, script(redis, SETS), script(rondo, SETS));
+  }
+
+  /** Each turn has other keys, so that all pairs of coordinators occur. */
+  private static void several(int rounds, Client other, Client rondo) throws Exception {
+    compare("MSET of two slots", rounds, KEYS, mset(other), mset(rondo));
+    compare("DEL of two slots", rounds, KEYS, del(other), del(rondo));
+    compare("MULTI of two keys in one slot", rounds, KEYS, exec(other), exec(rondo));
+  }
+
+  private static Timed mset(Client server) {
+    return turn -> server.time(request("MSET", "a:" + turn, VALUE, "b:" + turn, VALUE));
+  }
+
+  private static Timed del(Client server) {
+    return turn -> {
+      server.time(set("a:" + turn), set("b:" + turn));
+      return server.time(request("DEL", "a:" + turn, "b:" + turn));
+    };
+  }
+
+  private static Timed exec(Client server) {
+    return turn ->
+        server.time(
+            request("MULTI"), set("{" + turn + "}:a"), set("{" + turn + "}:b"), request("EXEC"));
   }
 
   private static void multi(int rounds, List<String> ports) throws Exception {

@@ -190,6 +190,65 @@ scenario_failover() {
   fail_over "$rondo_port" cluster rondo
 }
 
+scenario_several() {
+  printf '\n| one client | %s | rondo | ratio | lowest and highest ratio |\n| --- | --- | --- | --- | --- |\n' "$other"
+  run_java TransactionLoad several "$rounds" "$redis_port" "$rondo_port"
+}
+
+# The version that the tests use, in a directory that stays.
+install_bullmq() {
+  local source=$here/redis-compat-tests/src/test/node
+  command -v npm >/dev/null || { echo "bench: the scenario queues needs node and npm" >&2; exit 1; }
+  bullmq=$here/target/bullmq
+  mkdir -p "$bullmq"
+  cp "$source"/{.npmrc,package.json,package-lock.json} "$here/scripts/lib/queue-load.js" "$bullmq"
+  cmp -s "$bullmq"/{package,installed}-lock.json || {
+    npm ci --prefer-offline --prefix "$bullmq" >&2
+    cp "$bullmq"/{package,installed}-lock.json
+  }
+}
+
+# Prints jobs a second, errors, the least jobs of a worker in percent of the mean, and microseconds for a job.
+queue_round() { # seconds prefix port process...
+  local rondo_pids=("${@:4}") ticks jobs figures
+  redis-cli -p "$3" flushall >/dev/null
+  ticks=$(counted_ticks "$3")
+  echo "$1 $2 $3 $(($# - 3))" >&"${queue_load[1]}"
+  read -r jobs figures <&"${queue_load[0]}"
+  echo "$figures $((($(counted_ticks "$3") - ticks) * 1000000 / hz / (jobs ? jobs : 1)))"
+}
+
+scenario_queues() {
+  local three five round i servers
+  local names=(Redis "one node" "three nodes with a hash tag" "five nodes without one")
+  three=$(free_port) && start_cluster cluster-of-three 3 "$three"
+  five=$(free_port) && start_cluster cluster-of-five 5 "$five"
+  servers=("bull $redis_port ${redis_pids[*]}" "bull $rondo_port ${rondo_pids[*]}"
+    "{bull} $three $(cat "$work"/cluster-of-three/*/pid)" "bull $five $(cat "$work"/cluster-of-five/*/pid)")
+  # one process for all rounds, because Node.js compiles, too
+  coproc queue_load { exec node "$bullmq/queue-load.js"; }
+  pids+=("$queue_load_PID")
+  # shellcheck disable=SC2086  # a server is several arguments
+  for ((round = 0; round <= rounds; round++)); do
+    for i in 0 1 2 3; do
+      if ((round > 0)); then
+        queue_round "$seconds" ${servers[i]} >>"$work/queues-$i"
+      else
+        queue_round $((i == 0 ? 5 : first_seconds ? first_seconds : 60)) ${servers[i]} >"$work/queues-warm-$i"
+      fi
+    done
+  done
+  for i in 0 1 2 3; do
+    cut -d' ' -f1 "$work/queues-$i" | summary "${names[i]}: jobs a second"
+    ((i == 0)) || paste -d' ' "$work/queues-$i" "$work/queues-$((i > 1))" | awk '{ print $5 ? 100 * $1 / $5 : 0 }' |
+      summary "  in percent of ${names[i > 1]}"
+    cut -d' ' -f4 "$work/queues-$i" | summary "  microseconds of processor time for a job"
+    cut -d' ' -f3 "$work/queues-$i" | summary "  the least jobs of a worker, in percent of the mean"
+    awk '{ sum += $2 } END { printf "%-64s %7d\n", "  errors, with those of the warm-up", sum }' "$work"/queues-{,warm-}"$i"
+  done
+  for i in three five; do "$here/scripts/cluster" stop --dir "$work/cluster-of-$i" >&2; done
+}
+
 scenario_soak() {
   local minute rate
   redis-cli -p "$rondo_port" flushall >/dev/null

@@ -1,0 +1,61 @@
+// The load of the scenario queues of scripts/bench: BullMQ with 20 workers and as many producers, each with
+// connections of its own.
+//
+// Each line of the input is a round: SECONDS PREFIX PORT NODES. The clients use the ports from PORT on in turn.
+// The answer is a line: jobs, jobs a second, errors, and the least jobs of a worker in percent of the mean.
+
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Queue, Worker } from "bullmq";
+
+const WORKERS = 20;
+
+// Producers pause at so many open jobs. So a round adds as many jobs as it completes, and no worker is idle.
+const BACKLOG = 100;
+
+async function round(seconds, prefix, port, nodes) {
+  const options = (i) => ({ prefix, connection: { host: "127.0.0.1", port: port + (i % nodes) } });
+  const completed = Array(WORKERS).fill(0);
+  const paused = [];
+  let open = 0;
+  let errors = 0;
+  let isOver = false;
+  const report = (error) => errors++ < 3 && console.error(`port ${port}: ${error.message}`);
+
+  const queues = completed.map((_, i) => new Queue("bench", options(i)).on("error", report));
+  const workers = completed.map((_, i) =>
+    new Worker("bench", async (job) => job.data.number, options(i))
+      .on("error", report)
+      .on("failed", (job, error) => report(error))
+      .on("completed", () => {
+        completed[i]++;
+        open--;
+        paused.shift()?.();
+      }),
+  );
+  await Promise.all([...queues, ...workers].map((each) => each.waitUntilReady()));
+
+  const begun = performance.now();
+  const producers = queues.map(async (queue) => {
+    for (let number = 0; !isOver; number++) {
+      open++;
+      await queue.add("job", { number }).catch(report);
+      if (open >= BACKLOG && !isOver) await new Promise((resume) => paused.push(resume));
+    }
+  });
+  await sleep(seconds * 1000);
+  isOver = true;
+  const jobs = completed.reduce((sum, each) => sum + each);
+  const rate = (jobs * 1000) / (performance.now() - begun);
+  const least = jobs && (100 * WORKERS * Math.min(...completed)) / jobs;
+
+  paused.forEach((resume) => resume());
+  await Promise.all(producers);
+  await Promise.all([...queues, ...workers].map((each) => each.close()));
+  return [jobs, rate, errors, least].map(Math.round).join(" ");
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const [seconds, prefix, port, nodes] = line.split(" ");
+  console.log(await round(Number(seconds), prefix, Number(port), Number(nodes)));
+}
