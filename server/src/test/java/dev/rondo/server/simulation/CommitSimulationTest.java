@@ -340,7 +340,8 @@ final class CommitSimulationTest {
               large);
           s.untilCommitted(
               s.a,
-              ("MULTI; SET %s 1; RPUSH %slist own; RPUSH %<stree own; DEL %<sdeleted; SADD %<sadded own; SADD %<snew own; SADD %<stype own; EXEC")
+              ("MULTI; SET %s 1; RPUSH %slist own; RPUSH %<stree own; DEL %<sdeleted; "
+                      + "SADD %<sadded own; SADD %<snew own; SADD %<stype own; EXEC")
                   .formatted(s.keyOf(s.a), y));
           s.cluster.members.forEach(s::cutOff);
           s.pass(6000);

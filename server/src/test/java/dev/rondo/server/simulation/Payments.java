@@ -93,7 +93,7 @@ final class Payments {
     private void run(ScratchView view) {
       long sum;
       try {
-        sum = work(call).run(view);
+        sum = view.run(work(call));
       } catch (Waits waits) {
         var unused = awaited.whenComplete((value, cause) -> run(view));
         return;
