@@ -6,7 +6,7 @@
  *                     -> DataPath    forwarded commands, leases, reads and writes, hints
  *                     -> RingPart    the node's own state; founds and changes the ring
  *                     -> AntiEntropy, Recovery, ClockComparison, Detours around dead links
- *   handlers -> ReplicatedKeyspace -> Reads, CoordinatedWrites or a ClaimedTransaction
+ *   handlers -> ReplicatedKeyspace -> Reads, CoordinatedWrites or Transactions
  * </pre>
  *
  * <p>{@link dev.rondo.cluster.node.MemberLifecycle} lists the states of a node, and what changes

@@ -26,8 +26,10 @@ final class MessageTarget implements FuzzTarget {
           Decoder.of("cluster.membership.PacketCodec.decode", "MalformedPacketException"),
           Decoder.of("cluster.ring.RingCodec.decode", ILLEGAL),
           Decoder.of("cluster.ring.TopologyCodec.decode", ILLEGAL),
-          Decoder.of("cluster.claim.ClaimCodec.decode", MALFORMED),
-          Decoder.of("cluster.claim.ClaimCodec.decodeReply", MALFORMED + "|" + CORRUPT),
+          Decoder.of("cluster.transaction.HolderCodec.decode", MALFORMED),
+          Decoder.of("cluster.transaction.HolderCodec.decodeReply", MALFORMED + "|" + CORRUPT),
+          Decoder.of(
+              "cluster.transaction.LedgerEntry.decode", MALFORMED + "|" + CORRUPT + "|" + ILLEGAL),
           Decoder.of("cluster.repair.RowList.decode", CORRUPT),
           Decoder.of("cluster.replication.CloneOffer.decode", CORRUPT),
           Decoder.of("storage.entry.EntryCodec.decodeRowOrOffer", CORRUPT),
