@@ -272,17 +272,17 @@ final class ClusterTransaction implements OpenTransaction {
 
   private void write(
       Current attempt, ScratchView view, List<UsedKey> used, Completion<Boolean> done) {
+    boolean isClone = plan.kind() == Claims.Kind.CLONE;
+    if (used.size() == 1 && !isClone) {
+      new DirectWrites(all, attempt.attempt, plan.level()).together(used, false, done);
+      return;
+    }
     Level level = levelOf(used);
     boolean isLeased = isLeased(attempt, used, level);
     boolean hasOneCoordinator = all.haveOneCoordinator(Parts.keysOf(used));
-    boolean isClone = plan.kind() == Claims.Kind.CLONE;
     boolean fitsLedger = Parts.bytesOf(used) <= MAX_LEDGER_BYTES;
     boolean wantsMarks =
-        used.size() > 1
-            && !isClone
-            && !node.state().isUpgrading()
-            && needsLeases(used, level)
-            && fitsLedger;
+        !isClone && !node.state().isUpgrading() && needsLeases(used, level) && fitsLedger;
     boolean moves = plan.work().kind() == Transaction.Kind.MOVES;
     if (wantsMarks && isLeased) {
       Runnable committed =
@@ -292,7 +292,7 @@ final class ClusterTransaction implements OpenTransaction {
           };
       new Commit(all, attempt.attempt, attempt.inputs, level, attempt.nowMillis, used)
           .start(committed, done);
-    } else if (hasOneCoordinator && !isClone && !(moves && isLeased && used.size() > 1)) {
+    } else if (hasOneCoordinator && !isClone && !(moves && isLeased)) {
       // a failed move could come back in its source alone, so it is no single write under a lease
       new DirectWrites(all, attempt.attempt, level).together(used, wantsMarks, done);
     } else if (!fitsLedger && plan.isIsolated()) {

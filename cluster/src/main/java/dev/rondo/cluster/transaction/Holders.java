@@ -47,6 +47,11 @@ final class Holders {
    */
   <I> void atEach(
       List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Boolean> done) {
+    NodeId only = items.size() == 1 ? holderOf(key.apply(items.get(0)).slot(), level) : null;
+    if (only != null) {
+      at(only, items, key, step, done);
+      return;
+    }
     Map<Optional<NodeId>, List<I>> byHolder =
         Parts.grouped(items, item -> Optional.ofNullable(holderOf(key.apply(item).slot(), level)));
     AllOf.each(

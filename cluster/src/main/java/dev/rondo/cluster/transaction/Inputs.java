@@ -16,6 +16,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.tree.PageImport;
 import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,6 +57,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private int moments;
 
   private long firstEndMillis = Entry.NO_EXPIRY;
+  private boolean isConfirmed = true;
   private boolean hasAsked;
   private boolean hasLoaded;
   private boolean isClosed;
@@ -73,9 +75,9 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
 
   /** Reads those of some keys that were not read yet. */
   void fetch(Collection<Key> keys, Completion<Boolean> done) {
-    List<Key> missing;
+    List<Key> missing = new ArrayList<>(keys);
     synchronized (this) {
-      missing = keys.stream().filter(key -> !versions.containsKey(key)).toList();
+      missing.removeIf(versions::containsKey);
     }
     fetch(missing, false, done);
   }
@@ -83,8 +85,44 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private void fetch(List<Key> keys, boolean needsElements, Completion<Boolean> done) {
     if (keys.isEmpty()) {
       done.success(true);
-      return;
+    } else if (keys.size() == 1 && mayUseOwnCopy(keys.get(0).slot())) {
+      fetchOwn(keys, done);
+    } else {
+      fetchFromHolders(keys, needsElements, done);
     }
+  }
+
+  private boolean mayUseOwnCopy(int slot) {
+    return way.asWriter()
+        && !way.claims()
+        && node.leases().held(slot) != null
+        && node.leases().isSettled(slot);
+  }
+
+  /**
+   * It need not wait for a majority: the attempt's write or validation will confirm the version.
+   */
+  private void fetchOwn(List<Key> one, Completion<Boolean> done) {
+    Completion<Rows> found = Completions.attempt(done, own -> add(one, own));
+    node.local()
+        .stored(
+            one.get(0),
+            true,
+            Completions.<@Nullable Entry>then(
+                done,
+                stored -> {
+                  if (stored != null && stored.isMarked()) {
+                    fetchFromHolders(one, true, done);
+                  } else {
+                    synchronized (this) {
+                      isConfirmed = false;
+                    }
+                    found.success(new Rows(List.of(Held.pinning(stored)), true, true));
+                  }
+                }));
+  }
+
+  private void fetchFromHolders(List<Key> keys, boolean needsElements, Completion<Boolean> done) {
     boolean isFirst;
     synchronized (this) {
       isFirst = !hasAsked;
@@ -320,9 +358,12 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return moments;
   }
 
-  /** Whether the rows show one moment at a time, so that a reply which changes nothing is right. */
+  /**
+   * Whether the rows are confirmed and show one moment at a time, so that a reply which changes
+   * nothing is right.
+   */
   synchronized boolean isSnapshotAt(long nowMillis) {
-    return moments <= 1 && nowMillis <= firstEndMillis;
+    return isConfirmed && moments <= 1 && nowMillis <= firstEndMillis;
   }
 
   synchronized boolean isLeased(Key key) {
