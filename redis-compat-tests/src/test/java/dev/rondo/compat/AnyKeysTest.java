@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.compat.support.ReusedCluster;
 import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Protocol;
@@ -114,6 +117,41 @@ class AnyKeysTest {
                 .isEqualTo(entries);
           }
         });
+  }
+
+  /** Each script finds the work of all commands before it, and each error stays with its script. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void pipelinedScriptsOnOneKeyKeepTheirOrderAndTheirReplies(int node) {
+    String script =
+        "if ARGV[1] % 7 == 0 then return redis.error_reply('MINE ' .. ARGV[1]) end"
+            + " redis.call('set', KEYS[2], ARGV[1]) return redis.call('rpush', KEYS[1], ARGV[1])";
+    List<String> pushed = new ArrayList<>();
+    List<String> expected = new ArrayList<>();
+    try (Jedis own = connect(node)) {
+      own.watch("watched");
+      client.set("watched", "changed");
+      Pipeline pipeline = own.pipelined();
+      for (int i = 1; i <= 200; i++) {
+        pipeline.eval(script, List.of("list", KEYS.get(i % 3)), List.of("" + i));
+        if (i % 7 != 0) {
+          pushed.add("" + i);
+        }
+        expected.add(i % 7 == 0 ? "MINE " + i : "" + pushed.size());
+        if (i % 50 == 0) {
+          pipeline.get(KEYS.get(i % 3));
+          expected.add("" + i);
+        }
+      }
+
+      assertThat(pipeline.syncAndReturnAll())
+          .map(reply -> reply instanceof Exception error ? error.getMessage() : reply.toString())
+          .isEqualTo(expected);
+      Transaction multi = own.multi();
+      multi.del("list");
+      assertThat(multi.exec()).isNull();
+    }
+    assertThat(client.lrange("list", 0, -1)).isEqualTo(pushed);
   }
 
   @Test

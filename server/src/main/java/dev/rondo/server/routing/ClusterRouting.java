@@ -24,6 +24,7 @@ public final class ClusterRouting implements CommandRouting {
   private final Peers peers;
   private final Router router;
   private final Replica local;
+  private final ScriptLines scripts;
 
   /**
    * @param local this node's own copies of the keys
@@ -33,6 +34,7 @@ public final class ClusterRouting implements CommandRouting {
     this.peers = peers;
     this.router = new Router(peers.state(), needsOneSlot);
     this.local = local;
+    this.scripts = new ScriptLines(this::start, () -> !needsOneSlot.getAsBoolean());
   }
 
   @Override
@@ -51,7 +53,15 @@ public final class ClusterRouting implements CommandRouting {
     } else if (call.writes()) {
       List<Key> keys = command.usedKeys(session.database());
       noteWrite(session, keys, writeLevel(keys, consistency));
+      if (call.runsScripts() && !keys.isEmpty()) {
+        scripts.run(call, keys.get(0), target);
+        return;
+      }
     }
+    start(call, target);
+  }
+
+  private void start(RoutedCall call, ReplyTarget target) {
     new Attempts(peers, router, local, call, target).next();
   }
 

@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command with what its {@link Attempts} need to run it on any node. */
-sealed class RoutedCall permits RoutedTransaction {
+sealed class RoutedCall permits RoutedScripts, RoutedTransaction {
 
   private static final String END_OF_LINE = "\r\n";
 

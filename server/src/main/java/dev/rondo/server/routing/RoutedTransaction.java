@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.replies.ErrorReplies;
@@ -130,14 +129,7 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   void answer(byte[] encoded, ReplyTarget target) {
-    TransactionReply reply;
-    try {
-      reply = ForwardReplyCodec.decodeTransaction(encoded);
-    } catch (MalformedForwardException e) {
-      reply =
-          new TransactionReply.Failed(
-              "TIMEOUT the reply of another node cannot be decoded: " + e.getMessage());
-    }
+    TransactionReply reply = TransactionReply.decode(encoded);
     if (reply instanceof TransactionReply.Done done) {
       complete(done.replies(), target);
     } else if (reply instanceof TransactionReply.Failed failed) {

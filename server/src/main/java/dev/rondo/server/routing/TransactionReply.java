@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.forward.MalformedForwardException;
 import java.util.List;
 
 /** The result of a transaction that ran on another node. */
@@ -16,4 +17,13 @@ sealed interface TransactionReply {
    * @param error the message, starting with its error code
    */
   record Failed(String error) implements TransactionReply {}
+
+  /** Bytes that cannot be decoded leave the outcome unknown. */
+  static TransactionReply decode(byte[] encoded) {
+    try {
+      return ForwardReplyCodec.decodeTransaction(encoded);
+    } catch (MalformedForwardException e) {
+      return new Failed("TIMEOUT the reply of another node cannot be decoded: " + e.getMessage());
+    }
+  }
 }

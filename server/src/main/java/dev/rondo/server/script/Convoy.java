@@ -13,8 +13,8 @@ import java.util.List;
  * same first key, run in turn on its view, and share its commit. If that is not made, they return
  * to the queue as if they had not run.
  *
- * <p>A client has only one open command for a key, so all members are of different clients, and any
- * order of them is right. One thread at a time.
+ * <p>A client has only one script under way for a key, so all members are of different clients, and
+ * any order of them is right. One thread at a time.
  */
 final class Convoy {
   private static final int MAX_FOLLOWERS = 64;
