@@ -208,19 +208,31 @@ install_bullmq() {
   }
 }
 
-# Prints jobs a second, errors, the least jobs of a worker in percent of the mean, and microseconds for a job.
-queue_round() { # seconds prefix port process...
-  local rondo_pids=("${@:4}") ticks jobs figures
-  redis-cli -p "$3" flushall >/dev/null
-  ticks=$(counted_ticks "$3")
-  echo "$1 $2 $3 $(($# - 3))" >&"${queue_load[1]}"
+# Prints jobs a second, errors, the least jobs of a client in percent of the mean, and microseconds for a job.
+queue_round() { # seconds clients prefix port process...
+  local rondo_pids=("${@:5}") ticks jobs figures
+  redis-cli -p "$4" flushall >/dev/null
+  ticks=$(counted_ticks "$4")
+  echo "$1 $2 $3 $4 $(($# - 4))" >&"${queue_load[1]}"
   read -r jobs figures <&"${queue_load[0]}"
-  echo "$figures $((($(counted_ticks "$3") - ticks) * 1000000 / hz / (jobs ? jobs : 1)))"
+  echo "$figures $((($(counted_ticks "$4") - ticks) * 1000000 / hz / (jobs ? jobs : 1)))"
+}
+
+queue_figures() { # clients
+  local names=(Redis "one node" "three nodes with a hash tag" "five nodes without one") of=$work/queues-$1 i
+  echo "# 20 workers as $1 clients"
+  for i in 0 1 2 3; do
+    cut -d' ' -f1 "$of-$i" | summary "${names[i]}: jobs a second"
+    ((i == 0)) || paste -d' ' "$of-$i" "$of-$((i > 1))" | awk '{ print $5 ? 100 * $1 / $5 : 0 }' |
+      summary "  in percent of ${names[i > 1]}"
+    cut -d' ' -f4 "$of-$i" | summary "  microseconds of processor time for a job"
+    (($1 == 1)) || cut -d' ' -f3 "$of-$i" | summary "  the least jobs of a client, in percent of the mean"
+    awk '{ sum += $2 } END { printf "%-64s %7d\n", "  errors, with those of the warm-up", sum }' "$of"-{,warm-}"$i"
+  done
 }
 
 scenario_queues() {
-  local three five round i servers
-  local names=(Redis "one node" "three nodes with a hash tag" "five nodes without one")
+  local three five round clients i servers warm_up=$((first_seconds ? first_seconds : 60))
   three=$(free_port) && start_cluster cluster-of-three 3 "$three"
   five=$(free_port) && start_cluster cluster-of-five 5 "$five"
   servers=("bull $redis_port ${redis_pids[*]}" "bull $rondo_port ${rondo_pids[*]}"
@@ -230,22 +242,17 @@ scenario_queues() {
   pids+=("$queue_load_PID")
   # shellcheck disable=SC2086  # a server is several arguments
   for ((round = 0; round <= rounds; round++)); do
-    for i in 0 1 2 3; do
-      if ((round > 0)); then
-        queue_round "$seconds" ${servers[i]} >>"$work/queues-$i"
-      else
-        queue_round $((i == 0 ? 5 : first_seconds ? first_seconds : 60)) ${servers[i]} >"$work/queues-warm-$i"
-      fi
+    for clients in 20 1; do
+      for i in 0 1 2 3; do
+        if ((round > 0)); then
+          queue_round "$seconds" $clients ${servers[i]} >>"$work/queues-$clients-$i"
+        else
+          queue_round $((i == 0 ? 3 : (warm_up + 1) / 2)) $clients ${servers[i]} >"$work/queues-$clients-warm-$i"
+        fi
+      done
     done
   done
-  for i in 0 1 2 3; do
-    cut -d' ' -f1 "$work/queues-$i" | summary "${names[i]}: jobs a second"
-    ((i == 0)) || paste -d' ' "$work/queues-$i" "$work/queues-$((i > 1))" | awk '{ print $5 ? 100 * $1 / $5 : 0 }' |
-      summary "  in percent of ${names[i > 1]}"
-    cut -d' ' -f4 "$work/queues-$i" | summary "  microseconds of processor time for a job"
-    cut -d' ' -f3 "$work/queues-$i" | summary "  the least jobs of a worker, in percent of the mean"
-    awk '{ sum += $2 } END { printf "%-64s %7d\n", "  errors, with those of the warm-up", sum }' "$work"/queues-{,warm-}"$i"
-  done
+  for clients in 20 1; do queue_figures $clients; done
   for i in three five; do "$here/scripts/cluster" stop --dir "$work/cluster-of-$i" >&2; done
 }
 

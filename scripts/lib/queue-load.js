@@ -1,8 +1,8 @@
-// The load of the scenario queues of scripts/bench: BullMQ with 20 workers and as many producers, each with
-// connections of its own.
+// The load of the scenario queues of scripts/bench: BullMQ with 20 workers and as many producers.
 //
-// Each line of the input is a round: SECONDS PREFIX PORT NODES. The clients use the ports from PORT on in turn.
-// The answer is a line: jobs, jobs a second, errors, and the least jobs of a worker in percent of the mean.
+// Each line of the input is a round: SECONDS CLIENTS PREFIX PORT NODES. The workers and producers share CLIENTS
+// connections of each kind, which use the ports from PORT on in turn.
+// The answer is a line: jobs, jobs a second, errors, and the least jobs of a client in percent of the mean.
 
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,9 +13,9 @@ const WORKERS = 20;
 // Producers pause at so many open jobs. So a round adds as many jobs as it completes, and no worker is idle.
 const BACKLOG = 100;
 
-async function round(seconds, prefix, port, nodes) {
+async function round(seconds, clients, prefix, port, nodes) {
   const options = (i) => ({ prefix, connection: { host: "127.0.0.1", port: port + (i % nodes) } });
-  const completed = Array(WORKERS).fill(0);
+  const completed = Array(clients).fill(0);
   const paused = [];
   let open = 0;
   let errors = 0;
@@ -24,7 +24,7 @@ async function round(seconds, prefix, port, nodes) {
 
   const queues = completed.map((_, i) => new Queue("bench", options(i)).on("error", report));
   const workers = completed.map((_, i) =>
-    new Worker("bench", async (job) => job.data.number, options(i))
+    new Worker("bench", async (job) => job.data.number, { ...options(i), concurrency: WORKERS / clients })
       .on("error", report)
       .on("failed", (job, error) => report(error))
       .on("completed", () => {
@@ -36,7 +36,8 @@ async function round(seconds, prefix, port, nodes) {
   await Promise.all([...queues, ...workers].map((each) => each.waitUntilReady()));
 
   const begun = performance.now();
-  const producers = queues.map(async (queue) => {
+  const producers = Array.from({ length: WORKERS }, async (_, i) => {
+    const queue = queues[i % clients];
     for (let number = 0; !isOver; number++) {
       open++;
       await queue.add("job", { number }).catch(report);
@@ -47,7 +48,7 @@ async function round(seconds, prefix, port, nodes) {
   isOver = true;
   const jobs = completed.reduce((sum, each) => sum + each);
   const rate = (jobs * 1000) / (performance.now() - begun);
-  const least = jobs && (100 * WORKERS * Math.min(...completed)) / jobs;
+  const least = jobs && (100 * clients * Math.min(...completed)) / jobs;
 
   paused.forEach((resume) => resume());
   await Promise.all(producers);
@@ -56,6 +57,6 @@ async function round(seconds, prefix, port, nodes) {
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const [seconds, prefix, port, nodes] = line.split(" ");
-  console.log(await round(Number(seconds), prefix, Number(port), Number(nodes)));
+  const [seconds, clients, prefix, port, nodes] = line.split(" ");
+  console.log(await round(Number(seconds), Number(clients), prefix, Number(port), Number(nodes)));
 }
