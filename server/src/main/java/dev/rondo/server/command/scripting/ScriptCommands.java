@@ -2,7 +2,6 @@ package dev.rondo.server.command.scripting;
 
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.AccessLog.Context;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
@@ -21,6 +20,7 @@ import dev.rondo.server.script.Execution;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.List;
@@ -190,7 +190,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
                     reply -> {});
     try {
       execution.afterCommit(publish, bytes);
-    } catch (CommandException noRoom) {
+    } catch (StoreException noRoom) {
       throw refused(command.spec(), NO_ROOM);
     }
     SubscriptionKind kind =
