@@ -391,10 +391,18 @@ final class SimCluster {
     return copies;
   }
 
-  /** Whether the replicas of a key are equal. One may have purged what another has yet to. */
+  /**
+   * Whether the replicas of a key are equal. One may have removed an expired entry, or purged a
+   * tombstone, that another has yet to.
+   */
   boolean hasEqualCopies(Key key) {
+    long now =
+        running().stream()
+            .mapToLong(member -> member.machine.wallClock().millis())
+            .max()
+            .orElseThrow();
     List<@Nullable Entry> copies = copies(key);
-    copies.replaceAll(copy -> copy == null || copy.isTombstone() ? null : copy);
+    copies.replaceAll(copy -> copy != null && copy.isLive(now) ? copy : null);
     return copies.stream().allMatch(copy -> same(copy, copies.get(0)));
   }
 
