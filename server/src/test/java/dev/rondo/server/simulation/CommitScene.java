@@ -123,11 +123,16 @@ final class CommitScene {
     simulation.runFor(Duration.ofMillis(millis));
   }
 
-  private void until(String what, BooleanSupplier condition) {
+  void until(String what, BooleanSupplier condition) {
     for (int millis = 0; !condition.getAsBoolean(); millis++) {
       assertThat(millis).as(what).isLessThan(2000);
       pass(1);
     }
+  }
+
+  /** How many rows of ledgers all nodes have stored. */
+  int ledgerRows() {
+    return ledgerRows;
   }
 
   /** Runs until a key's holder has marked it. */
