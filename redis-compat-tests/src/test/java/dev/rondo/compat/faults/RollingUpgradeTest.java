@@ -45,12 +45,19 @@ class RollingUpgradeTest {
       run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
       for (RondoProcess node : cluster.nodes()) {
         assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, COMPLETE));
+        if (node.equals(cluster.node(NODES - 1))) {
+          anOldNodeThatIsDownHoldsMarksBack(cluster, node);
+        }
         upgradeUnderLoad(cluster, node);
         cluster.nodes().forEach(this::useValues);
         cluster.nodes().forEach(RollingUpgradeTest::moveLargeValues);
         cluster.nodes().forEach(each -> reachAllNodes(cluster, each));
       }
       cluster.nodes().forEach(this::awaitOwnCopies);
+      for (int i = 0; i < NODES; i++) {
+        assertThat(countInTwoSlots(cluster.node(i)).children())
+            .containsExactly(number(i + 1), number(i + 1));
+      }
       overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
       assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, "refused node"));
       aNewNodeOfThePreviousReleaseIsRefused(cluster);
@@ -129,6 +136,31 @@ class RollingUpgradeTest {
     for (RondoProcess node : cluster.nodes()) {
       await().atMost(LIMIT).until(() -> hasLogged(node, COMPLETE));
       awaitVerdict(node, false);
+    }
+  }
+
+  /** It could come back with its version, which does not know marks. */
+  private void anOldNodeThatIsDownHoldsMarksBack(RondoCluster cluster, RondoProcess old) {
+    old.terminate();
+    for (RondoProcess node : cluster.nodes().subList(0, NODES - 1)) {
+      await().atMost(LIMIT).until(() -> RondoCluster.upNodes(node) == NODES - 1);
+      useValues(node);
+      moveLargeValues(node);
+      assertThat(countInTwoSlots(node).encode()).contains("CROSSSLOT");
+    }
+    old.restart();
+    cluster.awaitAllUp();
+    useValues(old);
+  }
+
+  private static Reply countInTwoSlots(RondoProcess node) {
+    try (RawClient client = node.connect()) {
+      return client.call(
+          "EVAL",
+          "return {redis.call('incr', KEYS[1]), redis.call('incr', KEYS[2])}",
+          "2",
+          "a",
+          "b");
     }
   }
 
