@@ -4,6 +4,7 @@ import dev.rondo.storage.bytes.Murmur3;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of an entry: a database number and the key's bytes.
@@ -94,7 +95,7 @@ public final class Key {
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Key key
         && key.hash == hash
         && key.database == database
