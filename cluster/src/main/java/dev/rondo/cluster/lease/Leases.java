@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
@@ -230,8 +231,20 @@ public final class Leases implements SlotLeases {
 
   @Override
   public boolean isSuperseded(int slot, NodeId writer, long number) {
-    return granted.isSuperseded(
-        slot, writer, number, () -> state.replicas(slot).contains(state.self()));
+    return granted.isSuperseded(slot, writer, number, () -> mayHaveGranted(slot));
+  }
+
+  /**
+   * A new replica grants a slot only after SWITCH, in which the last writes of the old holder still
+   * reach it.
+   */
+  private boolean mayHaveGranted(int slot) {
+    Placement placement = state.placement(slot);
+    boolean isNew =
+        state.isSwitching(slot)
+            && !placement.others().isEmpty()
+            && !placement.others().contains(state.self());
+    return placement.replicas().contains(state.self()) && !isNew;
   }
 
   /** Requests and renews leases when it is time; called every 10 to 50 ms. */
