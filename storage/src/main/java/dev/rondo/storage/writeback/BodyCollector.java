@@ -37,6 +37,15 @@ public final class BodyCollector {
    */
   private static final int GARBAGE_FACTOR = 2;
 
+  /**
+   * Garbage above this share of the live bytes may stay only for {@link #PATIENT_TICKS}. With the
+   * table and the commit log, that keeps the disk within twice the data.
+   */
+  private static final double LASTING_GARBAGE = 0.5;
+
+  /** A minute. */
+  private static final int PATIENT_TICKS = 120;
+
   /** The share of live bodies up to which an idle node rewrites a file. */
   private static final double IDLE_SHARE = 0.9;
 
@@ -64,6 +73,9 @@ public final class BodyCollector {
 
   /** The garbage that the last round was not meant to free, or could not. */
   private long leftBytes;
+
+  /** For how many ticks since the last round the garbage was above {@link #LASTING_GARBAGE}. */
+  private long ticksWithGarbage;
 
   private volatile boolean isCancelled;
 
@@ -129,7 +141,10 @@ public final class BodyCollector {
       return false;
     }
     long live = bodies.diskBytes() - garbage;
-    long allowed = Math.min(GARBAGE_FACTOR * live + 2 * fileBytes, guard.roomBytes());
+    long lasting = (long) (LASTING_GARBAGE * live);
+    ticksWithGarbage = garbage > lasting ? ticksWithGarbage + 1 : 0;
+    long usual = ticksWithGarbage > PATIENT_TICKS ? lasting : GARBAGE_FACTOR * live;
+    long allowed = Math.min(usual + 2 * fileBytes, guard.roomBytes());
     // on a full disk, too, a round must free enough to be worth reading all heads
     long worthwhile = Math.max(allowed / 2, Math.max(counts.bytes(), fileBytes) / 32);
     return garbage > allowed && garbage - leftBytes > worthwhile;
@@ -138,6 +153,7 @@ public final class BodyCollector {
   private void begin(double maxShare) {
     round = null;
 
+    ticksWithGarbage = 0;
     long released = bodies.releasedBytes();
     SparseFiles files = new SparseFiles(bodies.segments(), maxShare);
     // After this, a head refers to one of these files only if its row in the table does.

@@ -129,6 +129,19 @@ class BodyCollectorTest {
   }
 
   @Test
+  void lessGarbageIsFreedIfItLasts() {
+    for (int i = 0; i < 10_500; i++) {
+      store.set("many" + i % 3500, DATA.repeat(7));
+      store.commit();
+    }
+    for (int i = 0; i < 130; i++) {
+      store.store.parts().collector.tick();
+    }
+    assertThat(diskBytes()).isLessThan(2 * store.store.bytes(0));
+    assertWhole(store, 0);
+  }
+
+  @Test
   void garbageIsNoticedBesideMuchLargerValues() {
     for (int i = 0; i < 100; i++) {
       store.set("large" + i, "l".repeat(1 << 20));
