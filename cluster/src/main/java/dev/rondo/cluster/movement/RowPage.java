@@ -7,7 +7,6 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
-import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,7 +18,11 @@ import java.util.function.Function;
  * it, or its version alone.
  */
 final class RowPage {
-  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  /** About how long a page gets. */
+  static final int BYTES = 1 << 20;
+
+  private final List<KeyedRow> rows = new ArrayList<>();
+  private int size;
   private final Function<Entry, byte[]> encoder;
 
   RowPage(Function<Entry, byte[]> encoder) {
@@ -30,15 +33,19 @@ final class RowPage {
   record Row(Key key, Entry entry) {}
 
   void add(Key key, Entry entry) {
-    new KeyedRow(key, encoder.apply(entry)).writeTo(bytes);
+    KeyedRow row = new KeyedRow(key, encoder.apply(entry));
+    size = Math.toIntExact(size + row.size());
+    rows.add(row);
   }
 
   int size() {
-    return bytes.size();
+    return size;
   }
 
   byte[] toBytes() {
-    return bytes.toByteArray();
+    ByteBuffer page = ByteBuffer.allocate(size);
+    rows.forEach(row -> row.writeTo(page));
+    return page.array();
   }
 
   /**

@@ -1,44 +1,43 @@
 package dev.rondo.cluster.movement;
 
-import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.Expected;
-import dev.rondo.cluster.peer.Requests;
-import dev.rondo.cluster.replica.Merges;
-import dev.rondo.cluster.replication.RemoteCopy;
 import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.ring.SlotRun;
-import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
-import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
-import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store.Commit;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the slots of one plan: run after run of slots, and page after page of rows. The next page
- * is requested when the last one is merged and the bandwidth allows it. A run starts again if its
- * sender does not answer. Thread-safe.
+ * Fetches the slots of one plan: first what a {@link BodyFetch} brings, then a few runs of slots at
+ * a time, each page after page. The next page is requested when the last one is merged and the
+ * bandwidth allows it. A page is requested again if its sender does not answer. Thread-safe.
  */
 final class SlotFetch {
   private static final Logger LOG = LoggerFactory.getLogger(SlotFetch.class);
-  private static final int PAGE_BYTES = 1 << 20;
-  private static final long TIMEOUT_MILLIS = 30_000;
+
+  /** They overlap the work of senders and receiver. */
+  private static final int RUNS_AT_ONCE = 4;
+
+  /** For the progress: the share of a slot's time that its bodies take. */
+  private static final double BODIES_SHARE = 0.85;
+
   private static final long RETRY_MILLIS = 500;
   private static final long CLEARING_MILLIS = 50;
 
@@ -48,14 +47,13 @@ final class SlotFetch {
   private final SlotReceiver.Dependencies dependencies;
   private final BooleanSupplier isCleared;
   private final List<NodeId> gone;
-  private final FetchedSlots taken;
+  private final RowIntake intake;
+  private final BodyFetch bodies;
   private final List<Movement> missing = new ArrayList<>();
   private final int slotsInAll;
-  private final long startedMillis;
+
   private int slotsDone;
-  private long bytesTaken;
-  private long rowsTaken;
-  private long rangesDueMillis;
+  private FetchedSlots taken;
   private boolean complete;
   private boolean stopped;
 
@@ -76,7 +74,15 @@ final class SlotFetch {
     this.isCleared = isCleared;
     this.gone = gone;
     this.taken = FetchedSlots.of(dependencies.file().load(), epoch);
-    this.startedMillis = dependencies.requests().monotonicMillis();
+    this.intake = new RowIntake(dependencies);
+    this.bodies =
+        new BodyFetch(
+            dependencies,
+            intake,
+            slotsByNearHolder(gains),
+            taken.bodies(),
+            place -> remember(saved -> saved.with(place)),
+            this::isStopped);
     int all = 0;
     for (Movement gain : gains) {
       for (int first = gain.firstSlot(); first <= gain.lastSlot(); first += MAX_SLOTS) {
@@ -92,12 +98,26 @@ final class SlotFetch {
     this.slotsDone = all - missing.stream().mapToInt(Movement::slots).sum();
   }
 
+  private SortedMap<NodeId, BitSet> slotsByNearHolder(List<Movement> gains) {
+    SortedMap<NodeId, BitSet> slots = new TreeMap<>();
+    for (Movement gain : gains) {
+      senders(gain).stream()
+          .filter(dependencies.state()::isNear)
+          .forEach(
+              node ->
+                  slots
+                      .computeIfAbsent(node, first -> new BitSet())
+                      .set(gain.firstSlot(), gain.lastSlot() + 1));
+    }
+    return slots;
+  }
+
   private static SlotRun run(Movement movement) {
     return new SlotRun(movement.firstSlot(), movement.lastSlot());
   }
 
   void start() {
-    later(0, this::nextRun);
+    later(0, this::startWhenCleared);
   }
 
   synchronized void stop() {
@@ -109,36 +129,47 @@ final class SlotFetch {
   }
 
   synchronized MoveProgress progress() {
-    long millis = dependencies.requests().monotonicMillis() - startedMillis;
-    return new MoveProgress(slotsDone, slotsInAll, bytesTaken, rowsTaken, millis);
+    double begun =
+        missing.stream().mapToDouble(run -> run.slots() * bodies.shareOf(run.firstSlot())).sum();
+    return intake.progress(slotsDone + (int) (BODIES_SHARE * begun), slotsInAll);
   }
 
   private void later(long millis, Runnable step) {
     var unused = dependencies.scheduler().schedule(millis, step);
   }
 
-  private synchronized @Nullable Movement first() {
-    return missing.isEmpty() ? null : missing.get(0);
+  private synchronized List<Movement> missing() {
+    return List.copyOf(missing);
   }
 
   private synchronized boolean isStopped() {
     return stopped;
   }
 
-  private void nextRun() {
-    if (!isCleared.getAsBoolean() && !isStopped()) {
-      later(CLEARING_MILLIS, this::nextRun);
-      return;
+  private void startWhenCleared() {
+    if (isCleared.getAsBoolean()) {
+      bodies.start(this::fetchRuns);
+    } else if (!isStopped()) {
+      later(CLEARING_MILLIS, this::startWhenCleared);
     }
-    Movement run = first();
-    if (run == null) {
-      synchronized (this) {
-        complete = true;
-      }
-      LOG.info("all slots are fetched: {}", progress());
-    } else {
-      fetch(Part.of(run, senders(run)));
-    }
+  }
+
+  private void fetchRuns() {
+    Loop.forEach(
+        missing(),
+        RUNS_AT_ONCE,
+        (run, fetched) -> fetch(beginning(run, senders(run), () -> fetched.success(true))),
+        Completions.always(this::completed));
+  }
+
+  private synchronized void completed() {
+    complete = true;
+    LOG.info("all slots are fetched: {}", progress());
+  }
+
+  private Part beginning(Movement run, List<NodeId> senders, Runnable done) {
+    ReadKind kind = bodies.shareOf(run.firstSlot()) < 1 ? ReadKind.FULL_OR_OFFER : ReadKind.VERSION;
+    return new Part(run, senders, true, kind, ScanPage.END, done);
   }
 
   /** The node that gives the slots away, and then their other replicas. */
@@ -153,22 +184,26 @@ final class SlotFetch {
    * The rest of a run.
    *
    * @param senders the nodes that are still to be asked, the first one from the cursor on
-   * @param kind whole entries from the first node; versions from the others, because most entries
-   *     are known then
+   * @param isFirst whether no node has sent all its rows yet
+   * @param kind versions if most entries are known, otherwise whole entries
+   * @param done runs when the run is fetched
    */
-  private record Part(Movement run, List<NodeId> senders, ReadKind kind, long cursor) {
-    static Part of(Movement run, List<NodeId> senders) {
-      return new Part(run, senders, ReadKind.FULL_OR_OFFER, ScanPage.END);
-    }
-
+  private record Part(
+      Movement run,
+      List<NodeId> senders,
+      boolean isFirst,
+      ReadKind kind,
+      long cursor,
+      Runnable done) {
     NodeId sender() {
       return senders.get(0);
     }
 
     Part after(long nextCursor) {
       return nextCursor == ScanPage.END
-          ? new Part(run, senders.subList(1, senders.size()), ReadKind.VERSION, ScanPage.END)
-          : new Part(run, senders, kind, nextCursor);
+          ? new Part(
+              run, senders.subList(1, senders.size()), false, ReadKind.VERSION, ScanPage.END, done)
+          : new Part(run, senders, isFirst, kind, nextCursor, done);
     }
   }
 
@@ -177,14 +212,14 @@ final class SlotFetch {
       return;
     }
     if (part.senders().isEmpty()) {
-      commit(part.run());
+      commit(part);
       return;
     }
     if (!dependencies.state().isLive(part.sender())) {
       again(part);
       return;
     }
-    ask(
+    intake.ask(
         part.sender(),
         id ->
             new Message.FetchRows(
@@ -194,7 +229,7 @@ final class SlotFetch {
                 part.run().firstSlot(),
                 part.run().lastSlot(),
                 part.cursor(),
-                PAGE_BYTES),
+                RowPage.BYTES),
         new Expected<>(
             Message.FetchRowsReply.class,
             page -> {
@@ -207,24 +242,17 @@ final class SlotFetch {
             () -> again(part)));
   }
 
-  private void ask(NodeId sender, LongFunction<Message.Request> message, Expected<?> reply) {
-    Requests requests = dependencies.requests();
-    requests.send(
-        sender,
-        dependencies.state().addressOf(sender),
-        ConnectionClass.BULK,
-        requests.deadlineIn(TIMEOUT_MILLIS),
-        message,
-        reply);
-  }
-
   /** A node that cannot read all its rows of this run is skipped, if another one sends them. */
   private void withoutSender(Part part) {
     Part next = part.after(ScanPage.END);
-    if (part.kind() == ReadKind.VERSION) {
-      fetch(next);
+    if (part.isFirst()) {
+      again(
+          beginning(
+              part.run(),
+              next.senders().isEmpty() ? senders(part.run()) : next.senders(),
+              part.done()));
     } else {
-      again(Part.of(part.run(), next.senders().isEmpty() ? senders(part.run()) : next.senders()));
+      fetch(next);
     }
   }
 
@@ -241,92 +269,25 @@ final class SlotFetch {
       again(part);
       return;
     }
-    long pauseMillis = page.rows().length * 1000L / dependencies.bytesPerSecond();
-    boolean isFull = part.kind() != ReadKind.VERSION;
-    count(page.rows().length, isFull ? rows.size() : 0);
-    AllOf.each(
-        rows,
-        (row, merged) -> {
-          if (isFull) {
-            mergeEntry(part.sender(), row.key(), row.entry(), merged);
-          } else {
-            compare(part.sender(), row, merged);
-          }
-        },
+    Completion<Boolean> merged =
         Completions.of(
-            all -> later(pauseMillis, () -> fetch(part.after(page.nextCursor()))),
+            all -> intake.whenDue(() -> fetch(part.after(page.nextCursor()))),
             cause -> {
               LOG.warn("a row cannot be fetched", cause);
               again(part);
-            }));
-  }
-
-  private synchronized void count(long bytes, int rows) {
-    bytesTaken += bytes;
-    rowsTaken += rows;
-  }
-
-  /** Fetches an entry of which the other node has a newer version. */
-  private void compare(NodeId sender, RowPage.Row theirs, Completion<Boolean> merged) {
-    dependencies
-        .local()
-        .stored(
-            theirs.key(),
-            false,
-            Completions.<@Nullable Entry>then(
-                merged,
-                stored -> {
-                  if (stored != null && stored.clock().covers(theirs.entry().clock())) {
-                    merged.success(false);
-                  } else {
-                    fetchRow(sender, theirs.key(), merged);
-                  }
-                }));
-  }
-
-  private void fetchRow(NodeId sender, Key key, Completion<Boolean> merged) {
-    Completion<Optional<Entry>> fetched =
-        Completions.then(
-            merged,
-            row ->
-                row.ifPresentOrElse(
-                    entry -> mergeEntry(sender, key, entry, merged), () -> merged.success(false)));
-    ask(
-        sender,
-        id -> new Message.Read(id, dependencies.state().epoch(), key, ReadKind.FULL_OR_OFFER),
-        new Expected<>(
-            Message.ReadReply.class,
-            Completions.attempt(
-                fetched,
-                read -> {
-                  Expected.requireOk(read.status());
-                  byte[] row = read.row();
-                  count(row == null ? 0 : row.length, row == null ? 0 : 1);
-                  return Optional.ofNullable(row).map(EntryCodec::decodeRowOrOffer);
-                })));
-  }
-
-  private void mergeEntry(NodeId sender, Key key, Entry entry, Completion<Boolean> merged) {
-    new RemoteCopy(
-            dependencies.state(),
-            dependencies.requests(),
-            sender,
-            key,
-            (bytes, next) -> later(pauseAfterRanges(bytes), next))
-        .mergeInto(dependencies.local(), entry, Merges.NOT_COMPARED, merged);
-  }
-
-  /** The large collections of a page share the bandwidth. */
-  private synchronized long pauseAfterRanges(long bytes) {
-    count(bytes, 0);
-    long now = dependencies.requests().monotonicMillis() - startedMillis;
-    rangesDueMillis = Math.max(now, rangesDueMillis + bytes * 1000 / dependencies.bytesPerSecond());
-    return rangesDueMillis - now;
+            });
+    if (part.kind() == ReadKind.VERSION) {
+      intake.count(page.rows().length, 0);
+      intake.compare(part.sender(), rows, merged);
+    } else {
+      intake.count(page.rows().length, rows.size());
+      intake.merge(part.sender(), rows, merged);
+    }
   }
 
   /** Records a run as fetched only when its rows are durable. */
-  private void commit(Movement run) {
-    Runnable fromTheStart = () -> again(Part.of(run, senders(run)));
+  private void commit(Part part) {
+    Runnable fromTheStart = () -> again(beginning(part.run(), senders(part.run()), part.done()));
     Commit commit;
     try {
       commit =
@@ -335,7 +296,7 @@ final class SlotFetch {
               .commit(
                   failure -> {
                     if (failure == null) {
-                      done(run);
+                      done(part);
                     } else {
                       fromTheStart.run();
                     }
@@ -346,26 +307,33 @@ final class SlotFetch {
       return;
     }
     if (commit == Commit.DONE) {
-      done(run);
+      done(part);
     }
   }
 
-  private void done(Movement run) {
+  private void done(Part part) {
+    Movement run = part.run();
     synchronized (this) {
       if (missing.remove(run)) {
         slotsDone += run.slots();
       }
     }
-    dependencies.store().whenSynced(() -> remember(run));
-    later(0, this::nextRun);
+    remember(saved -> saved.with(run(run)));
+    later(0, part.done());
   }
 
-  private void remember(Movement run) {
-    synchronized (this) {
-      if (!stopped) {
-        taken.add(run(run));
-        dependencies.file().save(taken.toBytes());
-      }
-    }
+  /** Saves a step once its rows are on the disk. */
+  private void remember(UnaryOperator<FetchedSlots> step) {
+    dependencies
+        .store()
+        .whenSynced(
+            () -> {
+              synchronized (this) {
+                if (!stopped) {
+                  taken = step.apply(taken);
+                  dependencies.file().save(taken.toBytes());
+                }
+              }
+            });
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReadService;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -10,9 +11,13 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.Store;
+import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,16 +32,51 @@ public final class SlotSender {
   /** The most rows of one page; most rows are smaller than a page. */
   private static final int MAX_ROWS = 512;
 
+  private final ClusterState state;
   private final Store store;
   private final Replica local;
 
-  /**
-   * @param store finds the rows
-   * @param local reads them
-   */
-  public SlotSender(Store store, Replica local) {
-    this.store = store;
+  public SlotSender(ClusterState state, Replica local) {
+    this.state = state;
+    this.store = local.store();
     this.local = local;
+  }
+
+  /** Answers a request for a page in the order of the body log. */
+  public void pullBodies(Message.FetchBodies pull, ReplyTo replyTo) {
+    store.execute(
+        () -> bodies(pull),
+        Completions.of(
+            replyTo::send,
+            cause -> {
+              LOG.warn("the body log cannot be sent", cause);
+              replyTo.send(refusalOf(pull));
+            }));
+  }
+
+  private Message.FetchBodiesReply bodies(Message.FetchBodies pull) {
+    BitSet slots = BitSet.valueOf(pull.slots());
+    BulkReads reads = store.bulkReads();
+    if (pull.cursor() == ScanPage.END && !reads.isBodyScanCheaper(shareOf(slots))) {
+      return refusalOf(pull);
+    }
+    RowPage page = new RowPage(local.encoding()::encode);
+    long next = reads.scanBodies(slots, pull.cursor(), RowPage.BYTES, page::add);
+    long left = next == ScanPage.END ? 0 : reads.bodyBytesFrom(next);
+    long read = Math.max(0, reads.bodyBytesFrom(pull.cursor()) - left);
+    return new Message.FetchBodiesReply(pull.id(), Status.OK, next, read, left, page.toBytes());
+  }
+
+  private double shareOf(BitSet slots) {
+    long own =
+        IntStream.range(0, Slots.COUNT)
+            .filter(slot -> state.replicas(slot).contains(state.self()))
+            .count();
+    return (double) slots.cardinality() / Math.max(1, own);
+  }
+
+  private static Message.FetchBodiesReply refusalOf(Message.FetchBodies pull) {
+    return new Message.FetchBodiesReply(pull.id(), Status.FAILED, ScanPage.END, 0, 0, new byte[0]);
   }
 
   /** Answers a request for a page. */
@@ -88,8 +128,30 @@ public final class SlotSender {
       this.filled = new RowPage(entry -> ReadService.encode(entry, pull.kind(), local));
     }
 
-    /** One turn for each row. */
+    /**
+     * Adds the rows up to the next one that is damaged or changes, and then reads that as a client
+     * would.
+     */
     void turn(Loop loop) {
+      store.execute(
+          this::addSteadyRows,
+          Completions.of(added -> sendOrRead(loop), cause -> fail(pull, cause, replyTo)));
+    }
+
+    private boolean addSteadyRows() {
+      for (int before = -1; at > before && at < rows.size() && !isFull(); ) {
+        before = at;
+        ScanPage.Row row = rows.get(at);
+        if (pull.kind() != ReadKind.VERSION) {
+          store.bulkReads().peek(row.key(), this::add);
+        } else if (!row.entry().isUnreadable()) {
+          add(row.entry());
+        }
+      }
+      return true;
+    }
+
+    private void sendOrRead(Loop loop) {
       if (at == rows.size()) {
         send(endCursor);
       } else if (isFull()) {
@@ -114,7 +176,7 @@ public final class SlotSender {
 
     /** Rows with the same cursor stay on one page, because a cursor cannot separate them. */
     private boolean isFull() {
-      return filled.size() >= pull.maxBytes() && position(at) != position(at - 1);
+      return at > 0 && filled.size() >= pull.maxBytes() && position(at) != position(at - 1);
     }
 
     private long position(int index) {

@@ -239,6 +239,14 @@ final class PlanDriver {
     }
     LOG.debug("all nodes are ready for {}", next);
     rings.propose(next);
+    if (!next.equals(rings.topology())) {
+      return true; // an operator has cancelled or replaced the plan meanwhile
+    }
+    // Writes wait for the end of SWITCH, and gossip sends a node at most one ring a second.
+    byte[] bytes = TopologyCodec.encode(next);
+    topology.participants().stream()
+        .filter(node -> !node.equals(self))
+        .forEach(node -> ask(node, next, bytes));
     if (next.plan() == null) {
       Plan done = topology.plan();
       if (done != null) {

@@ -58,7 +58,7 @@ final class RingPart {
     Node.World world = node.world();
     NodeSettings settings = node.settings();
     Plans plans = new Plans(self, rings);
-    this.sender = new SlotSender(world.store(), node.local());
+    this.sender = new SlotSender(node.state(), node.local());
     this.transfer =
         new Transfer(
             self,
@@ -115,6 +115,7 @@ final class RingPart {
     table
         .on(Message.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(driver.adopt(ring)))
         .on(Message.FetchRows.class, (from, pull, replyTo) -> sender.pull(pull, replyTo))
+        .on(Message.FetchBodies.class, (from, pull, replyTo) -> sender.pullBodies(pull, replyTo))
         .on(Message.HintsDelivered.class, (from, notice, replyTo) -> hintsDelivered(from, notice));
   }
 

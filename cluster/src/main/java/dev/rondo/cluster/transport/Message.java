@@ -683,6 +683,42 @@ public sealed interface Message {
             in -> new FetchRowsReply(in.number(), in.status(), in.number(), in.tail()));
   }
 
+  /**
+   * Fetches rows of moving slots in the order in which their bodies lie on the receiver's disk.
+   *
+   * @param cursor where to continue, from the previous reply; 0 for the beginning
+   * @param slots a bit for each, as {@link java.util.BitSet} has them
+   */
+  record FetchBodies(long id, long cursor, byte[] slots) implements Request {
+    static final MessageType<FetchBodies> TYPE =
+        new MessageType<>(
+            34,
+            (m, type) -> type.frame(m.slots, m.id, m.cursor),
+            in -> new FetchBodies(in.number(), in.counter(), in.tail()));
+  }
+
+  /**
+   * The reply to {@link FetchBodies}.
+   *
+   * @param status FAILED also if {@link FetchRows} is cheaper
+   * @param nextCursor where to continue; 0 at the end
+   * @param bytesRead of the body log, for this reply
+   * @param bytesLeft of the body log
+   */
+  record FetchBodiesReply(
+      long id, Status status, long nextCursor, long bytesRead, long bytesLeft, byte[] rows)
+      implements Reply {
+    static final MessageType<FetchBodiesReply> TYPE =
+        new MessageType<>(
+            35,
+            (m, type) ->
+                type.frame(
+                    m.rows, m.id, numberOf(m.status), m.nextCursor, m.bytesRead, m.bytesLeft),
+            in ->
+                new FetchBodiesReply(
+                    in.number(), in.status(), in.counter(), in.counter(), in.counter(), in.tail()));
+  }
+
   // Anti-entropy: see dev.rondo.cluster.repair. Requests without a reply of their own get a
   // WriteReply.
 

@@ -62,9 +62,7 @@ final class FormatsTest {
 
   @Test
   void fetchedSlotsBytesAreFixed() {
-    FetchedSlots taken = FetchedSlots.none(7);
-    taken.add(new SlotRun(0, 3));
-    taken.add(new SlotRun(9, 9));
+    FetchedSlots taken = FetchedSlots.none(7).with(new SlotRun(0, 3)).with(new SlotRun(9, 9));
     assertThat(HexFormat.of().formatHex(taken.toBytes()))
         .isEqualTo("01" + "0000000000000007" + "0f02");
     FetchedSlots read = FetchedSlots.of(taken.toBytes(), 7);
@@ -74,5 +72,20 @@ final class FormatsTest {
     assertThat(FetchedSlots.of(taken.toBytes(), 8).contains(new SlotRun(1, 3))).isFalse();
     assertThat(FetchedSlots.of(null, 8).slots().isEmpty()).isTrue();
     assertThat(FetchedSlots.of(new byte[] {9, 1}, 8).slots().isEmpty()).isTrue();
+  }
+
+  @Test
+  void placeInTheBodyLogIsKept() {
+    FetchedSlots taken =
+        FetchedSlots.none(7).with(new SlotRun(0, 3)).with(new BodyFetch.Place(1, 2, 3));
+    assertThat(HexFormat.of().formatHex(taken.toBytes()))
+        .isEqualTo(
+            "02"
+                + "0000000000000007"
+                + "0000000000000001"
+                + "0000000000000002"
+                + "0000000000000003"
+                + "0f");
+    assertThat(FetchedSlots.of(taken.toBytes(), 7)).isEqualTo(taken);
   }
 }

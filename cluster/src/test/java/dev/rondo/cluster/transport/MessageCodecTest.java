@@ -149,6 +149,10 @@ final class MessageCodecTest {
         new Golden(
             new FetchRows(1, 9, ReadKind.VERSION, 0, 16383, 4, 1024), "012001090100ff7f048008/"),
         new Golden(new FetchRowsReply(1, Status.OK, 300, ascii("r")), "01210100ac02/72"),
+        new Golden(new Message.FetchBodies(1, 300, new byte[] {5}), "012201ac02/05"),
+        new Golden(
+            new Message.FetchBodiesReply(1, Status.OK, 300, 7, 8, ascii("r")),
+            "01230100ac020708/72"),
         new Golden(new Hashes(1, 9, false, 3, 300), "011401090003ac02/"),
         new Golden(new Hashes(1, 9, true, 3, 3), "011401090103" + "03/"),
         new Golden(new HashesReply(1, Status.OK, ascii("hash")), "01150100/68617368"),

@@ -27,6 +27,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
@@ -313,6 +314,11 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public void scan(int database, long cursor, int maxRows, Completion<ScanPage> done) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public BulkReads bulkReads() {
       throw new UnsupportedOperationException();
     }
 

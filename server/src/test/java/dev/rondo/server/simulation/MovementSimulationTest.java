@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
@@ -10,6 +11,7 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.cluster.transport.Message;
 import dev.rondo.server.simulation.SimClient.Workload;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.entry.Entry;
@@ -22,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -319,6 +322,70 @@ final class MovementSimulationTest {
     return members.stream()
         .map(member -> member.node().topology())
         .anyMatch(topology -> topology != null && topology.isSwitching());
+  }
+
+  /** Writes to the moving slots wait meanwhile. */
+  @Test
+  void noNodeStaysInSwitchUntilGossipEndsIt() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          SimCluster cluster = formed(new SimCluster(simulation, 3, 2, false, 0));
+          cluster.add().start();
+          int switchingMillis = 0;
+          for (int step = 0; step < 1000; step++) {
+            simulation.runFor(Duration.ofMillis(10));
+            switchingMillis +=
+                cluster.running().stream().anyMatch(each -> each.node().state().isSwitching())
+                    ? 10
+                    : 0;
+          }
+          assertThat(cluster.member(0).node().ring().nodes()).hasSize(4);
+          assertThat(switchingMillis).isLessThan(150);
+        });
+  }
+
+  /** Sessions come in the order of the body log, and short rows by the comparison afterwards. */
+  @Test
+  void newNodeGetsAllRowsBesideTheBodyLog() {
+    Seeds.run(
+        Seeds.count(3),
+        simulation -> {
+          RandomGenerator random = simulation.newRandom();
+          SimCluster cluster = formed(new SimCluster(simulation, 3, 2, false, 0));
+          List<String> names = IntStream.range(0, 60).mapToObj(i -> "session" + i).toList();
+          for (String name : names) {
+            cluster.ask(
+                cluster.member(0),
+                "SET " + name + " " + "v".repeat(random.nextInt(4) == 0 ? 5 : 2000));
+          }
+          AtomicInteger bodyBytes = new AtomicInteger();
+          cluster.network.addTap(
+              (from, to, connectionClass, message) -> {
+                if (message instanceof Message.FetchBodiesReply page
+                    && bodyBytes.getAndAdd(page.rows().length) == 0) {
+                  SimClient.start(cluster, mixed(), Duration.ofSeconds(2));
+                }
+              });
+          SimMember fresh = cluster.add();
+          fresh.start();
+          simulation.runFor(Duration.ofMillis(random.nextInt(3000)));
+          SimMember killed = cluster.member(random.nextInt(4));
+          killed.crash();
+          killed.start();
+          cluster.awaitService(MOVED_WITHIN);
+          simulation.runFor(Duration.ofSeconds(5));
+
+          assertThat(bodyBytes.get()).isGreaterThan(10 * 2000);
+          for (String name : names) {
+            assertThat(cluster.copies(new Key(0, name.getBytes(UTF_8))))
+                .as(name)
+                .hasSize(3)
+                .doesNotContainNull();
+          }
+          cluster.heal();
+          cluster.history.checkNothingIsLost(cluster);
+        });
   }
 
   /** A node's disk burns; a new one takes its place while clients go on. */

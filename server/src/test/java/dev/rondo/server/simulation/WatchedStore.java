@@ -6,6 +6,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
@@ -313,6 +314,11 @@ final class WatchedStore implements Store {
   @Override
   public void scan(int database, long cursor, int maxRows, Completion<ScanPage> done) {
     real.scan(database, cursor, maxRows, loud(done));
+  }
+
+  @Override
+  public BulkReads bulkReads() {
+    return real.bulkReads();
   }
 
   @Override

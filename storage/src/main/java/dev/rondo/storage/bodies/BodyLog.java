@@ -1,6 +1,7 @@
 package dev.rondo.storage.bodies;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,12 +140,65 @@ public final class BodyLog implements AutoCloseable {
   public @Nullable BodyRecord read(long position, int length) {
     byte[] bytes = position >= tail.start() ? tail.copy(position, length) : null;
     Long start = bytes == null ? lengths.floorKey(position) : null;
+    bytes = start == null ? bytes : readFile(start, position - start, length);
+    return bytes == null ? null : BodyRecord.decode(bytes);
+  }
+
+  /**
+   * Passes the records of the files to a reader, each with its position. After a damaged record,
+   * the rest of its file is skipped.
+   *
+   * @param from 0, or the result of an earlier call
+   * @param maxBytes about how much is read
+   * @return where to continue; 0 at the end
+   */
+  public long readInOrder(long from, int maxBytes, ObjLongConsumer<BodyRecord> reader) {
+    long left = maxBytes;
+    for (Map.Entry<Long, Long> file :
+        lengths.tailMap(Objects.requireNonNullElse(lengths.floorKey(from), 0L)).entrySet()) {
+      long start = file.getKey();
+      long offset = Math.max(0, from - start);
+      long rest = file.getValue() - offset;
+      if (left <= 0) {
+        return start;
+      }
+      if (rest > 0) {
+        int length = (int) Math.min(rest, left + SCRATCH_BYTES); // room for a whole record
+        int used = readRecords(start, offset, length, reader);
+        if (length < rest && used > 0) {
+          return start + offset + used;
+        }
+        left -= length;
+      }
+    }
+    return 0;
+  }
+
+  /** Returns the length of the whole records at the beginning of a part of a file. */
+  private int readRecords(long start, long offset, int length, ObjLongConsumer<BodyRecord> reader) {
+    ByteCursor part =
+        ByteCursor.wrap(Objects.requireNonNullElse(readFile(start, offset, length), new byte[0]));
+    int used = 0;
+    for (BodyRecord each = BodyRecord.next(part); each != null; each = BodyRecord.next(part)) {
+      reader.accept(each, start + offset + used);
+      used = part.position();
+    }
+    return used;
+  }
+
+  private byte @Nullable [] readFile(long start, long offset, int length) {
     try {
-      bytes = start == null ? bytes : files.read(start, position - start, length);
+      return files.read(start, offset, length);
     } catch (IOException e) {
       throw StoreException.io("the body log cannot be read: " + e.getMessage(), e);
     }
-    return bytes == null ? null : BodyRecord.decode(bytes);
+  }
+
+  /** The length of the files from a position on. */
+  public long bytesFrom(long position) {
+    return lengths.entrySet().stream()
+        .mapToLong(file -> Math.max(0, file.getValue() - Math.max(0, position - file.getKey())))
+        .sum();
   }
 
   /** Whether a file reaches over a body that was written; the body is not read. */

@@ -10,6 +10,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.Frame;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A body with its key, as the body log has it: see {@code storage/FORMAT.md}, "Body log".
@@ -75,8 +76,30 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
     }
   }
 
+  /**
+   * Reads the next of several records. Only its head has its length, so its body is parsed.
+   *
+   * @return null if it is cut short or damaged
+   */
+  static @Nullable BodyRecord next(ByteCursor from) {
+    int start = from.position();
+    try {
+      var unused = from.skip(CHECKSUM_BYTES + 2);
+      var unusedKey = Varint.readBytes(from);
+      BodyCodec.skip(from);
+      return decode(Arrays.copyOfRange(from.array(), start, from.position()));
+    } catch (BufferUnderflowException | StoreException malformed) {
+      return null;
+    }
+  }
+
   private static int checksum(byte[] bytes, int end) {
     return Frame.checksum(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
+  }
+
+  /** The body, for {@link BodyCodec}. */
+  public ByteCursor cursor() {
+    return ByteCursor.wrap(bytes).position(bodyStart);
   }
 
   /** A copy of the body, for {@link BodyCodec}. */

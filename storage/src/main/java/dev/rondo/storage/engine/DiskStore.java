@@ -16,6 +16,7 @@ import dev.rondo.storage.rows.Result;
 import dev.rondo.storage.rows.RowOperations;
 import dev.rondo.storage.rows.RowSample;
 import dev.rondo.storage.rows.SlotDropper;
+import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Mutation;
@@ -262,6 +263,11 @@ public final class DiskStore implements Store {
     if (!failsClosed(done)) {
       threads.execute(onThread(done, () -> rows.scanSlots(firstSlot, lastSlot, cursor, maxRows)));
     }
+  }
+
+  @Override
+  public BulkReads bulkReads() {
+    return parts.bulkReader;
   }
 
   @Override

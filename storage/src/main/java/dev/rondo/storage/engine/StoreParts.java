@@ -27,6 +27,7 @@ import dev.rondo.storage.log.Log;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.BodyMover;
+import dev.rondo.storage.rows.BulkReader;
 import dev.rondo.storage.rows.LeafCounter;
 import dev.rondo.storage.rows.PageScanner;
 import dev.rondo.storage.rows.RowLookup;
@@ -93,6 +94,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final RowOperations rows;
   final HintLog hints;
   final LeafCounter leafCounter;
+  final BulkReader bulkReader;
   final SlotCounter slotCounter;
   final SlotDropper slotDropper;
   final ExpirySweeper sweeper;
@@ -165,6 +167,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     RowScanner scanner = new RowScanner(memory, table, unreadable);
     PageScanner scans = new PageScanner(scanner, slotCounts);
     rows = new RowOperations(locks, databases, lookup, publisher, counts, guard, scans, pages);
+    bulkReader = new BulkReader(rows, lookup, bodies, databases, counts);
     leafCounter = new LeafCounter(leaves, scanner, locks, databases);
     slotCounter = new SlotCounter(slotCounts, scanner, locks, unreadable);
     slotDropper = new SlotDropper(scans, lookup, publisher, databases);

@@ -40,6 +40,12 @@ public final class BodyCodec {
     }
   }
 
+  /** Moves to the end of a body; throws {@link BufferUnderflowException} if it is cut short. */
+  public static void skip(ByteCursor from) {
+    var unusedId = decodeId(from);
+    var unused = EntryCodec.decodeBody(from, VectorClock.EMPTY, true);
+  }
+
   /** The row of a head, with the contents of its body and its patch. */
   public static StoredRow decode(StoredRow head, ByteCursor from) {
     Body body = head.body();
@@ -64,6 +70,9 @@ public final class BodyCodec {
       elements = Patch.apply(patch, EntryCodec.decodeBody(from, clock, borrows));
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("body or patch ends early");
+    }
+    if (from.hasRemaining()) {
+      throw StoreException.corrupt("body does not end where it should");
     }
     if (elements.latestHybridTime() != latest) {
       throw StoreException.corrupt("a body does not fit its head");

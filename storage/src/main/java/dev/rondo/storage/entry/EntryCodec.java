@@ -415,11 +415,7 @@ public final class EntryCodec {
     if (has(flags, FIELDS_END)) {
       var unused = from.getLong(); // the head has it
     }
-    Elements elements = decodeContents(type, flags, clock, latest, from, borrows);
-    if (from.hasRemaining()) {
-      throw StoreException.corrupt("body does not end where it should");
-    }
-    return elements;
+    return decodeContents(type, flags, clock, latest, from, borrows);
   }
 
   /** Passes over a clock if it has the same actors as another; otherwise returns false. */

@@ -135,13 +135,14 @@ public final class RowOperations {
    * The key does not count as used, and its row is not cached.
    */
   void peek(Key key, Consumer<Entry> reader) {
+    DatabaseMap map = databases.current();
     Loaded loaded = lookup.find(databases.physical(key), true);
     if (loaded.row().isUnreadable() || StripedLocks.isChanging(loaded.stripeVersion())) {
       return;
     }
     try (StoreTransaction.Held held = pages.hold(loaded.key(), loaded.row())) {
       Entry entry = held.entry();
-      if (entry != null && isUnchanged(loaded)) {
+      if (entry != null && isUnchanged(loaded) && map == databases.current()) {
         reader.accept(entry);
       }
     }

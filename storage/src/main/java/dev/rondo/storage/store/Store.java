@@ -92,6 +92,9 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   void scanSlots(int firstSlot, int lastSlot, long cursor, int maxRows, Completion<ScanPage> done);
 
+  /** Reads the rows of slots that move. */
+  BulkReads bulkReads();
+
   /**
    * Deletes all rows of some slots, also tombstones. Runs in steps, between which others read and
    * write; a row that is written meanwhile may stay. After a failure, rows that were deleted stay

@@ -4,6 +4,7 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.ScanPage;
@@ -147,6 +148,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   public void flush(int database, long upTo) {
     rows.values().forEach(some -> some.keySet().removeIf(key -> key.database() == database));
     sizes[database] = 0;
+  }
+
+  @Override
+  public BulkReads bulkReads() {
+    throw new UnsupportedOperationException("no test needs it");
   }
 
   @Override

@@ -1,0 +1,161 @@
+package dev.rondo.cluster.movement;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.ReadKind;
+import dev.rondo.storage.store.ScanPage;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches rows from one node in the order of its body log, which that node then reads once from
+ * front to back. It only saves work: {@link SlotFetch} compares all versions afterwards. A page is
+ * merged while the sender reads the next. Thread-safe.
+ */
+final class BodyFetch {
+  private static final Logger LOG = LoggerFactory.getLogger(BodyFetch.class);
+
+  private static final long RETRY_MILLIS = 500;
+
+  /** The place is saved after so many bytes of the log. */
+  private static final long SAVE_BYTES = 256 << 20;
+
+  /**
+   * How far the sender's log was read.
+   *
+   * @param bytesInAll its length at the beginning; later writes reach this node directly. 0 before
+   *     the first page
+   */
+  record Place(long cursor, long bytesRead, long bytesInAll) {
+    static final Place START = new Place(ScanPage.END, 0, 0);
+
+    Place after(Message.FetchBodiesReply page) {
+      long all = bytesInAll > 0 ? bytesInAll : Math.max(1, page.bytesRead() + page.bytesLeft());
+      return new Place(
+          page.nextCursor(),
+          page.nextCursor() == ScanPage.END ? all : Math.min(all, bytesRead + page.bytesRead()),
+          all);
+    }
+
+    boolean isEnd() {
+      return bytesInAll > 0 && bytesRead == bytesInAll;
+    }
+  }
+
+  private final SlotReceiver.Dependencies node;
+  private final RowIntake intake;
+  private final BooleanSupplier isStopped;
+  private final Consumer<Place> save;
+
+  /** Null if no node of this data centre has any of the slots. */
+  private final @Nullable NodeId sender;
+
+  private final BitSet slots;
+
+  /** All rows before it are merged. */
+  private volatile Place merged;
+
+  /**
+   * @param slotsByHolder the slots to fetch that each possible sender has, in an order that a
+   *     restart keeps
+   */
+  BodyFetch(
+      SlotReceiver.Dependencies node,
+      RowIntake intake,
+      SortedMap<NodeId, BitSet> slotsByHolder,
+      Place from,
+      Consumer<Place> save,
+      BooleanSupplier isStopped) {
+    this.node = node;
+    this.intake = intake;
+    this.merged = from;
+    this.save = save;
+    this.isStopped = isStopped;
+    Optional<Map.Entry<NodeId, BitSet>> best =
+        slotsByHolder.entrySet().stream()
+            .max(Comparator.comparingInt(each -> each.getValue().cardinality()));
+    this.sender = best.map(Map.Entry::getKey).orElse(null);
+    this.slots = best.map(Map.Entry::getValue).orElseGet(BitSet::new);
+  }
+
+  /** The share of a slot's bodies that has arrived. */
+  double shareOf(int slot) {
+    Place place = merged;
+    return slots.get(slot) ? (double) place.bytesRead() / Math.max(1, place.bytesInAll()) : 0;
+  }
+
+  /** Continues after the merged rows. {@code done} also runs if the sender refuses. */
+  void start(Runnable done) {
+    if (sender == null || merged.isEnd() || node.state().isUpgrading()) {
+      done.run();
+    } else {
+      step(sender, List.of(), merged, done);
+    }
+  }
+
+  /** Merges the rows before a place, and requests those after it. */
+  private void step(NodeId from, List<RowPage.Row> rows, Place place, Runnable done) {
+    if (isStopped.getAsBoolean()) {
+      return;
+    }
+    AtomicReference<Runnable> next = new AtomicReference<>(done);
+    AllOf<Boolean> both =
+        new AllOf<>(
+            2,
+            true,
+            Completions.of(
+                all -> {
+                  reached(place);
+                  intake.whenDue(Objects.requireNonNull(next.get()));
+                },
+                cause -> {
+                  LOG.debug("a page of bodies is requested again", cause);
+                  var unused = node.scheduler().schedule(RETRY_MILLIS, () -> start(done));
+                }));
+    if (place.isEnd()) {
+      both.success(true);
+    } else {
+      intake.ask(
+          from,
+          id -> new Message.FetchBodies(id, place.cursor(), slots.toByteArray()),
+          new Expected<>(
+              Message.FetchBodiesReply.class,
+              Completions.attempt(
+                  both,
+                  page -> {
+                    if (page.status() == Message.Status.OK) {
+                      List<RowPage.Row> more = RowPage.read(page.rows(), ReadKind.FULL);
+                      intake.count(page.rows().length, more.size());
+                      next.set(() -> step(from, more, place.after(page), done));
+                    }
+                    return true;
+                  })));
+    }
+    // neither an event loop nor the timers' thread should spend milliseconds on a page
+    node.store()
+        .execute(() -> true, Completions.then(both, onThread -> intake.merge(from, rows, both)));
+  }
+
+  private void reached(Place place) {
+    boolean isDue =
+        place.isEnd() || place.bytesRead() / SAVE_BYTES > merged.bytesRead() / SAVE_BYTES;
+    merged = place;
+    if (isDue) {
+      save.accept(place);
+    }
+  }
+}
