@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.server.config.InvalidSettingException;
 import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.json.Json;
@@ -93,6 +94,18 @@ final class PlanCommand implements Callable<Integer> {
       description = "The same for a write. Default: ${DEFAULT-VALUE}")
   private double writeMicros;
 
+  @Option(
+      names = "--disk-read-cost",
+      defaultValue = "190",
+      description = "The same for a read from the disk. Default: ${DEFAULT-VALUE}")
+  private double diskReadMicros;
+
+  @Option(
+      names = "--disk-reads",
+      defaultValue = "5",
+      description = "Percent of the reads that need the disk. Default: ${DEFAULT-VALUE}")
+  private double diskPercent;
+
   @Option(names = "--json", description = "Prints JSON, on one line.")
   private boolean json;
 
@@ -118,7 +131,12 @@ final class PlanCommand implements Callable<Integer> {
     check(load);
     SizePlan plan;
     try {
-      plan = SizePlan.of(load, readMicros, writeMicros);
+      plan =
+          SizePlan.of(
+              load,
+              readMicros,
+              writeMicros,
+              Math.max(0, diskReadMicros - readMicros) * diskPercent / 100);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
@@ -139,6 +157,8 @@ final class PlanCommand implements Callable<Integer> {
       mistake = "--failures must be 0 or more, and --cores 1 or more";
     } else if (!(readMicros > 0 && writeMicros > 0)) {
       mistake = "--read-cost and --write-cost must be more than 0";
+    } else if (!(diskReadMicros > 0 && diskPercent >= 0 && diskPercent <= 100)) {
+      mistake = "--disk-read-cost must be more than 0, and --disk-reads 0 to 100";
     } else if (failures > load.tolerable()) {
       mistake =
           "%d copies tolerate %d failed nodes, because a majority must answer: %d need --copies %d"
@@ -156,6 +176,7 @@ final class PlanCommand implements Callable<Integer> {
     fields.put("disk-bytes", plan.diskBytes());
     fields.put("network-bytes-per-second", plan.networkBytes());
     fields.put("busy-cores", Math.round(plan.cores()));
+    fields.put("replace-seconds", plan.replaceSeconds(NodeSettings.MOVE_BYTES_PER_SECOND));
     return fields;
   }
 
@@ -186,6 +207,10 @@ final class PlanCommand implements Callable<Integer> {
                 + " from the disk. The system needs a fifth beside node-memory.",
             100 * SizePlan.IN_MEMORY),
         "Network: clients use any node, which gets sessions from others and sends them copies.",
+        text(
+            "A lost node is replaced in %,d seconds at the default move-bandwidth, and in %,d at best.",
+            plan.replaceSeconds(NodeSettings.MOVE_BYTES_PER_SECOND),
+            plan.replaceSeconds(SizePlan.FASTEST_MOVE_BYTES_PER_SECOND)),
         "",
         "Machines differ by a factor of two and more. Before you buy some, measure a read and a write"
             + " on one of them, and name them with --read-cost and --write-cost.");

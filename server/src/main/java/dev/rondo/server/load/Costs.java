@@ -6,6 +6,7 @@ package dev.rondo.server.load;
  *
  * @param readMicros a GET on the node that coordinates the key, in microseconds
  * @param writeMicros a SET there
+ * @param diskMicros what reads from the disk add to the mean read
  * @param forward sending a read to that node, on both nodes, as a multiple of a read
  * @param send sending a write to one more node, on both nodes, as a multiple of a write
  * @param rowBytes what a row takes on the disk beside the value, without the reserve
@@ -15,6 +16,7 @@ package dev.rondo.server.load;
 record Costs(
     double readMicros,
     double writeMicros,
+    double diskMicros,
     double forward,
     double send,
     int rowBytes,
@@ -30,8 +32,8 @@ record Costs(
    * The costs for a machine with the given single-node read and write times. The other costs were
    * measured with 2 KB values; see "The costs behind rondo plan" in docs/SCALE.md.
    */
-  static Costs of(double readMicros, double writeMicros) {
+  static Costs of(double readMicros, double writeMicros, double diskMicros) {
     return new Costs(
-        readMicros, writeMicros, FORWARD, SEND, ROW_BYTES, CACHED_BYTES, MESSAGE_BYTES);
+        readMicros, writeMicros, diskMicros, FORWARD, SEND, ROW_BYTES, CACHED_BYTES, MESSAGE_BYTES);
   }
 }

@@ -30,6 +30,9 @@ public record SizePlan(
   /** Replaced and expired sessions may take as much of the disk as the present ones. */
   public static final int DISK_FACTOR = 2;
 
+  /** The speed of a join without a limit; see docs/PERFORMANCE.md. */
+  public static final long FASTEST_MOVE_BYTES_PER_SECOND = 100_000_000;
+
   /** A topology with more nodes does not fit a gossip packet, see docs/MOVEMENT.md. */
   public static final int MAX_NODES = 300;
 
@@ -72,10 +75,11 @@ public record SizePlan(
    *
    * @param readMicros processor time of a read on one node, in microseconds
    * @param writeMicros processor time of a write on one node
+   * @param diskMicros what reads from the disk add to the mean read
    * @throws IllegalArgumentException when {@value #MAX_NODES} nodes are too few
    */
-  public static SizePlan of(Load load, double readMicros, double writeMicros) {
-    return of(load, Costs.of(readMicros, writeMicros));
+  public static SizePlan of(Load load, double readMicros, double writeMicros, double diskMicros) {
+    return of(load, Costs.of(readMicros, writeMicros, diskMicros));
   }
 
   static SizePlan of(Load load, Costs costs) {
@@ -89,11 +93,16 @@ public record SizePlan(
         MAX_NODES + " nodes of " + load.coresOfNode() + " processors are too few for this load");
   }
 
+  /** How long a new node takes to fetch the sessions of a lost one. */
+  public long replaceSeconds(long bytesPerSecond) {
+    return Math.round(diskBytes * TARGET / DISK_FACTOR / bytesPerSecond);
+  }
+
   /** The cost of a load on the given number of nodes, when clients pick nodes at random. */
   static SizePlan withNodes(int nodes, Load load, Costs costs) {
     // requests go to the key's coordinator, which a client picks with probability 1 / nodes
     double forwarded = 1 - 1.0 / nodes;
-    double read = costs.readMicros() * (1 + forwarded * costs.forward());
+    double read = costs.readMicros() * (1 + forwarded * costs.forward()) + costs.diskMicros();
     // the coordinator sends writes to the other replicas
     double sent = forwarded + load.copies() - 1;
     double write = costs.writeMicros() * (1 + sent * costs.send());

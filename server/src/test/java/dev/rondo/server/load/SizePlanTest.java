@@ -8,7 +8,7 @@ import dev.rondo.server.config.MemoryPlan;
 import org.junit.jupiter.api.Test;
 
 class SizePlanTest {
-  private static final Costs COSTS = new Costs(10, 20, 0.3, 0.4, 100, 100, 0);
+  private static final Costs COSTS = new Costs(10, 20, 0, 0.3, 0.4, 100, 100, 0);
 
   private static SizePlan.Load load(double reads, double writes, int failures) {
     return new SizePlan.Load(1_000_000, 1_900, reads, writes, 3, failures, 4);
@@ -69,5 +69,21 @@ class SizePlanTest {
     assertThatThrownBy(() -> SizePlan.of(load(1e9, 0, 1), COSTS))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("300 nodes of 4 processors are too few");
+  }
+
+  @Test
+  void readFromTheDiskIsNotForwardedAgain() {
+    SizePlan.Load load = load(1_000, 0, 1);
+    double more =
+        SizePlan.withNodes(6, load, Costs.of(10, 20, 7)).readMicros()
+            - SizePlan.withNodes(6, load, Costs.of(10, 20, 0)).readMicros();
+    assertThat(more).isBetween(6.99, 7.01);
+  }
+
+  @Test
+  void replacementFetchesTheSessionsOfOneNode() {
+    SizePlan plan =
+        SizePlan.withNodes(15, new SizePlan.Load(50_000_000, 1900, 0, 0, 3, 1, 8), COSTS);
+    assertThat(plan.replaceSeconds(100_000_000)).isEqualTo(200);
   }
 }
