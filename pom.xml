@@ -54,6 +54,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <!-- 4.2.19 and 4.2.20 came out without the linux-x86_64 epoll jar -->
     <netty.version>4.2.18.Final</netty.version>
+    <gson.version>2.13.2</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -147,6 +148,11 @@
         <groupId>com.moilioncircle</groupId>
         <artifactId>redis-replicator</artifactId>
         <version>${redis-replicator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -6,7 +6,7 @@
 #
 # Applications connect to the service "rondo", port 6379, or use the sentinels rondo-0.rondo-nodes:26379,
 # rondo-1.rondo-nodes:26379 and rondo-2.rondo-nodes:26379. A pod that is restarted stops cleanly and
-# catches up afterwards. Only deploy/scale-in removes pods for good: their data move to the others first.
+# catches up afterwards. If the replicas are lowered, the data of the last pods move to the others first.
 ---
 # With three replicas of each key, one node may be missing.
 apiVersion: policy/v1
@@ -17,6 +17,30 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app: rondo}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rondo
+  labels: {app: rondo}
+---
+# A node reads the number of pods to tell its removal from a restart, and raises it if the ring misses a pod.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rondo
+  labels: {app: rondo}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [rondo], verbs: [get]}
+  - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [rondo], verbs: [patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rondo
+  labels: {app: rondo}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: rondo}
+subjects: [{kind: ServiceAccount, name: rondo}]
 ---
 apiVersion: v1
 kind: Service
@@ -61,8 +85,9 @@ spec:
     metadata:
       labels: {app: rondo}
     spec:
-      # a clean stop writes changed rows to the table; after a kill the next start takes longer
-      terminationGracePeriodSeconds: 300
+      serviceAccountName: rondo
+      # after the wait, a clean stop writes changed rows to the table; after a kill the next start takes longer
+      terminationGracePeriodSeconds: 3900
       # otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
       enableServiceLinks: false
       securityContext:
@@ -81,6 +106,12 @@ spec:
         - name: rondo
           image: rondo:0.1.0
           env:
+            - name: RONDO_NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: RONDO_KUBERNETES_STATEFULSET, value: "yes"}
+            - {name: RONDO_SHUTDOWN_WAIT_TIME, value: "3600"}
+            - name: RONDO_CAPACITY_MILLICORES
+              valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}
             - name: RONDO_SEEDS
               value: rondo-0.rondo-nodes:6379,rondo-1.rondo-nodes:6379,rondo-2.rondo-nodes:6379
             - name: RONDO_CLUSTER_ANNOUNCE_IP
@@ -104,17 +135,18 @@ spec:
             timeoutSeconds: 4
             periodSeconds: 5
             failureThreshold: 720
-          # not ready: too few other nodes are reachable. A full disk still allows reads and deletes
+          # ready: quorums can rely on it, so the disruption budget may count it
           readinessProbe:
-            httpGet: {path: /ready, port: metrics}
+            httpGet: {path: /up, port: metrics}
             timeoutSeconds: 4
-            periodSeconds: 5
+            periodSeconds: 2
           # only a node that hangs is restarted
           livenessProbe:
             httpGet: {path: /live, port: metrics}
             timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           resources:
             limits:
               memory: 4Gi
@@ -133,4 +165,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: e33bed0769f2f08a
+# Written by "scripts/chart generate" from deploy/chart: b9a821112384d97e

@@ -4,8 +4,11 @@
 image: rondo:0.1.0
 imagePullSecrets: []
 
-# Raise it to add nodes. Only deploy/scale-in removes nodes; lower it afterwards.
+# If it is lowered, the last nodes move their data to the others before their pods end.
 nodes: 3
+
+# How long a pod may wait for the doctor, or move its data, before it stops anyway.
+stopWaitSeconds: 3600
 
 # The setting node-memory. Keep it below the container's limit.
 memory: 3gb
@@ -28,6 +31,9 @@ secret:
 
 # Further settings of docs/SETTINGS.md, as strings: {cluster-keep-together: "yes"}
 settings: {}
+# Further variables of the container, as in a pod's "env".
+env: []
+podAnnotations: {}
 
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. With it, all ports accept only TLS.
@@ -50,6 +56,11 @@ zones:
   enabled: false
 nodeSelector: {}
 tolerations: []
+affinity: {}
+
+# An account that may read and scale this StatefulSet. Without it, only deploy/scale-in removes nodes.
+serviceAccount:
+  enabled: true
 
 disruptionBudget:
   enabled: true
@@ -69,11 +80,18 @@ serviceMonitor:
   # The labels by which your Prometheus selects it.
   labels: {}
 
-# Adds nodes, and never removes one. Needs an adapter that offers rondo_capacity_scarcest_ratio.
+# Adds and removes nodes. Needs prometheus-adapter with deploy/monitoring/adapter-values.yaml.
 autoscaling:
   enabled: false
   maxNodes: 12
   targetPercent: 70
+  # The "behavior" of a HorizontalPodAutoscaler. A new node takes load only when its data have arrived.
+  scaleUp:
+    stabilizationWindowSeconds: 300
+    policies: [{type: Percent, value: 100, periodSeconds: 900}]
+  scaleDown:
+    stabilizationWindowSeconds: 1800
+    policies: [{type: Pods, value: 1, periodSeconds: 900}]
 
 backups:
   # A PersistentVolumeClaim that all nodes can mount (ReadWriteMany). With it, a CronJob makes backups.

@@ -9,6 +9,12 @@ sentinel: {masterNames: [sessions, cache], passwordKey: password}
 zones: {enabled: true}
 nodeSelector: {disk: ssd}
 tolerations: [{key: database, operator: Exists}]
+affinity:
+  podAntiAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: database}}}
+env: [{name: TZ, value: UTC}]
+podAnnotations: {team: accounts}
 networkPolicy:
   enabled: true
   monitoring: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]

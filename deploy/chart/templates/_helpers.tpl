@@ -9,13 +9,16 @@
 {{- end -}}
 {{- end }}
 
-{{/* Never fewer than there are: a node must leave the ring before its pod is removed. */}}
+{{/* The autoscaler's number stays. Only pods with the account leave the ring when they are removed. */}}
 {{- define "rondo.replicas" -}}
-{{- $present := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name) | int -}}
-{{- if and (gt $present (int .Values.nodes)) (not .Values.autoscaling.enabled) -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
+{{- $present := dig "spec" "replicas" 0 $set | int -}}
+{{- $wanted := ternary (max $present .Values.nodes) .Values.nodes .Values.autoscaling.enabled | int -}}
+{{- $mayShrink := and .Values.serviceAccount.enabled (dig "spec" "template" "spec" "serviceAccountName" "" $set) -}}
+{{- if and (gt $present $wanted) (not $mayShrink) -}}
 {{- fail (printf "there are %d nodes: set nodes to that, or remove some with deploy/scale-in first" $present) -}}
 {{- end -}}
-{{ max $present .Values.nodes }}
+{{ $wanted }}
 {{- end }}
 
 {{/* What the pods of nodes and of backups have in common. */}}

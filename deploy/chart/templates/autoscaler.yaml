@@ -14,10 +14,11 @@ spec:
         metric: {name: rondo_capacity_scarcest_ratio}
         target: {type: AverageValue, averageValue: {{ mul 10 .Values.autoscaling.targetPercent }}m}
   behavior:
-    # a new node takes load only when its data have arrived
-    scaleUp:
-      stabilizationWindowSeconds: 300
-      policies: [{type: Pods, value: 1, periodSeconds: 900}]
-    # a node must leave the ring before its pod is removed
+    scaleUp: {{ toJson .Values.autoscaling.scaleUp }}
+    {{- if .Values.serviceAccount.enabled }}
+    scaleDown: {{ toJson .Values.autoscaling.scaleDown }}
+    {{- else }}
+    # a node could not tell its removal from a restart
     scaleDown: {selectPolicy: Disabled}
+    {{- end }}
 {{- end }}

@@ -16,9 +16,18 @@ spec:
   template:
     metadata:
       labels: {app: {{ $name }}}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
-      # a clean stop writes changed rows to the table; after a kill the next start takes longer
-      terminationGracePeriodSeconds: 300
+      {{- if .Values.serviceAccount.enabled }}
+      serviceAccountName: {{ $name }}
+      {{- end }}
+      # after the wait, a clean stop writes changed rows to the table; after a kill the next start takes longer
+      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 300 }}
+      {{- with .Values.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
       {{- include "rondo.pod" . | nindent 6 }}
       topologySpreadConstraints:
         - maxSkew: 1
@@ -41,6 +50,14 @@ spec:
           args: [server, --dir, /var/lib/rondo, --port, "0"]
           {{- end }}
           env:
+            - name: RONDO_NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            {{- if .Values.serviceAccount.enabled }}
+            - {name: RONDO_KUBERNETES_STATEFULSET, value: "yes"}
+            - {name: RONDO_SHUTDOWN_WAIT_TIME, value: {{ quote .Values.stopWaitSeconds }}}
+            {{- end }}
+            - name: RONDO_CAPACITY_MILLICORES
+              valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}
             - name: RONDO_SEEDS
               value: {{ include "rondo.seeds" . }}
             - name: RONDO_CLUSTER_ANNOUNCE_IP
@@ -81,6 +98,9 @@ spec:
             {{- range $setting, $value := .Values.settings }}
             - {name: RONDO_{{ $setting | upper | replace "-" "_" }}, value: {{ quote $value }}}
             {{- end }}
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
           ports:
             - {name: redis, containerPort: 6379}
             - {name: nodes, containerPort: 16379}
@@ -94,17 +114,18 @@ spec:
             timeoutSeconds: 4
             periodSeconds: 5
             failureThreshold: 720
-          # not ready: too few other nodes are reachable. A full disk still allows reads and deletes
+          # ready: quorums can rely on it, so the disruption budget may count it
           readinessProbe:
-            httpGet: {path: /ready, port: metrics{{ $scheme }}}
+            httpGet: {path: /up, port: metrics{{ $scheme }}}
             timeoutSeconds: 4
-            periodSeconds: 5
+            periodSeconds: 2
           # only a node that hangs is restarted
           livenessProbe:
             httpGet: {path: /live, port: metrics{{ $scheme }}}
             timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           {{- include "rondo.privileges" . | nindent 10 }}

@@ -38,6 +38,11 @@ public final class Main {
     }
 
     @Override
+    public void awaitTurnToStop() throws InterruptedException {
+      server.awaitTurnToStop();
+    }
+
+    @Override
     public void shutdown() {
       server.shutdown();
     }

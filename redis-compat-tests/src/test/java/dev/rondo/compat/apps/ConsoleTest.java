@@ -117,6 +117,9 @@ class ConsoleTest {
     browser.await("#verdict:has-text('At risk')");
     browser.await(".found:has-text('127.0.0.1:" + cluster.node(2).port() + " is down.')");
     browser.await(".may-stop:has-text('Do not stop.')");
+    browser.await(".may-stop:has-text('Down since')");
+    goTo("events");
+    browser.await("#page-events:has-text('is down.')");
     goTo("ring");
     browser.await("tr:has-text('2 none to spare'):has-text('16,384')");
 

@@ -198,6 +198,12 @@ public final class Users {
     }
   }
 
+  /** As {@link #passwordRequired}, for all nodes of a cluster. */
+  public synchronized void passwordShared() {
+    passwordRequired();
+    journal.changed(User.DEFAULT, defaultAccount.user());
+  }
+
   /** Replaces the users, except those that commands have changed. */
   synchronized void replaceAll(List<User> users) {
     Map<String, User> wanted = new TreeMap<>();

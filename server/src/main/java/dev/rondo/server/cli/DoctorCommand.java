@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -47,7 +48,7 @@ final class DoctorCommand implements Callable<Integer> {
       names = "--may-stop",
       paramLabel = "NODE",
       description =
-          "Says only whether this node may be stopped: its id, its address, or 'self' for the node that is asked.")
+          "Says only whether this node may be stopped: its name, its id, its address, or 'self' for the node that is asked.")
   private @Nullable String stopping;
 
   @Option(names = "--wait", description = "Waits until the exit status would be 0.")
@@ -124,7 +125,11 @@ final class DoctorCommand implements Callable<Integer> {
     List<String> lines = new ArrayList<>(List.of(verdict.summary()));
     verdict.findings().forEach(finding -> describe(finding, lines));
     lines.add("");
-    lines.addAll(Table.of(COLUMNS, verdict.nodes().stream().map(DoctorCommand::row).toList()));
+    List<String> columns = new ArrayList<>(COLUMNS);
+    if (verdict.nodes().stream().anyMatch(each -> each.name() != null)) {
+      columns.add("name");
+    }
+    lines.addAll(Table.of(columns, verdict.nodes().stream().map(DoctorCommand::row).toList()));
     int exitStatus =
         switch (verdict.status()) {
           case OK -> 0;
@@ -151,7 +156,7 @@ final class DoctorCommand implements Callable<Integer> {
     Verdict.OfNode one = found.get();
     String answer =
         "%s %s be stopped. %s"
-            .formatted(one.address(), one.mayStop() ? "may" : "may not", one.reason());
+            .formatted(one.label(), one.mayStop() ? "may" : "may not", one.reason());
     List<String> lines = new ArrayList<>(List.of(answer));
     verdict.findings().stream()
         .filter(finding -> !one.mayStop() && finding.severity() != Severity.ADVICE)
@@ -182,6 +187,8 @@ final class DoctorCommand implements Callable<Integer> {
         "state",
         Json.name(node.state()),
         "may-stop",
-        node.mayStop() ? "yes" : "no");
+        node.mayStop() ? "yes" : "no",
+        "name",
+        Objects.requireNonNullElse(node.name(), ""));
   }
 }

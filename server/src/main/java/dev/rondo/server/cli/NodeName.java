@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.server.health.Layout;
 import dev.rondo.server.health.Verdict;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +12,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds the node that an operator names: by its id, as {@code host:port}, or by its host alone. */
+/**
+ * Finds the node that an operator names: by its name, by its id, as {@code host:port}, or by its
+ * host alone.
+ */
 final class NodeName {
   private NodeName() {}
 
@@ -28,6 +32,7 @@ final class NodeName {
             verdict,
             node ->
                 node.address().equals(name)
+                    || name.equals(node.name())
                     || (id.matches("\\p{XDigit}+") && id.startsWith(node.id())));
     if (found.isEmpty()) {
       found = matching(verdict, node -> isAt(name, node.address()));
@@ -42,7 +47,10 @@ final class NodeName {
       Verdict verdict, Predicate<Verdict.OfNode> condition) {
     List<Verdict.OfNode> all = verdict.nodes().stream().filter(condition).toList();
     boolean isOneAddress = all.stream().map(Verdict.OfNode::address).distinct().count() == 1;
-    return isOneAddress
+    boolean isOneName =
+        all.stream().map(Verdict.OfNode::label).distinct().count() == 1
+            && all.stream().filter(node -> node.state() != Layout.State.DOWN).count() == 1;
+    return isOneAddress || isOneName
         ? all.stream().sorted(Comparator.comparing(Verdict.OfNode::state)).limit(1).toList()
         : all;
   }

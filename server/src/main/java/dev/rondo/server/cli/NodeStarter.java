@@ -21,6 +21,9 @@ public interface NodeStarter {
       return null;
     }
 
+    /** Waits until its cluster can do without it, if its settings ask for that. */
+    default void awaitTurnToStop() throws InterruptedException {}
+
     /** Stops it and returns when everything is on disk. May be called again. */
     void shutdown();
   }

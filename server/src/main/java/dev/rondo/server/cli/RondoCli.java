@@ -91,6 +91,7 @@ public final class RondoCli implements Runnable {
   }
 
   private static CommandLine withHelp(CommandLine line) {
+    line.getSubcommands().values().forEach(RondoCli::withHelp);
     line.getCommandSpec()
         .addOption(
             OptionSpec.builder("--help")

@@ -101,8 +101,12 @@ final class ServerCommand implements Callable<Integer> {
   /** The process ends when this returns, so it waits also for a shutdown that began elsewhere. */
   private static void stop(NodeStarter.Node node, Systemd systemd, PidFile pidFile) {
     systemd.stopping();
-    node.shutdown();
     try {
+      try {
+        node.awaitTurnToStop();
+      } finally {
+        node.shutdown();
+      }
       node.awaitShutdown();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

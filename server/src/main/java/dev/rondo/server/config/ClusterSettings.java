@@ -80,6 +80,20 @@ public final class ClusterSettings {
   public static final Setting<Integer> REPLICAS =
       fixed("cluster-replicas", integer(1, 16), 3, "Number of replicas of each key: N.");
 
+  public static final Setting<String> NODE_NAME =
+      fixed(
+          "node-name",
+          text(),
+          "",
+          "Name of this node, unique in its cluster. A node with an empty directory replaces the lost node of its name.");
+
+  public static final Setting<Boolean> STATEFUL_SET =
+      fixed(
+          "kubernetes-statefulset",
+          yesNo(),
+          false,
+          "Whether this node is the pod node-name of a StatefulSet, whose number of pods the ring follows. Needs shutdown-wait-time.");
+
   public static final Setting<String> RACK =
       fixed("rack", text(), "", "Rack of this node; replicas of a key are spread over racks.");
 
@@ -266,6 +280,8 @@ public final class ClusterSettings {
           NAME,
           SECRET,
           REPLICAS,
+          NODE_NAME,
+          STATEFUL_SET,
           RACK,
           DATA_CENTRE,
           WEIGHT,

@@ -65,6 +65,13 @@ public final class FailoverSettings {
           3000,
           "Milliseconds for which a stopping node of a cluster serves on while its clients move.");
 
+  public static final Setting<Integer> SHUTDOWN_WAIT_TIME =
+      changeable(
+          "shutdown-wait-time",
+          integer(0, 604_800),
+          0,
+          "Seconds for which a node of a cluster serves on after SIGTERM, until the doctor allows its stop; 0 to stop at once.");
+
   static final List<Setting<?>> ALL =
       List.of(
           SENTINEL_PORT,
@@ -73,7 +80,8 @@ public final class FailoverSettings {
           SENTINEL_SPREAD,
           SENTINEL_TLS,
           HANDOFF_ADDRESS,
-          SHUTDOWN_DRAIN_TIME);
+          SHUTDOWN_DRAIN_TIME,
+          SHUTDOWN_WAIT_TIME);
 
   private FailoverSettings() {}
 }

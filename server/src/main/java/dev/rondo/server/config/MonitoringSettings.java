@@ -118,6 +118,13 @@ public final class MonitoringSettings {
           "Operations a second that this node can handle, for the metrics of capacity; 0 to"
               + " use its processor time.");
 
+  public static final Setting<Integer> CAPACITY_MILLICORES =
+      changeable(
+          "capacity-millicores",
+          integer(0, 10_000_000),
+          0,
+          "Thousandths of a processor that belong to this node, for the metrics of capacity; 0 for all that it may use.");
+
   public static final Setting<Integer> CAPACITY_TARGET =
       changeable(
           "capacity-target",
@@ -141,6 +148,7 @@ public final class MonitoringSettings {
           NOTIFY_KEYSPACE_EVENTS,
           BUSY_REPLY_THRESHOLD,
           CAPACITY_OPERATIONS,
+          CAPACITY_MILLICORES,
           CAPACITY_TARGET);
 
   private MonitoringSettings() {}

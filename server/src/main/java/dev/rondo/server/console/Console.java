@@ -13,6 +13,7 @@ import dev.rondo.server.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,26 +43,26 @@ public final class Console implements HttpHandler {
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
-  private final Map<String, Function<Request, Object>> routes;
+  private final Map<String, Function<Request, Object>> routes = new HashMap<>();
   private final Semaphore openRequests = new Semaphore(MAX_OPEN_REQUESTS);
 
   public Console(Access access, Pages pages) {
-    routes =
-        Map.of(
-            "GET session", access::state,
-            "POST login", request -> Map.of("token", access.logIn(request)),
-            "POST logout",
-                request -> {
-                  access.logOut(request);
-                  return Map.of();
-                },
-            "GET overview", pages::overview,
-            "GET history", pages::history,
-            "GET ring", pages::ring,
-            "GET keys", pages::keys,
-            "GET key", pages::key,
-            "GET slow", pages::slowCommands,
-            "GET clients", pages::clients);
+    routes.put("GET session", access::state);
+    routes.put("POST login", request -> Map.of("token", access.logIn(request)));
+    routes.put(
+        "POST logout",
+        request -> {
+          access.logOut(request);
+          return Map.of();
+        });
+    routes.put("GET overview", pages::overview);
+    routes.put("GET history", pages::history);
+    routes.put("GET events", pages::events);
+    routes.put("GET ring", pages::ring);
+    routes.put("GET keys", pages::keys);
+    routes.put("GET key", pages::key);
+    routes.put("GET slow", pages::slowCommands);
+    routes.put("GET clients", pages::clients);
   }
 
   @Override

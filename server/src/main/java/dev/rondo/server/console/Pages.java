@@ -7,6 +7,7 @@ import dev.rondo.server.health.Activity.SlowCommand;
 import dev.rondo.server.health.Agreement;
 import dev.rondo.server.health.Doctor;
 import dev.rondo.server.health.Facts;
+import dev.rondo.server.health.Histories;
 import dev.rondo.server.health.History;
 import dev.rondo.server.health.Inquiry;
 import dev.rondo.server.health.KeyText;
@@ -15,6 +16,7 @@ import dev.rondo.server.health.SlotMap;
 import dev.rondo.server.health.Survey;
 import dev.rondo.server.health.Topic;
 import dev.rondo.server.health.Verdict;
+import dev.rondo.server.logbook.EventList;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class Pages {
   private final Doctor doctor;
   private final Inquiry inquiry;
+  private final Histories histories;
+  private final EventList events;
   private final Access access;
 
   /**
@@ -41,8 +45,13 @@ public final class Pages {
    *
    * @param figures by the id of each node that answered
    * @param change the kind of the change of the ring; null for none
+   * @param plan that change in words, with its nodes
    */
-  public record Overview(Verdict verdict, Map<String, Figures> figures, @Nullable String change) {}
+  public record Overview(
+      Verdict verdict,
+      Map<String, Figures> figures,
+      @Nullable String change,
+      @Nullable String plan) {}
 
   /** Those facts of a node that every user may see. */
   public record Figures(
@@ -72,7 +81,10 @@ public final class Pages {
   public record KeyPage(
       long slot, List<String> replicas, String agreement, Map<String, Activity.Copy> copies) {}
 
-  public Pages(Doctor doctor, Inquiry inquiry, Access access) {
+  public Pages(
+      Doctor doctor, Inquiry inquiry, Histories histories, EventList events, Access access) {
+    this.histories = histories;
+    this.events = events;
     this.doctor = doctor;
     this.inquiry = inquiry;
     this.access = access;
@@ -99,7 +111,11 @@ public final class Pages {
                         its.repair(),
                         its.move())));
     Layout.Change change = survey.layout().change();
-    return new Overview(Verdict.of(survey), figures, change == null ? null : change.kind());
+    return new Overview(
+        Verdict.of(survey),
+        figures,
+        change == null ? null : change.kind(),
+        survey.layout().describeChange(Layout.Node::label).orElse(null));
   }
 
   SlotMap ring(Request request) {
@@ -109,8 +125,24 @@ public final class Pages {
 
   Answers<History.Samples> history(Request request) {
     access.account(request);
-    String after = Long.toString(request.number("after", Long.MAX_VALUE));
-    return askAll(Topic.HISTORY, List.of(after), History.Samples.class, samples -> samples);
+    long after = request.number("after", Long.MAX_VALUE);
+    Answers<History.Samples> all = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
+    histories
+        .refresh(doctor.layout())
+        .forEach(
+            (node, hasAnswered) -> {
+              if (!hasAnswered.join()) {
+                all.missing().add(node.toString());
+              }
+              all.answers().put(node.toString(), histories.of(node).after(after));
+            });
+    return all;
+  }
+
+  /** They name users and settings. */
+  Map<String, List<EventList.Event>> events(Request request) {
+    access.mayRun(request, "ACL", "LOG");
+    return Map.of("events", events.all());
   }
 
   Answers<Activity.Keys> keys(Request request) {

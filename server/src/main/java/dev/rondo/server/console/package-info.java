@@ -5,8 +5,8 @@
  * access, and {@code Pages} asks the nodes. Nothing here changes the cluster. The files are in this
  * package's directory of the resources; they need no build.
  *
- * <p>In this module it may use {@code acl}, {@code command}, {@code config}, {@code health} and
- * {@code json}.
+ * <p>In this module it may use {@code acl}, {@code command}, {@code config}, {@code health}, {@code
+ * json} and {@code logbook}.
  */
 @NullMarked
 package dev.rondo.server.console;

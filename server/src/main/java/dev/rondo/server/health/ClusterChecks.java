@@ -6,6 +6,7 @@ import dev.rondo.server.health.Layout.Node;
 import dev.rondo.server.health.Layout.State;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ final class ClusterChecks {
     ClusterChecks checks = new ClusterChecks(survey, findings);
     Optional.ofNullable(survey.layout().change()).ifPresent(checks::change);
     checks.settings();
+    checks.secrets();
     checks.bus();
     checks.backups();
     checks.versions();
@@ -46,7 +48,7 @@ final class ClusterChecks {
     List<String> missing =
         survey.layout().nodes().stream()
             .filter(node -> node.state() == State.DOWN && change.participants().contains(node.id()))
-            .map(Node::address)
+            .map(Node::label)
             .toList();
     long stillMillis =
         answers.values().stream()
@@ -80,7 +82,7 @@ final class ClusterChecks {
                         nodesByValue
                             .computeIfAbsent(setting, any -> new TreeMap<>())
                             .computeIfAbsent(value, any -> new ArrayList<>())
-                            .add(node.address())));
+                            .add(node.label())));
     nodesByValue.forEach(
         (setting, values) -> {
           if (values.size() > 1) {
@@ -97,6 +99,29 @@ final class ClusterChecks {
                     ""));
           }
         });
+  }
+
+  private void secrets() {
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    answers.forEach(
+        (node, facts) ->
+            Optional.ofNullable(facts.secrets())
+                .ifPresent(
+                    hash ->
+                        groups
+                            .computeIfAbsent(hash, first -> new ArrayList<>())
+                            .add(node.label())));
+    if (groups.size() > 1) {
+      findings.accept(
+          Check.USERS_DIFFER.found(
+              "The passwords or users of %s."
+                  .formatted(
+                      groups.values().stream()
+                          .map(Words::list)
+                          .collect(Collectors.joining(" differ from those of "))),
+              "Some nodes refuse clients that others admit. ACL SETUSER changes a user on all nodes, and this sets one password:",
+              "rondo config set requirepass PASSWORD"));
+    }
   }
 
   private void bus() {
@@ -141,7 +166,7 @@ final class ClusterChecks {
     List<String> older =
         survey.layout().nodes().stream()
             .filter(node -> !node.isUpgraded())
-            .map(Node::address)
+            .map(Node::label)
             .toList();
     if (!older.isEmpty()) {
       findings.accept(
@@ -163,7 +188,7 @@ final class ClusterChecks {
     List<String> names =
         answers.entrySet().stream()
             .filter(answer -> condition.test(answer.getValue()))
-            .map(answer -> answer.getKey().address())
+            .map(answer -> answer.getKey().label())
             .toList();
     if (names.isEmpty()) {
       return Optional.empty();

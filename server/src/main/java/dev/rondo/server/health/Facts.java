@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param recovery null unless it may have lost writes
  * @param openTransaction null unless it has recently failed to end one
  * @param spreadScript the busiest script with keys of several slots; null for none
+ * @param secrets a short hash of its users and passwords, which no finding shows; null from the
+ *     previous release
  * @param settings those that should be equal on all nodes
  */
 public record Facts(
@@ -37,6 +39,7 @@ public record Facts(
     @Nullable Recovery recovery,
     @Nullable OpenTransaction openTransaction,
     @Nullable SpreadScript spreadScript,
+    @Nullable String secrets,
     Map<String, String> settings) {
 
   /**
@@ -104,8 +107,11 @@ public record Facts(
    *
    * @param slots that it has to fetch
    * @param stillMillis for how long it has seen no progress
+   * @param bytes that it has fetched; null from the previous release
+   * @param millis for how long it has fetched; the same
    */
-  public record Move(long slotsDone, long slots, long stillMillis) {}
+  public record Move(
+      long slotsDone, long slots, long stillMillis, @Nullable Long bytes, @Nullable Long millis) {}
 
   /**
    * A transaction whose keys wait for its end.

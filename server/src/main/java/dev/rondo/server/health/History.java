@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A node's load in the last hour, in memory. Thread-safe. */
 public final class History {
@@ -22,6 +23,8 @@ public final class History {
    * @param latencyMicros the 99th percentile of the commands
    * @param diskReads the reads that waited for the disk
    * @param diskBytes the size of the table files and the body log
+   * @param processorPermille of the node's processors; null from the previous release
+   * @param capacityPermille of its scarcest resource; the same
    */
   public record Sample(
       long timeMillis,
@@ -30,7 +33,9 @@ public final class History {
       long latencyMicros,
       long reads,
       long diskReads,
-      long diskBytes) {}
+      long diskBytes,
+      @Nullable Long processorPermille,
+      @Nullable Long capacityPermille) {}
 
   /** Some samples, the oldest first. */
   public record Samples(List<Sample> samples) {}
@@ -41,6 +46,17 @@ public final class History {
       samples.removeFirst();
     }
     samples.addLast(sample);
+  }
+
+  /** The time of the latest sample; 0 for none. */
+  synchronized long latestMillis() {
+    return samples.isEmpty() ? 0 : samples.getLast().timeMillis();
+  }
+
+  /** Adds those samples that are later than all present ones. */
+  synchronized void addNew(Samples more) {
+    long latest = latestMillis();
+    more.samples().stream().filter(sample -> sample.timeMillis() > latest).forEach(this::add);
   }
 
   /** The samples that are later than a moment. */

@@ -35,7 +35,7 @@ final class NodeChecks {
 
   private NodeChecks(Survey survey, Node node, Consumer<Finding> findings) {
     this.survey = survey;
-    this.name = node.address();
+    this.name = node.label();
     this.findings = findings;
   }
 
@@ -82,6 +82,17 @@ final class NodeChecks {
   private void down(Node node) {
     String text = name + " is down.";
     Layout layout = survey.layout();
+    Layout.Change change = layout.change();
+    if (change != null
+        && change.kind().equals("replace")
+        && !change.participants().contains(node.id())) {
+      found(
+          Check.NODE_DOWN,
+          text,
+          "A replacement is under way. Wait for its end:",
+          "rondo doctor --wait");
+      return;
+    }
     if (layout.ranges().stream().noneMatch(range -> range.replicas().contains(node.id()))) {
       found(
           Check.NODE_DOWN,
@@ -104,7 +115,7 @@ final class NodeChecks {
             .map(
                 fresh ->
                     "Start it again. If its data are lost, let %s take its place:"
-                        .formatted(fresh.address()))
+                        .formatted(fresh.label()))
             .orElse("Start it again. If its data are lost, start a new node to take its place:"),
         "rondo replace %s %s"
             .formatted(node.id(), waiting.map(fresh -> fresh.id().toString()).orElse("NEW-ID")));
@@ -156,7 +167,7 @@ final class NodeChecks {
           "%s refuses new data with OOM in %s: a limit is reached, and no key may be evicted."
               .formatted(name, count(memory.fullDatabases(), "database")),
           "Delete keys, choose another maxmemory-policy, or raise the limit on all nodes:",
-          "redis-cli config set maxmemory SIZE");
+          "rondo config set maxmemory SIZE");
     } else if (memory.limitBytes() > 0
         && memory.storedBytes() >= memory.limitBytes() / 100.0 * NEAR_LIMIT_PERCENT) {
       found(
@@ -164,7 +175,7 @@ final class NodeChecks {
           "%s stores %s, and refuses new data above its maxmemory of %s."
               .formatted(name, bytes(memory.storedBytes()), bytes(memory.limitBytes())),
           "Add a node, or raise the limit on all nodes:",
-          "redis-cli config set maxmemory SIZE");
+          "rondo config set maxmemory SIZE");
     }
     long percent = memory.reads() < MIN_READS ? 0 : 100 * memory.diskReads() / memory.reads();
     if (memory.storedBytes() > memory.cacheBytes() && percent >= MAX_DISK_READS_PERCENT) {

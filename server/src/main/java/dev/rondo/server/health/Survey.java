@@ -28,7 +28,7 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
   }
 
   /** Whether a quorum can rely on a node: it has all its data, and accepts writes. */
-  boolean isSound(Node node) {
+  public boolean isSound(Node node) {
     State state = stateOf(node);
     return (state == State.UP || state == State.JOINING) && isWritable(node);
   }
@@ -71,11 +71,11 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
     return answers;
   }
 
-  /** The address of a node, or its id if it is not known. */
+  /** The name or address of a node, or its id if it is not known. */
   String nameOf(String id) {
     return layout.nodes().stream()
         .filter(node -> node.id().toString().equals(id))
-        .map(Node::address)
+        .map(Node::label)
         .findFirst()
         .orElse(id);
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the cluster is all right, as one node sees it.
@@ -39,6 +40,8 @@ public record Verdict(
    * The verdict on one node.
    *
    * @param reason why it may be stopped, or why not
+   * @param name null if it has none
+   * @param downSinceMillis since 1970; null unless it is down, and that is recorded
    */
   public record OfNode(
       String id,
@@ -47,7 +50,14 @@ public record Verdict(
       String rack,
       State state,
       boolean mayStop,
-      String reason) {}
+      String reason,
+      @Nullable String name,
+      @Nullable Long downSinceMillis) {
+    /** How texts name it. */
+    public String label() {
+      return name == null ? address : name;
+    }
+  }
 
   /** Computes the verdict. */
   public static Verdict of(Survey survey) {
@@ -113,7 +123,7 @@ public record Verdict(
         "Writes to %s get NOREPLICAS, because min-replicas-to-write is %d."
             .formatted(count(slots, "slot"), minReplicas),
         "Start the nodes that are down, or lower the setting on all nodes:",
-        "redis-cli config set min-replicas-to-write 0");
+        "rondo config set min-replicas-to-write 0");
   }
 
   /**
@@ -184,6 +194,8 @@ public record Verdict(
         node.rack(),
         survey.stateOf(node),
         mayStop,
-        reason);
+        reason,
+        node.name().isEmpty() ? null : node.name(),
+        node.state() == State.DOWN ? node.downSinceMillis() : null);
   }
 }

@@ -61,11 +61,16 @@ final class AdminPages {
         new Probes(
             () -> isStopping.getAsBoolean() ? Service.STOPPING : parts.others().service(),
             () -> base.store().statistics().writable(),
+            doctor.doctor()::layout,
             base.loops().executors());
     UsersConfig users = parts.clients().users();
     Access access =
         new Access(config, users.users(), users.log(), commands, base.clock(), new SecureRandom());
-    Console console = new Console(access, new Pages(doctor.doctor(), doctor, access));
+    Console console =
+        new Console(
+            access,
+            new Pages(
+                doctor.doctor(), doctor, doctor.histories(), parts.logbook().events(), access));
     String host = config.get(MonitoringSettings.ADMIN_BIND);
     for (Port port : ports) {
       AdminServer pages =
@@ -101,8 +106,7 @@ final class AdminPages {
     if (tls != null) {
       TlsMeters.bind(meters.registry(), tls::report);
     }
-    new NodeCapacity(base.config(), base.store(), metrics.load())
-        .bind(parts.bigKeys(), parts.others(), meters.registry());
+    parts.capacity().bind(parts.bigKeys(), parts.others(), meters.registry());
     return meters;
   }
 }

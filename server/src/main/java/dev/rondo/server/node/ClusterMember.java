@@ -13,6 +13,7 @@ import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
 import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.node.RingAdmin;
 import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
@@ -41,6 +42,8 @@ import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.events.ClusterExpiryPublisher;
 import dev.rondo.server.events.KeyspaceNotifications;
+import dev.rondo.server.logbook.EventList;
+import dev.rondo.server.logbook.Logbook;
 import dev.rondo.server.metrics.ClusterMeters;
 import dev.rondo.server.metrics.RepairMeters;
 import dev.rondo.server.net.ClusterBus;
@@ -98,6 +101,7 @@ final class ClusterMember implements OtherNodes {
   private final CatalogExchange libraries;
   private final SharedUsers sharedUsers;
   private final CatalogExchange users;
+  private final CatalogExchange logbook;
   private final ClusterExpiryPublisher expiryTurns;
   private final KeyspaceNotifications notifications;
   private final AwaitedKeys awaited;
@@ -109,7 +113,7 @@ final class ClusterMember implements OtherNodes {
   /**
    * @throws IOException when the port for other nodes is not available, or the settings name none
    */
-  ClusterMember(NodeBase base, Clients clients, ClusterClock clock, WarmUp warmUp)
+  ClusterMember(NodeBase base, Clients clients, Logbook book, ClusterClock clock, WarmUp warmUp)
       throws IOException {
     this.base = base;
     this.config = base.config();
@@ -140,6 +144,7 @@ final class ClusterMember implements OtherNodes {
             base.background());
     this.users = CatalogExchange.ofUsers(peers, base.background(), sharedUsers);
 
+    this.logbook = CatalogExchange.ofLogbook(peers, base.background(), book);
     this.expiryTurns = new ClusterExpiryPublisher(state, clock);
     this.notifications =
         new KeyspaceNotifications(
@@ -152,7 +157,9 @@ final class ClusterMember implements OtherNodes {
         new RemoteTracking(
             peers, config.get(ClusterSettings.REPLICAS), tracked, tracked::forgetAll);
     this.slotMoves = new SlotMoves(clients.sessions(), this::report);
-    this.standing = new MemberStanding(node, config, base.store().hints(), clock, System::nanoTime);
+    this.standing =
+        new MemberStanding(
+            node, config, base.store().hints(), new EventList(book), clock, System::nanoTime);
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
   }
@@ -311,6 +318,16 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
+  public Exchange logbook() {
+    return logbook;
+  }
+
+  @Override
+  public RingAdmin admin() {
+    return node.admin();
+  }
+
+  @Override
   public Sharing users() {
     return sharedUsers.sharing(users);
   }
@@ -363,6 +380,7 @@ final class ClusterMember implements OtherNodes {
             remoteTracking,
             libraries,
             users,
+            logbook,
             clock,
             config.get(StorageSettings.DATABASES),
             new NetworkConfig(config).requestLimits(),
@@ -373,6 +391,7 @@ final class ClusterMember implements OtherNodes {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     libraries.start();
     users.start();
+    logbook.start();
     new ClusterWarnings(config, clients.users().users(), this::report, this::isReplacing, scheduler)
         .start();
     admitCommands(MAX_START_MILLIS);

@@ -6,6 +6,7 @@ import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.BackupCommands;
 import dev.rondo.server.command.admin.CommandCommands;
 import dev.rondo.server.command.admin.ConfigCommands;
+import dev.rondo.server.command.admin.ConfigSharing;
 import dev.rondo.server.command.admin.DebugCommand;
 import dev.rondo.server.command.admin.DoctorCommands;
 import dev.rondo.server.command.admin.InfoCommand;
@@ -217,7 +218,8 @@ final class CommandCatalog {
         new ClusterCommands(others.control(), slotsView(), background).rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
-        new ConfigCommands(config, this::resetStatistics, background, shared).rows(),
+        new ConfigCommands(config, this::resetStatistics, background, shared)
+            .rows(new ConfigSharing(parts.logbook()).rows()),
         new DebugCommand(
                 () -> config.get(NetworkSettings.ENABLE_DEBUG_COMMAND),
                 clients.housekeeping()::after,

@@ -56,7 +56,7 @@ final class Housekeeping implements AutoCloseable {
     var unused = thread.schedule(() -> runSafely(task), millis, TimeUnit.MILLISECONDS);
   }
 
-  private static void runSafely(Runnable task) {
+  static void runSafely(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException e) {

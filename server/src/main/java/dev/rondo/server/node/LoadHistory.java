@@ -19,11 +19,13 @@ final class LoadHistory {
   private final History history = new History();
   private final CommandMetrics metrics;
   private final DiskStore store;
+  private final NodeCapacity capacity;
   private final InstantSource clock;
   private Totals last;
   private long lastPeriod;
 
-  LoadHistory(CommandMetrics metrics, DiskStore store, InstantSource clock) {
+  LoadHistory(CommandMetrics metrics, DiskStore store, NodeCapacity capacity, InstantSource clock) {
+    this.capacity = capacity;
     this.metrics = metrics;
     this.store = store;
     this.clock = clock;
@@ -47,7 +49,9 @@ final class LoadHistory {
             TimeUnit.NANOSECONDS.toMicros(commands.percentileNanos(PERCENTILE)),
             now.reads() - last.reads(),
             now.diskReads() - last.diskReads(),
-            now.diskBytes()));
+            now.diskBytes(),
+            Math.round(1000 * capacity.sampleProcessor()),
+            Math.round(1000 * capacity.now().used())));
     last = now;
     lastPeriod = period;
   }

@@ -7,6 +7,8 @@ import dev.rondo.cluster.movement.MoveProgress;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.repair.RepairStatus;
 import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.transaction.StuckTransaction;
 import dev.rondo.server.config.ClusterSettings;
@@ -15,6 +17,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.health.Facts;
 import dev.rondo.server.health.Layout;
 import dev.rondo.server.json.Json;
+import dev.rondo.server.logbook.EventList;
 import dev.rondo.server.routing.DoctorQuestion;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.HintStore;
@@ -33,11 +36,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The standing of a member of a cluster. */
 final class MemberStanding implements Standing {
-  private static final Comparator<Layout.Node> BY_ADDRESS =
+  private static final Comparator<Layout.Node> BY_PLACE =
       Comparator.comparing(Layout.Node::dataCentre)
           .thenComparing(Layout.Node::rack)
-          .thenComparing(node -> node.address().length())
-          .thenComparing(Layout.Node::address);
+          .thenComparing(node -> node.label().length())
+          .thenComparing(Layout.Node::label);
 
   /** Each step of a change of the ring changes one of these figures. */
   private record Progress(long epoch, long slots, long bytes) {}
@@ -45,6 +48,7 @@ final class MemberStanding implements Standing {
   private final Node node;
   private final Config config;
   private final HintStore hints;
+  private final EventList events;
   private final InstantSource clock;
   private final LongSupplier nanoClock;
   private final long startedNanos;
@@ -52,7 +56,13 @@ final class MemberStanding implements Standing {
   private volatile long progressNanos;
 
   MemberStanding(
-      Node node, Config config, HintStore hints, InstantSource clock, LongSupplier nanoClock) {
+      Node node,
+      Config config,
+      HintStore hints,
+      EventList events,
+      InstantSource clock,
+      LongSupplier nanoClock) {
+    this.events = events;
     this.node = node;
     this.config = config;
     this.hints = hints;
@@ -98,11 +108,13 @@ final class MemberStanding implements Standing {
                               placed.rack(),
                               Layout.State.DOWN,
                               0,
-                              true)));
+                              true,
+                              events.nameOf(id),
+                              events.downSinceMillis(id))));
     }
     return new Layout(
         view.self().id(),
-        nodes.values().stream().sorted(BY_ADDRESS).toList(),
+        nodes.values().stream().sorted(BY_PLACE).toList(),
         topology == null ? List.of() : topology.ring().ranges(),
         Stream.of(StorageSettings.CONSISTENCY_READ, StorageSettings.CONSISTENCY_WRITE)
             .map(config::get)
@@ -112,7 +124,7 @@ final class MemberStanding implements Standing {
         topology != null && topology.ring().leaseName() == 0);
   }
 
-  private static Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {
+  private Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {
     Layout.State state =
         switch (member.state()) {
           case JOINING -> Layout.State.JOINING;
@@ -127,7 +139,9 @@ final class MemberStanding implements Standing {
         member.rack(),
         view.isLive(member.id()) ? state : Layout.State.DOWN,
         clockOffsetMillis,
-        member.isUpgraded());
+        member.isUpgraded(),
+        events.nameOf(member.id()),
+        events.downSinceMillis(member.id()));
   }
 
   private static Layout.@Nullable Change change(Topology topology) {
@@ -136,8 +150,18 @@ final class MemberStanding implements Standing {
         ? null
         : new Layout.Change(
             Json.name(plan.kind()),
+            plan.kind() == Plan.Kind.LEAVE
+                ? onlyIn(topology.origin(), topology.target())
+                : onlyIn(topology.target(), topology.origin()),
             topology.participants(),
             plan.phase() == Plan.Phase.PREPARE ? List.of() : plan.other().ranges());
+  }
+
+  private static List<NodeId> onlyIn(Ring ring, Ring other) {
+    return ring.nodes().stream()
+        .filter(each -> !other.nodes().contains(each))
+        .map(RingNode::id)
+        .toList();
   }
 
   @Override
@@ -179,7 +203,12 @@ final class MemberStanding implements Standing {
     MoveProgress move = node.moveProgress();
     return topology == null || topology.plan() == null
         ? null
-        : new Facts.Move(move.slotsDone(), move.slotsInAll(), millisSince(progressNanos));
+        : new Facts.Move(
+            move.slotsDone(),
+            move.slotsInAll(),
+            millisSince(progressNanos),
+            move.bytesTaken(),
+            move.millis());
   }
 
   @Override

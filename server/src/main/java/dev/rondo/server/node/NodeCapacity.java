@@ -7,6 +7,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.load.BigKeys;
 import dev.rondo.server.load.Capacity;
 import dev.rondo.server.load.LoadMeter;
+import dev.rondo.server.load.ProcessorUse;
 import dev.rondo.server.metrics.LoadMetrics;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreStatistics;
@@ -24,8 +25,10 @@ final class NodeCapacity {
   private final Config config;
   private final Store store;
   private final LoadMeter load;
-  private final OperatingSystemMXBean system =
-      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+  private final ProcessorUse processor =
+      new ProcessorUse(
+          System::nanoTime,
+          ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)::getProcessCpuTime);
 
   NodeCapacity(Config config, Store store, LoadMeter load) {
     this.config = config;
@@ -77,7 +80,19 @@ final class NodeCapacity {
 
   private double operations() {
     long bound = config.get(MonitoringSettings.CAPACITY_OPERATIONS);
-    return share(bound == 0 ? system.getProcessCpuLoad() : load.load(1).operations() / bound);
+    return share(bound == 0 ? processor.cores() / ownCores() : load.load(1).operations() / bound);
+  }
+
+  /**
+   * To be called every few seconds; returns the share of the node's processors that was used since.
+   */
+  double sampleProcessor() {
+    return processor.sample() / ownCores();
+  }
+
+  private double ownCores() {
+    int millicores = config.get(MonitoringSettings.CAPACITY_MILLICORES);
+    return millicores == 0 ? Runtime.getRuntime().availableProcessors() : millicores / 1000.0;
   }
 
   private static double share(double value) {

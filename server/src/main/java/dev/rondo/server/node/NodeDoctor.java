@@ -5,6 +5,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.health.Doctor;
+import dev.rondo.server.health.Histories;
 import dev.rondo.server.health.Inquiry;
 import dev.rondo.server.health.Topic;
 import dev.rondo.server.health.Verdict;
@@ -34,6 +35,7 @@ final class NodeDoctor implements Inquiry {
   private final NodeFacts facts;
   private final NodeActivity activity;
   private final Doctor doctor;
+  private final Histories histories = new Histories(this);
 
   /** Of its own, so that neither a slow disk delays an event loop nor a SAVE an answer. */
   private final ExecutorService thread =
@@ -56,7 +58,7 @@ final class NodeDoctor implements Inquiry {
     NodeBase base = parts.base();
     this.self = new NodeId(base.store().actor());
     this.standing = parts.others().standing();
-    this.history = new LoadHistory(parts.metrics(), base.store(), base.clock());
+    this.history = new LoadHistory(parts.metrics(), base.store(), parts.capacity(), base.clock());
     this.facts = new NodeFacts(parts, history, isStopping);
     this.activity = new NodeActivity(parts, commands);
     this.doctor =
@@ -66,6 +68,10 @@ final class NodeDoctor implements Inquiry {
 
   Doctor doctor() {
     return doctor;
+  }
+
+  Histories histories() {
+    return histories;
   }
 
   /** To be called several times a second, on one thread. */

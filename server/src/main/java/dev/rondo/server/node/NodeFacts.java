@@ -1,8 +1,11 @@
 package dev.rondo.server.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.Settings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.config.Version;
@@ -14,9 +17,11 @@ import dev.rondo.server.tls.Tls;
 import dev.rondo.server.tls.TlsReport;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.StoreStatistics;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -46,6 +51,8 @@ final class NodeFacts implements Supplier<Facts> {
           "reported-redis-version",
           "sentinel-master-names",
           "sloppy-quorum");
+
+  private static final int SECRETS_DIGITS = 6;
 
   private final NodeParts parts;
   private final Config config;
@@ -92,6 +99,7 @@ final class NodeFacts implements Supplier<Facts> {
             .busiest()
             .map(most -> new Facts.SpreadScript(most.name(), most.inAMinute()))
             .orElse(null),
+        secrets(),
         settings());
   }
 
@@ -141,10 +149,29 @@ final class NodeFacts implements Supplier<Facts> {
     for (String name : SAME_EVERYWHERE) {
       settings.put(name, config.format(name).orElseThrow());
     }
-    // not even a hash of the password leaves the node
+    for (String name : parts.logbook().settings().values().keySet()) {
+      Settings.find(name)
+          .filter(setting -> !setting.isSecret())
+          .flatMap(setting -> config.format(name))
+          .ifPresent(value -> settings.put(name, value));
+    }
     settings.put(
         "requirepass",
         parts.clients().users().users().defaultAccount().needsNoPassword() ? "not set" : "set");
     return settings;
+  }
+
+  /** Too short to confirm a guess of a good password. */
+  private String secrets() {
+    List<String> all = new ArrayList<>(List.of(config.get(ClusterSettings.SECRET)));
+    parts
+        .clients()
+        .users()
+        .users()
+        .all()
+        .forEach(user -> all.add(user.name() + " " + user.rules()));
+    return UUID.nameUUIDFromBytes(all.toString().getBytes(UTF_8))
+        .toString()
+        .substring(0, SECRETS_DIGITS);
   }
 }

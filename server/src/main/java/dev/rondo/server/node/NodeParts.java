@@ -5,6 +5,7 @@ import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.connection.ClientLine;
+import dev.rondo.server.command.dispatch.Audit;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.table.CommandTable;
@@ -14,6 +15,7 @@ import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.events.KeyspaceNotifications;
 import dev.rondo.server.load.BigKeys;
+import dev.rondo.server.logbook.Logbook;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules.ExpiryListener;
 import dev.rondo.storage.key.Key;
@@ -34,11 +36,14 @@ record NodeParts(
     CommandMetrics metrics,
     BigKeys bigKeys,
     MaxMemoryConfig dataLimits,
-    Snapshots snapshots) {
+    Snapshots snapshots,
+    NodeLogbook logbook,
+    NodeCapacity capacity) {
   /** Creates the parts and connects them. None serves a request yet. */
   static NodeParts open(NodeBase base, WarmUp warmUp) throws IOException {
     Clients clients = Clients.open(base);
-    OtherNodes others = OtherNodes.open(base, clients, warmUp);
+    Logbook logbook = NodeLogbook.read(base);
+    OtherNodes others = OtherNodes.open(base, clients, logbook, warmUp);
     CommandMetrics metrics = CommandMetrics.of(base.config(), base.clock(), System::nanoTime);
     MaxMemoryConfig dataLimits =
         new MaxMemoryConfig(base, others, clients.pause(), metrics.server());
@@ -50,7 +55,9 @@ record NodeParts(
             metrics,
             new BigKeys(),
             dataLimits,
-            Snapshots.open(base, others));
+            Snapshots.open(base, others),
+            new NodeLogbook(base, logbook, clients.users().users(), others, dataLimits),
+            new NodeCapacity(base.config(), base.store(), metrics.load()));
     parts.listenToKeys();
     return parts;
   }
@@ -119,6 +126,7 @@ record NodeParts(
             new AccessControl(
                 clients.users().log(), session -> ClientLine.of(session, clock.millis())));
     dispatcher.minReplicas(new MinReplicas(minReplicas()::get, others::liveReplicas));
+    dispatcher.audit(new Audit(logbook.events()::addCommand));
     return dispatcher;
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.node.RingAdmin;
 import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ring.Ring;
@@ -15,6 +16,7 @@ import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.events.KeyspaceNotifications;
+import dev.rondo.server.logbook.Logbook;
 import dev.rondo.server.sentinel.Candidacy;
 import dev.rondo.server.shared.Exchange;
 import dev.rondo.storage.key.Key;
@@ -33,9 +35,10 @@ interface OtherNodes {
    *
    * @throws IOException when the port for other nodes is not available
    */
-  static OtherNodes open(NodeBase base, Clients clients, WarmUp warmUp) throws IOException {
+  static OtherNodes open(NodeBase base, Clients clients, Logbook logbook, WarmUp warmUp)
+      throws IOException {
     return base.clock() instanceof ClusterClock clock
-        ? new ClusterMember(base, clients, clock, warmUp)
+        ? new ClusterMember(base, clients, logbook, clock, warmUp)
         : new SingleNode(base, clients);
   }
 
@@ -94,6 +97,16 @@ interface OtherNodes {
 
   /** Shares libraries of functions. */
   Exchange libraries();
+
+  /** Shares the logbook. */
+  default Exchange logbook() {
+    return Exchange.ALONE;
+  }
+
+  /** Changes the ring; null if there is none. */
+  default @Nullable RingAdmin admin() {
+    return null;
+  }
 
   /** Shares changes of users. */
   Sharing users();

@@ -1,5 +1,6 @@
 package dev.rondo.server.node;
 
+import dev.rondo.server.health.Layout;
 import dev.rondo.server.metrics.AdminServer.Health;
 import java.util.HashMap;
 import java.util.List;
@@ -19,19 +20,26 @@ final class Probes {
 
   private final Supplier<Service> service;
   private final BooleanSupplier isDiskWritable;
+  private final Supplier<Layout> layouts;
   private final List<Executor> loops;
 
   /** The latest task of each event loop. A loop that hangs gets no further ones. */
   private final Map<Executor, CompletableFuture<?>> tasks = new HashMap<>();
 
-  Probes(Supplier<Service> service, BooleanSupplier isDiskWritable, List<Executor> loops) {
+  Probes(
+      Supplier<Service> service,
+      BooleanSupplier isDiskWritable,
+      Supplier<Layout> layouts,
+      List<Executor> loops) {
+    this.layouts = layouts;
     this.service = service;
     this.isDiskWritable = isDiskWritable;
     this.loops = loops;
   }
 
   Map<String, Supplier<Health>> byPath() {
-    return Map.of("/health", this::health, "/ready", this::ready, "/live", this::live);
+    return Map.of(
+        "/health", this::health, "/ready", this::ready, "/up", this::up, "/live", this::live);
   }
 
   /** Whether reads and writes work. */
@@ -51,6 +59,24 @@ final class Probes {
     Health live = live();
     Service now = service.get();
     return live.healthy() ? new Health(now.reads(), now.text()) : live;
+  }
+
+  /**
+   * Whether it is ready, and quorums can rely on it. A disruption budget that counts such nodes
+   * keeps the majority. If no node is up, clients need those that are ready.
+   */
+  Health up() {
+    Health ready = ready();
+    Layout layout = layouts.get();
+    boolean counts =
+        layout.isPlaced(layout.self())
+            ? layout.own().state() == Layout.State.UP
+            : layout.isSettled();
+    return !ready.healthy()
+            || counts
+            || layout.nodes().stream().noneMatch(node -> node.state() == Layout.State.UP)
+        ? ready
+        : new Health(false, "this node does not have all its data, or refuses writes");
   }
 
   /**

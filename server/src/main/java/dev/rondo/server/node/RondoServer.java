@@ -26,6 +26,7 @@ public final class RondoServer {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile @Nullable InetSocketAddress address;
   private volatile @Nullable String refusal;
+  private volatile @Nullable NodeAutopilot autopilot;
 
   private RondoServer() {}
 
@@ -71,7 +72,11 @@ public final class RondoServer {
     Clients clients = parts.clients();
     NodeReport report = new NodeReport(parts, this::address);
     CompletableFuture<CommandTable> commands = new CompletableFuture<>(); // DOCTOR is one of them
-    NodeDoctor doctor = new NodeDoctor(parts, commands::join, () -> name(config), stopping::get);
+    AtomicBoolean isAboutToStop = new AtomicBoolean();
+    NodeDoctor doctor =
+        new NodeDoctor(
+            parts, commands::join, () -> name(config), () -> stopping.get() || isAboutToStop.get());
+    NodeAutopilot pilot = new NodeAutopilot(parts, doctor, isAboutToStop);
     CommandTable table =
         new CommandCatalog(parts, report::figures, doctor, this::shutdownSoon).table();
     commands.complete(table);
@@ -80,6 +85,7 @@ public final class RondoServer {
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =
         new ClientPorts(parts.base(), clients, dispatcher, parts.metrics().server());
+    parts.logbook().settings().start();
     address = ports.open();
     AdminPages.open(parts, doctor, table, stopping::get);
     parts.others().start(dispatcher);
@@ -91,6 +97,8 @@ public final class RondoServer {
     clients
         .housekeeping()
         .start(ports::tick, lent::tick, report::sample, doctor::tick, parts.dataLimits()::tick);
+    pilot.start();
+    autopilot = pilot;
     // a stop begins with these, while all other parts still work
     resources.add(parts.others(), OtherNodes::handOver);
     resources.add(ports, ClientPorts::finish);
@@ -133,6 +141,17 @@ public final class RondoServer {
   /** Waits until the node has stopped. */
   public void awaitShutdown() throws InterruptedException {
     stopped.await();
+  }
+
+  /**
+   * Waits until the cluster can do without this node, for {@code shutdown-wait-time} at most. It
+   * serves meanwhile.
+   */
+  public void awaitTurnToStop() throws InterruptedException {
+    NodeAutopilot pilot = autopilot;
+    if (pilot != null && !stopping.get()) {
+      pilot.awaitTurnToStop();
+    }
   }
 
   /**

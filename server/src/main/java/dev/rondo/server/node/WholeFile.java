@@ -66,6 +66,11 @@ final class WholeFile implements StateFile, CatalogStore {
     return new WholeFile(dataDirectory, "USERS", true, new Inventory(dataDirectory));
   }
 
+  /** It may have secret settings. */
+  static WholeFile logbook(Path dataDirectory) {
+    return new WholeFile(dataDirectory, "LOGBOOK", true, new Inventory(dataDirectory));
+  }
+
   @Override
   public byte @Nullable [] load() {
     try {

@@ -5,11 +5,11 @@
  *
  * <p>Only {@code Main} uses this one.
  *
- * <p>In this module it may use {@code acl}, {@code backup}, {@code blocking}, {@code client},
- * {@code command}, {@code config}, {@code consistency}, {@code console}, {@code events}, {@code
- * eviction}, {@code functions}, {@code health}, {@code json}, {@code load}, {@code lua}, {@code
- * metrics}, {@code net}, {@code rdb}, {@code routing}, {@code script}, {@code sentinel}, {@code
- * session}, {@code shared}, {@code tls} and {@code tracking}.
+ * <p>In this module it may use {@code acl}, {@code autopilot}, {@code backup}, {@code blocking},
+ * {@code client}, {@code command}, {@code config}, {@code consistency}, {@code console}, {@code
+ * events}, {@code eviction}, {@code functions}, {@code health}, {@code json}, {@code load}, {@code
+ * logbook}, {@code lua}, {@code metrics}, {@code net}, {@code rdb}, {@code routing}, {@code
+ * script}, {@code sentinel}, {@code session}, {@code shared}, {@code tls} and {@code tracking}.
  */
 @NullMarked
 package dev.rondo.server.node;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ public final class CatalogExchange implements Exchange {
   private final String name;
   private final Function<byte[], ForwardRequest> showing;
   private final Function<String, ForwardRequest> asking;
+  private final Predicate<NodeId> knowsIt;
   private final Peers peers;
   private final Executor background;
   private final SharedCatalog catalog;
@@ -38,18 +40,21 @@ public final class CatalogExchange implements Exchange {
   /**
    * @param showing the request that sends a catalog
    * @param asking the request that asks for a catalog, given the digest of the local one
+   * @param knowsIt whether a node knows these requests
    * @param background merges other nodes' catalogs, which writes to the disk
    */
   private CatalogExchange(
       String name,
       Function<byte[], ForwardRequest> showing,
       Function<String, ForwardRequest> asking,
+      Predicate<NodeId> knowsIt,
       Peers peers,
       Executor background,
       SharedCatalog catalog) {
     this.name = name;
     this.showing = showing;
     this.asking = asking;
+    this.knowsIt = knowsIt;
     this.peers = peers;
     this.background = background;
     this.catalog = catalog;
@@ -62,6 +67,7 @@ public final class CatalogExchange implements Exchange {
         "libraries of functions",
         ForwardRequest.Libraries::new,
         ForwardRequest.MissedLibraries::new,
+        node -> true,
         peers,
         background,
         libraries);
@@ -73,9 +79,26 @@ public final class CatalogExchange implements Exchange {
         "users",
         ForwardRequest.Users::new,
         ForwardRequest.MissedUsers::new,
+        node -> true,
         peers,
         background,
         users);
+  }
+
+  /** One for the logbook. */
+  public static CatalogExchange ofLogbook(Peers peers, Executor background, SharedCatalog logbook) {
+    return new CatalogExchange(
+        "logbook",
+        ForwardRequest.Logbook::new,
+        ForwardRequest.MissedLogbook::new,
+        peers.state()::isUpgraded,
+        peers,
+        background,
+        logbook);
+  }
+
+  private List<NodeId> liveOthers() {
+    return peers.state().liveOthers().stream().filter(knowsIt).toList();
   }
 
   /** Starts polling the other nodes for their catalogs. */
@@ -84,7 +107,7 @@ public final class CatalogExchange implements Exchange {
   }
 
   private void ask() {
-    List<NodeId> live = peers.state().liveOthers();
+    List<NodeId> live = liveOthers();
     if (live.isEmpty()) {
       start();
       return;
@@ -117,7 +140,7 @@ public final class CatalogExchange implements Exchange {
   /** A node that misses it gets the catalog by polling. */
   @Override
   public void show(byte[] shown, Runnable done) {
-    peers.tell(peers.state().liveOthers(), showing.apply(shown), missed -> done.run());
+    peers.tell(liveOthers(), showing.apply(shown), missed -> done.run());
   }
 
   /** Merges another node's catalog. */

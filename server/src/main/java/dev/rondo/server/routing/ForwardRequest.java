@@ -412,6 +412,20 @@ sealed interface ForwardRequest {
         new RequestKind<>(17, (m, out) -> out.text(m.digest), in -> new MissedUsers(in.text()));
   }
 
+  /** A logbook to be merged; answered with nothing. Only for nodes of protocol version 9. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Logbook(byte[] catalog) implements ForwardRequest {
+    static final RequestKind<Logbook> KIND =
+        new RequestKind<>(
+            22, (m, out) -> out.bytes(m.catalog), in -> new Logbook(in.bytes(MAX_CATALOG_BYTES)));
+  }
+
+  /** As {@link MissedUsers}, for the logbook. */
+  record MissedLogbook(String digest) implements ForwardRequest {
+    static final RequestKind<MissedLogbook> KIND =
+        new RequestKind<>(23, (m, out) -> out.text(m.digest), in -> new MissedLogbook(in.text()));
+  }
+
   /**
    * How many clients of the node are subscribed to names of a kind; answered with numbers by name.
    *

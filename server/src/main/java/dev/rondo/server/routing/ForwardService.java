@@ -67,8 +67,7 @@ import org.slf4j.LoggerFactory;
  * it sends the reply.
  *
  * <p>Neither dispatcher has a routing: a request for another coordinator fails, and names that
- * node. Only commands that a router would forward are accepted, so one node cannot reconfigure or
- * stop another.
+ * node. Only commands that a router would forward are accepted.
  */
 public final class ForwardService implements ForwardHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardService.class);
@@ -92,6 +91,7 @@ public final class ForwardService implements ForwardHandler {
   private final RemoteTracking remoteTracking;
   private final CatalogExchange libraries;
   private final CatalogExchange users;
+  private final CatalogExchange logbook;
   private final ForeignAccounts accounts = new ForeignAccounts();
   private final Account unrestricted = Account.unrestricted();
   private final ForwardedOrders orders = new ForwardedOrders();
@@ -127,6 +127,7 @@ public final class ForwardService implements ForwardHandler {
       RemoteTracking remoteTracking,
       CatalogExchange libraries,
       CatalogExchange users,
+      CatalogExchange logbook,
       InstantSource clock,
       int databases,
       Supplier<RequestLimits> limits,
@@ -141,6 +142,7 @@ public final class ForwardService implements ForwardHandler {
     this.remoteTracking = remoteTracking;
     this.libraries = libraries;
     this.users = users;
+    this.logbook = logbook;
     this.clock = clock;
     this.databases = databases;
     this.limits = limits;
@@ -214,6 +216,10 @@ public final class ForwardService implements ForwardHandler {
         .on(MissedLibraries.class, (at, m, done) -> done.success(libraries.missedBy(m.digest())))
         .on(Users.class, (at, shown, done) -> users.merge(shown.catalog(), done))
         .on(MissedUsers.class, (at, m, done) -> done.success(users.missedBy(m.digest())))
+        .on(ForwardRequest.Logbook.class, (at, shown, done) -> logbook.merge(shown.catalog(), done))
+        .on(
+            ForwardRequest.MissedLogbook.class,
+            (at, m, done) -> done.success(logbook.missedBy(m.digest())))
         .complete();
   }
 

@@ -1,4 +1,4 @@
-// The slow commands and the clients of all nodes.
+// The events, the slow commands and the clients of all nodes.
 
 import {get} from './api.js';
 import {h} from './dom.js';
@@ -6,9 +6,34 @@ import {count, date, duration, micros, whole} from './format.js';
 import {empty, heading, nodeName, rowsOf, section, table, withoutNodes} from './parts.js';
 
 const MAX_ROWS = 100;
+const FEW_ROWS = 10;
 
 const command = (name) => h('code', name.toUpperCase().replace('|', ' ') || '–');
 const client = (address, name) => h('span.client', name ? [h('span.name', name), h('small', address)] : address);
+
+export const eventsPage = {
+  title: 'Events',
+  periodMillis: 2000,
+  load: () => get('events'),
+  view: (overview, data) => [
+    heading('Events', 'What has happened to the nodes, the ring, the settings, the users and whole databases.'),
+    data && section('Latest', 'The newest first', data.events.length
+      ? table([
+        ['Event', (row) => (row.user ? h('code', row.text) : row.text), 'main'],
+        ['Time', (row) => date(row.timeMillis)],
+        ['User', (row) => h('span.name', row.user ?? '–')],
+        ['Recorded by', (row) => row.node],
+      ], data.events)
+      : empty('Nothing has happened.')),
+  ],
+};
+
+/** One line for each command, the most frequent first. */
+function summary(rows) {
+  const kinds = [...new Set(rows.map((row) => row.command))].map((name) => rows.filter((row) => row.command === name));
+  return h('div.card.change', kinds.sort((a, b) => b.length - a.length).map((same) =>
+    h('p', command(same[0].command), h('span', `${count(same.length, 'time')}, up to ${micros(Math.max(...same.map((row) => row.micros)))}`))));
+}
 
 export const slowPage = {
   title: 'Slow commands',
@@ -20,6 +45,7 @@ export const slowPage = {
       heading('Slow commands', 'Commands that took longer than ', h('code', 'slowlog-log-slower-than'),
         '. Of their arguments, only the first keys that you may read are shown.'),
       data && withoutNodes(verdict, data.missing),
+      data && rows.length > FEW_ROWS && section('By command', '', summary(rows)),
       data && section('Latest', 'The newest first', rows.length
         ? table([
           ['Command', (row) => [command(row.command), row.keys.map((key) => [' ', h('span.key', key)])], 'main'],

@@ -3,7 +3,7 @@
 import {get} from './api.js';
 import {h} from './dom.js';
 import {bytes, micros, percent, short, time} from './format.js';
-import {addressOf, colourOf} from './parts.js';
+import {colourOf, labelOf} from './parts.js';
 
 const PERIOD_MILLIS = 5000;
 const HOUR_MILLIS = 3_600_000;
@@ -12,6 +12,7 @@ const HEIGHT = 132;
 
 const perSecond = (number) => (number * 1000) / PERIOD_MILLIS;
 const sum = (samples, field) => samples.reduce((total, sample) => total + sample[field], 0);
+const highest = (samples, field) => Math.max(...samples.map((sample) => sample[field] ?? 0)) / 1000;
 
 /** Each computes its value from the samples of one node, or of all nodes at one moment. */
 const GRAPHS = [
@@ -25,6 +26,10 @@ const GRAPHS = [
     of: (samples) => (sum(samples, 'reads') ? Math.max(0, 1 - sum(samples, 'diskReads') / sum(samples, 'reads')) : null)},
   {id: 'disk', title: 'Disk', unit: 'of stored data', text: bytes, least: 1 << 20, isBinary: true,
     of: (samples) => sum(samples, 'diskBytes')},
+  {id: 'processor', title: 'Processor', unit: 'of its share, busiest node', text: percent, least: 1,
+    of: (samples) => highest(samples, 'processorPermille')},
+  {id: 'capacity', title: 'Capacity', unit: 'used, fullest node', text: percent, least: 1, isShare: true,
+    of: (samples) => highest(samples, 'capacityPermille')},
 ];
 
 const samplesByNode = new Map(); // of each node by their time; a node that is down keeps its own
@@ -35,14 +40,15 @@ let drawn;
 
 /** Fetches the new samples, and returns those of the latest moment that all nodes have reported. */
 export async function loadHistory() {
-  let {answers} = await get('history', {after: Math.max(0, latest - 2 * PERIOD_MILLIS)});
-  if (latest && Object.keys(answers).some((id) => !complete.has(id))) ({answers} = await get('history'));
-  complete = new Set(Object.keys(answers));
+  let {answers, missing} = await get('history', {after: Math.max(0, latest - 2 * PERIOD_MILLIS)});
+  const live = () => Object.keys(answers).filter((id) => !missing.includes(id));
+  if (latest && live().some((id) => !complete.has(id))) ({answers, missing} = await get('history'));
+  complete = new Set(live());
   const ends = [];
   for (const [id, {samples}] of Object.entries(answers)) {
     if (!samplesByNode.has(id)) samplesByNode.set(id, new Map());
     for (const sample of samples) samplesByNode.get(id).set(sample.timeMillis, sample);
-    if (samples.length) ends.push(samples.at(-1).timeMillis);
+    if (samples.length && complete.has(id)) ends.push(samples.at(-1).timeMillis);
   }
   latest = Math.max(latest, ...ends);
   for (const samples of samplesByNode.values()) {
@@ -139,6 +145,6 @@ function showTip(tip, {cursor, data, over}, graph, verdict) {
   tip.classList.toggle('left', cursor.left > over.clientWidth / 2);
   tip.replaceChildren(h('p', time(data[0][cursor.idx])), ...verdict.nodes.map(({id}, i) => {
     const value = data[i + 1][cursor.idx];
-    return h('p', h(`i.dot.node-${colourOf(verdict, id)}`), addressOf(verdict, id), h('strong', value === null ? '–' : graph.text(value)));
+    return h('p', h(`i.dot.node-${colourOf(verdict, id)}`), labelOf(verdict, id), h('strong', value === null ? '–' : graph.text(value)));
   }));
 }

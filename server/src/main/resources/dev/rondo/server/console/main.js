@@ -1,6 +1,6 @@
 // Chooses the page, and keeps it and the verdict up to date.
 
-import {clientsPage, slowPage} from './activity.js';
+import {clientsPage, eventsPage, slowPage} from './activity.js';
 import {Failure, get, getOverview, logOut} from './api.js';
 import {h, render} from './dom.js';
 import {time} from './format.js';
@@ -17,8 +17,9 @@ const UNAUTHORIZED = 401;
 /** Each page has a title, load(fields) and view(overview, data, fields), and is loaded every periodMillis. */
 const PAGES = new Map([
   ['', overviewPage], ['ring', ringPage], ['keys', keysPage], ['key', keyPage], ['slow', slowPage], ['clients', clientsPage],
+  ['events', eventsPage],
 ]);
-const TABS = ['', 'ring', 'keys', 'slow', 'clients'];
+const TABS = ['', 'ring', 'keys', 'slow', 'clients', 'events'];
 
 const top = document.getElementById('top');
 const main = document.getElementById('page');

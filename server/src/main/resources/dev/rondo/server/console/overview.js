@@ -1,9 +1,9 @@
 // The first page: the verdict, its findings, the nodes and the graphs.
 
 import {h} from './dom.js';
-import {bytes, capital, duration, short} from './format.js';
+import {bytes, capital, date, duration, short} from './format.js';
 import {drawGraphs, graphs, loadHistory} from './graphs.js';
-import {badge, icon, nodeName, section} from './parts.js';
+import {addressed, badge, icon, nodeName, section} from './parts.js';
 
 const STATES = {
   up: ['ok', 'Up'],
@@ -30,12 +30,12 @@ export const overviewPage = {
       banner(overview),
       section('Nodes', '', nodes(overview)),
       section('Last hour', 'One line for each node', graphs(history)),
-      advice.length > 0 && section('Advice', '', h('ul.card.findings', advice.map(finding))),
+      advice.length > 0 && section('Advice', '', h('ul.card.findings', advice.map((each) => finding(verdict, each)))),
     ];
   },
 };
 
-function banner({verdict, change}) {
+function banner({verdict, plan}) {
   const urgent = verdict.findings.filter((each) => each.severity !== 'advice');
   const up = verdict.nodes.filter((node) => node.state === 'up').length;
   return h(`section.card.verdict.${verdict.status}`, {'aria-label': 'Verdict'},
@@ -43,15 +43,15 @@ function banner({verdict, change}) {
       icon(verdict.status),
       h('div',
         h('h1', {id: 'verdict'}, titleOf(verdict)),
-        h('p', capital(partsOf(verdict)[1]), ' ', change && h('a', {href: '#/ring'}, `The ring is changing (${change}).`))),
+        h('p', capital(partsOf(verdict)[1]), ' ', plan && h('a', {href: '#/ring'}, `The ring is changing (${plan}).`))),
       h('p.tally', h('strong', `${up} of ${verdict.nodes.length}`), verdict.nodes.length === 1 ? 'node up' : 'nodes up')),
-    urgent.length > 0 && h('ul.findings', urgent.map(finding)));
+    urgent.length > 0 && h('ul.findings', urgent.map((each) => finding(verdict, each))));
 }
 
-function finding({finding: name, severity, text, remedy, command}) {
+function finding(verdict, {finding: name, severity, text, remedy, command}) {
   return h('li',
     icon(severity),
-    h('div', h('p.found', text), h('p.remedy', remedy, ' ', command && h('code.command', command))),
+    h('div', h('p.found', text), h('p.remedy', remedy, ' ', command && h('code.command', addressed(verdict, command)))),
     h('span.check', {title: `The manual explains ${name} in DOCTOR.md`}, name));
 }
 
@@ -75,7 +75,7 @@ function card({verdict, figures}, node) {
   const figure = (name, value) => h('div', h('dt', name), h('dd', its ? value() : '–'));
   return h(`div.card.node.${node.state}`,
     h('div.node-head', nodeName(verdict, node.id), badge(...STATES[node.state])),
-    h('p.details', node.id, its && ` · version ${its.version} · up ${duration(its.uptimeMillis)}`),
+    h('p.details', node.name && node.address !== node.id && `${node.address} · `, node.id, its && ` · version ${its.version} · up ${duration(its.uptimeMillis)}`),
     h('dl',
       figure('Keys', () => short(its.keys)),
       figure('Data', () => bytes(its.storedBytes)),
@@ -83,5 +83,6 @@ function card({verdict, figures}, node) {
       figure('Clients', () => short(its.clients))),
     h(`p.may-stop.${node.mayStop ? 'yes' : 'no'}`,
       node.state !== 'down' && h('strong', node.mayStop ? 'May be stopped. ' : 'Do not stop. '),
+      node.downSinceMillis && h('strong', `Down since ${date(node.downSinceMillis)}. `),
       node.state === 'down' ? 'The other nodes cannot reach it.' : node.reason));
 }

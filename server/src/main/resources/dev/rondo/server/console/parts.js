@@ -21,10 +21,19 @@ export const badge = (kind, text) => h(`span.badge.${kind}`, text);
 /** The number of a node's colour, which is the same on all pages. */
 export const colourOf = (verdict, id) => Math.max(0, verdict.nodes.findIndex((node) => node.id === id)) % COLOURS;
 
-export const addressOf = (verdict, id) => verdict.nodes.find((node) => node.id === id)?.address ?? id;
+export function labelOf(verdict, id) {
+  const node = verdict.nodes.find((each) => each.id === id);
+  return node?.name ?? node?.address ?? id;
+}
+
+/** Adds the address of the node that serves the console to a command that asks a node. */
+export function addressed(verdict, command) {
+  const [, host, port] = /^\[?(.*?)]?:(\d+)$/.exec(verdict.nodes.find((node) => node.id === verdict.self).address) ?? [];
+  return host && /^rondo (?!server|plan)/.test(command) ? `${command} --host ${host} --port ${port}` : command;
+}
 
 export const nodeName = (verdict, id) =>
-  h('span.node-name', h(`i.dot.node-${colourOf(verdict, id)}`), addressOf(verdict, id));
+  h('span.node-name', h(`i.dot.node-${colourOf(verdict, id)}`), labelOf(verdict, id));
 
 export const heading = (title, ...explanation) => h('div.heading', h('h1', title), h('p', explanation));
 
@@ -40,7 +49,7 @@ export const bar = (share, label) =>
 
 /** Says which nodes are not part of a page. */
 export const withoutNodes = (verdict, ids) =>
-  ids.length > 0 && notice('warning', `No answer from ${ids.map((id) => addressOf(verdict, id)).join(', ')}.`);
+  ids.length > 0 && notice('warning', `No answer from ${ids.map((id) => labelOf(verdict, id)).join(', ')}.`);
 
 /**
  * A table, which becomes a list on a narrow screen.

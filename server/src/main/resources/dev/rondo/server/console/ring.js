@@ -2,7 +2,7 @@
 
 import {get} from './api.js';
 import {h} from './dom.js';
-import {capital, count, duration, percent, whole} from './format.js';
+import {bytes, capital, count, duration, percent, whole} from './format.js';
 import {badge, bar, colourOf, empty, heading, nodeName, section, table} from './parts.js';
 
 const SLOTS = 16_384;
@@ -86,16 +86,23 @@ function owners(verdict, {nodes, runs}) {
   ], [...nodes.keys()]);
 }
 
-function change({verdict, figures, change: kind}) {
-  if (!kind) return empty('No node is joining or leaving.');
+function change({verdict, figures, plan}) {
+  if (!plan) return empty('No node is joining or leaving.');
   const moves = Object.values(figures).map((its) => its.move).filter(Boolean);
   const done = moves.reduce((slots, move) => slots + move.slotsDone, 0);
   const all = moves.reduce((slots, move) => slots + move.slots, 0);
   const stuck = verdict.findings.find((each) => each.finding === 'ring-change-stuck');
   return h('div.card.change',
-    h('p', h('strong', capital(kind)), h('span', all ? `${whole(done)} of ${count(all, 'slot')} moved` : 'No slots are moving')),
+    h('p', h('strong', capital(plan)), h('span', all ? `${whole(done)} of ${count(all, 'slot')} moved` : 'No slots are moving')),
     bar(all ? done / all : 0, 'Slots moved'),
+    Object.entries(figures).filter(([, {move}]) => move?.bytes && move.slots).map(([id, {move}]) =>
+      h('p', nodeName(verdict, id), h('span', `${bytes(move.bytes)} received`, move.slotsDone > 0 && rest(move)))),
     stuck && h('p.stuck', stuck.text));
+}
+
+function rest({slots, slotsDone, bytes: received, millis}) {
+  const factor = (slots - slotsDone) / slotsDone;
+  return `; about ${bytes(received * factor)} and ${duration(millis * factor)} left`;
 }
 
 function repair({verdict, figures}) {

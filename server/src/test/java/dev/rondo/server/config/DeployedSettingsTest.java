@@ -74,7 +74,7 @@ class DeployedSettingsTest {
             .toList();
 
     assertThat(probes)
-        .containsExactly("startupProbe /live", "readinessProbe /ready", "livenessProbe /live");
+        .containsExactly("startupProbe /live", "readinessProbe /up", "livenessProbe /live");
   }
 
   /** The last line has a checksum of the chart and of the lines before it, so no Helm is needed. */

@@ -67,7 +67,16 @@ class VerdictTest {
           List.of(State.UP, State.DOWN, State.CATCHING_UP, State.JOINING, State.UP)
               .get("udcjo".indexOf(letter));
       nodes.add(
-          new Node(new NodeId(i), "n" + i, i <= 3 ? "east" : "west", "", state, 0, letter != 'o'));
+          new Node(
+              new NodeId(i),
+              "n" + i,
+              i <= 3 ? "east" : "west",
+              "",
+              state,
+              0,
+              letter != 'o',
+              "",
+              null));
     }
     Layout layout =
         new Layout(
@@ -205,7 +214,7 @@ class VerdictTest {
 
   @Test
   void aChangeOfTheRingNeedsItsNodesAndBothQuorums() {
-    change = new Layout.Change("join", ids("1234"), ranges("124"));
+    change = new Layout.Change("join", ids("4"), ids("1234"), ranges("124"));
 
     assertThat(verdict("uuuj", "123").status()).isEqualTo(Verdict.Status.OK);
     assertThat(mayStop(verdict("uuuj", "123"))).isEqualTo("nnnn");

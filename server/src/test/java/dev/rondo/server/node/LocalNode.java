@@ -163,6 +163,12 @@ final class LocalNode implements AutoCloseable {
     Objects.requireNonNull(server).awaitShutdown();
   }
 
+  /** As SIGTERM does. */
+  void stopInTurn() throws InterruptedException {
+    Objects.requireNonNull(server).awaitTurnToStop();
+    stop();
+  }
+
   void stop() {
     if (server != null) {
       server.shutdown();

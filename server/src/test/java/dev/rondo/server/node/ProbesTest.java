@@ -2,6 +2,8 @@ package dev.rondo.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.health.Layout;
+import dev.rondo.server.health.Layouts;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -9,12 +11,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ProbesTest {
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private Service service = Service.FULL;
   private boolean isDiskWritable = true;
-  private final Probes probes = new Probes(() -> service, () -> isDiskWritable, List.of(loop));
+  private Layout layout = Layouts.of(1, "0c 1u 2u");
+  private final Probes probes =
+      new Probes(() -> service, () -> isDiskWritable, () -> layout, List.of(loop));
 
   @AfterEach
   void stop() {
@@ -56,5 +62,19 @@ final class ProbesTest {
 
     assertThat(wasLive).isFalse();
     assertThat(probes.live().healthy()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0u 1d 2u, true",
+    "0c 1u 2u, false",
+    "0j 0d 1u 2u, false",
+    "0c 1c 2c, true",
+    "3j 0u 1u 2u, true"
+  })
+  void aDisruptionBudgetCountsOnlyNodesThatQuorumsCanRelyOn(String nodes, boolean counts) {
+    layout = Layouts.of(1, nodes);
+    assertThat(probes.up().healthy()).isEqualTo(counts);
+    assertThat(probes.ready().healthy()).isTrue();
   }
 }

@@ -183,6 +183,10 @@ final class ForwardCodecTest {
     assertThat(hex(ForwardCodec.encode(SUBSCRIBERS))).isEqualTo("010f02" + "02" + "02612a" + "00");
     assertThat(hex(ForwardCodec.encode(USERS))).isEqualTo("0110" + "03" + "616263");
     assertThat(hex(ForwardCodec.encode(MISSED_USERS))).isEqualTo("0111" + "02" + "6466");
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.Logbook(new byte[] {7}))))
+        .isEqualTo("0116" + "01" + "07");
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.MissedLogbook("df"))))
+        .isEqualTo("0117" + "02" + "6466");
     assertThat(hex(ForwardCodec.encode(FOR_USER)))
         .isEqualTo("0112" + "05" + "616c207e61" + "01" + CALLER_HEX + SET_HEX);
   }
@@ -218,6 +222,8 @@ final class ForwardCodecTest {
             MISSED_LIBRARIES,
             SUBSCRIBERS,
             USERS,
+            new ForwardRequest.Logbook(new byte[] {7}),
+            new ForwardRequest.MissedLogbook("df"),
             MISSED_USERS,
             FOR_USER,
             new ForwardRequest.Time(),

@@ -56,6 +56,8 @@ import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.functions.MemoryCatalogStore;
+import dev.rondo.server.logbook.Logbook;
+import dev.rondo.server.logbook.MemoryFile;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
@@ -288,6 +290,10 @@ final class FrontEnds implements AutoCloseable {
               new RemoteTracking(peers, 3, PutListener.NONE, () -> {}),
               CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
               CatalogExchange.ofUsers(peers, Runnable::run, sharedUsers),
+              CatalogExchange.ofLogbook(
+                  peers,
+                  Runnable::run,
+                  new Logbook(new MemoryFile(), replica::nextHybridTime, peers.state().self())),
               clock,
               DATABASES,
               () -> RequestLimits.DEFAULT,

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.keyspace.Consistency;
@@ -34,6 +35,8 @@ import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.consistency.ConsistencyPolicy;
 import dev.rondo.server.functions.Libraries;
 import dev.rondo.server.functions.MemoryCatalogStore;
+import dev.rondo.server.logbook.Logbook;
+import dev.rondo.server.logbook.MemoryFile;
 import dev.rondo.server.routing.CatalogExchange;
 import dev.rondo.server.routing.ClusterKeyspace;
 import dev.rondo.server.routing.ClusterRouting;
@@ -160,6 +163,10 @@ final class SimFrontEnd implements ForwardHandler {
         new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {}),
         CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
         CatalogExchange.ofUsers(peers, Runnable::run, users),
+        CatalogExchange.ofLogbook(
+            peers,
+            Runnable::run,
+            new Logbook(new MemoryFile(), replica::nextHybridTime, new NodeId(1))),
         clock,
         DATABASES,
         () -> RequestLimits.DEFAULT,

@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Declares CONFIG. Names and values are text in UTF-8, as in the file. */
 public final class ConfigCommands {
@@ -31,6 +33,12 @@ public final class ConfigCommands {
           "    Show the settings whose names match one of the glob-style patterns.",
           "SET <setting> <value> [<setting> <value> ...]",
           "    Change settings: all of them, or none when one is refused.",
+          "SHARE <setting> <value> [<setting> <value> ...]",
+          "    Change settings on all nodes, also on those that start or join later.",
+          "SHARED",
+          "    Show the shared settings.",
+          "UNSHARE <setting> [<setting> ...]",
+          "    Let each node return to its own values.",
           "RESETSTAT",
           "    Reset the statistics that INFO shows.",
           "REWRITE",
@@ -54,28 +62,29 @@ public final class ConfigCommands {
     this.background = background;
   }
 
-  /** The rows for the command table. */
-  public List<CommandSpec> rows() {
+  /** The rows for the command table, with further subcommands. */
+  public List<CommandSpec> rows(CommandSpec... more) {
+    Stream<CommandSpec> own =
+        Stream.of(
+            of("get", -3, this::get)
+                .complexity("O(N) with N settings times patterns")
+                .summary("Shows settings."),
+            CommandSpec.named("config|help", 2, SERVER, HELP)
+                .flags(LOADING, STALE)
+                .since("5.0.0")
+                .summary("Explains the subcommands."),
+            of("resetstat", 2, this::resetStatistics).summary("Resets the statistics."),
+            of("rewrite", 2, this::rewrite)
+                .since("2.8.0")
+                .summary("Writes the current settings into the config file."),
+            of("set", -4, this::set)
+                .secrets(ConfigCommands::secrets)
+                .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                .complexity("O(N) with N settings named")
+                .summary("Changes settings while the node runs."));
     return List.of(
         CommandSpec.container(
-                "config",
-                SERVER,
-                of("get", -3, this::get)
-                    .complexity("O(N) with N settings times patterns")
-                    .summary("Shows settings."),
-                CommandSpec.named("config|help", 2, SERVER, HELP)
-                    .flags(LOADING, STALE)
-                    .since("5.0.0")
-                    .summary("Explains the subcommands."),
-                of("resetstat", 2, this::resetStatistics).summary("Resets the statistics."),
-                of("rewrite", 2, this::rewrite)
-                    .since("2.8.0")
-                    .summary("Writes the current settings into the config file."),
-                of("set", -4, this::set)
-                    .secrets(ConfigCommands::secrets)
-                    .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                    .complexity("O(N) with N settings named")
-                    .summary("Changes settings while the node runs."))
+                "config", SERVER, Stream.concat(own, Stream.of(more)).toArray(CommandSpec[]::new))
             .since("2.0.0")
             .complexity("Depends on the subcommand")
             .summary("Shows and changes settings."));
@@ -88,11 +97,14 @@ public final class ConfigCommands {
   }
 
   private void get(Invocation call) {
-    List<String> patterns = new ArrayList<>();
-    for (int i = 2; i < call.argumentCount(); i++) {
-      patterns.add(text(call, i));
-    }
-    Map<String, String> found = config.find(patterns);
+    reply(call, config.find(names(call)));
+  }
+
+  static List<String> names(Invocation call) {
+    return IntStream.range(2, call.argumentCount()).mapToObj(i -> text(call, i)).toList();
+  }
+
+  static void reply(Invocation call, Map<String, String> found) {
     call.reply(
         out -> {
           out.map(found.size());
@@ -105,7 +117,7 @@ public final class ConfigCommands {
   }
 
   /** The positions of secret values in a CONFIG SET call. */
-  private static List<Integer> secrets(byte[][] arguments) {
+  static List<Integer> secrets(byte[][] arguments) {
     List<Integer> secrets = new ArrayList<>();
     for (int i = 2; i + 1 < arguments.length; i += 2) {
       if (Settings.find(Bytes.text(arguments[i])).filter(Setting::isSecret).isPresent()) {
@@ -115,7 +127,7 @@ public final class ConfigCommands {
     return secrets;
   }
 
-  private void set(Invocation call) {
+  static List<Config.Change> changes(Invocation call) {
     if (call.argumentCount() % 2 != 0) {
       throw CommandException.syntaxError();
     }
@@ -123,6 +135,11 @@ public final class ConfigCommands {
     for (int i = 2; i < call.argumentCount(); i += 2) {
       changes.add(new Config.Change(text(call, i), text(call, i + 1)));
     }
+    return changes;
+  }
+
+  private void set(Invocation call) {
+    List<Config.Change> changes = changes(call);
     try {
       config.set(changes);
     } catch (ConfigException e) {
@@ -157,7 +174,7 @@ public final class ConfigCommands {
     return new String(call.argument(i), StandardCharsets.UTF_8);
   }
 
-  private static CommandException refusal(ConfigException e) {
+  static CommandException refusal(ConfigException e) {
     return new CommandException(Bytes.text(e.redisError().getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -80,6 +80,7 @@ public final class Dispatcher {
   private final DataLimit dataLimit;
   private final AccessControl access;
   private MinReplicas minReplicas = MinReplicas.NONE;
+  private Audit audit = Audit.NONE;
 
   /**
    * Creates a dispatcher that runs all commands locally, has no data limit, and never blocks a
@@ -172,6 +173,14 @@ public final class Dispatcher {
   /** Sets the check of {@code min-replicas-to-write}; before the first request. */
   public void minReplicas(MinReplicas check) {
     minReplicas = check;
+  }
+
+  /**
+   * To be called before the first command. A forwarded one is reported by the node of its client,
+   * which knows the user.
+   */
+  public void audit(Audit reporter) {
+    audit = reporter;
   }
 
   /** The check of {@code min-replicas-to-write}. */
@@ -406,6 +415,9 @@ public final class Dispatcher {
     CommandSpec spec = command.spec();
     byte[][] arguments = command.arguments();
     spec.afterForwarding().ran(arguments, session, reply);
+    if (reply.length > 0 && reply[0] == '+') {
+      audit.ran(spec, arguments, session);
+    }
     if (!monitors.isEmpty() && !spec.is(ADMIN)) {
       monitors.feed(session, spec.shown(arguments));
     }
@@ -420,6 +432,9 @@ public final class Dispatcher {
   public void completed(Invocation call, long elapsedNanos, @Nullable String error) {
     observer.completed(call, elapsedNanos, error);
     CommandSpec spec = call.spec();
+    if (error == null) {
+      audit.ran(spec, call.arguments(), call.session());
+    }
     if (!monitors.isEmpty() && !spec.is(ADMIN) && !spec.is(SKIP_MONITOR)) {
       monitors.feed(call.session(), spec.shown(call.arguments()));
     }

@@ -1,0 +1,137 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.node.RingAdmin;
+import dev.rondo.server.autopilot.MissingPods;
+import dev.rondo.server.autopilot.Pods;
+import dev.rondo.server.autopilot.Replacements;
+import dev.rondo.server.autopilot.StatefulSet;
+import dev.rondo.server.autopilot.StopRequest;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.FailoverSettings;
+import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.health.Layout;
+import dev.rondo.server.health.Survey;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the autopilot and the logbook, on a thread that may wait for the disk and for Kubernetes.
+ */
+final class NodeAutopilot {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAutopilot.class);
+
+  private static final int TICK_MILLIS = 1000;
+  private static final int HISTORY_MILLIS = 15_000;
+
+  private final NodeParts parts;
+  private final Config config;
+  private final NodeDoctor doctor;
+  private final AtomicBoolean isAboutToStop;
+  private final @Nullable Pods pods;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "rondo-autopilot"));
+
+  /**
+   * @param isAboutToStop see {@link StopRequest}
+   */
+  NodeAutopilot(NodeParts parts, NodeDoctor doctor, AtomicBoolean isAboutToStop)
+      throws IOException {
+    this.parts = parts;
+    this.config = parts.base().config();
+    this.doctor = doctor;
+    this.isAboutToStop = isAboutToStop;
+    this.pods =
+        config.get(ClusterSettings.STATEFUL_SET)
+            ? StatefulSet.ofPod(config.get(ClusterSettings.NODE_NAME), System.getenv())
+            : null;
+  }
+
+  void start() {
+    parts.base().resources().add(parts.logbook(), NodeLogbook::save);
+    parts.base().resources().add(thread, NodeBase::await);
+    Consumer<Layout> tick = parts.logbook()::tick;
+    RingAdmin admin = parts.others().admin();
+    if (admin != null) {
+      tick = tick.andThen(new Replacements(admin::replace, admin::forget)::tick);
+    }
+    if (pods != null) {
+      tick =
+          tick.andThen(
+              new MissingPods(pods, config.get(ClusterSettings.REPLICAS), this::report)::tick);
+    }
+    every(TICK_MILLIS, tick);
+    if (config.get(MonitoringSettings.ADMIN_PORT) + config.get(MonitoringSettings.CONSOLE_TLS_PORT)
+        > 0) {
+      every(HISTORY_MILLIS, doctor.histories()::refresh);
+    }
+  }
+
+  private void every(int millis, Consumer<Layout> task) {
+    var unused =
+        thread.scheduleWithFixedDelay(
+            () -> Housekeeping.runSafely(() -> task.accept(doctor.doctor().layout())),
+            0,
+            millis,
+            TimeUnit.MILLISECONDS);
+  }
+
+  private void report(String event) {
+    LOG.info("{}", event);
+    parts.logbook().events().add(event);
+  }
+
+  /**
+   * Returns when this node may stop, when it is stopping anyway, or after {@code
+   * shutdown-wait-time}.
+   */
+  void awaitTurnToStop() throws InterruptedException {
+    RingAdmin admin = parts.others().admin();
+    if (admin == null) {
+      return;
+    }
+    Layout.Node self = doctor.doctor().layout().own();
+    StopRequest request =
+        new StopRequest(
+            this::survey,
+            isAboutToStop,
+            () -> admin.leave(self.id()),
+            pods,
+            config.get(ClusterSettings.REPLICAS));
+    RandomGenerator random = new SecureRandom();
+    Set<String> reported = new HashSet<>();
+    long begunNanos = System.nanoTime();
+    long limitNanos = TimeUnit.SECONDS.toNanos(config.get(FailoverSettings.SHUTDOWN_WAIT_TIME));
+    for (long waited = 0; waited < limitNanos; waited = System.nanoTime() - begunNanos) {
+      Optional<String> obstacle = request.obstacle(waited > limitNanos / 2);
+      obstacle
+          .filter(reported::add)
+          .ifPresent(reason -> report(self.label() + " waits to stop. " + reason));
+      // a random time, so that two nodes do not keep giving way to each other
+      if (obstacle.isEmpty()
+          || thread.awaitTermination(
+              TICK_MILLIS / 2 + random.nextLong(TICK_MILLIS), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    }
+  }
+
+  /** The first round may share questions that were open before. */
+  private Survey survey() {
+    doctor.doctor().refresh().join();
+    doctor.doctor().refresh().join();
+    return doctor.doctor().survey();
+  }
+}

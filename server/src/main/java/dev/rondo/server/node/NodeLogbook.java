@@ -1,0 +1,158 @@
+package dev.rondo.server.node;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.acl.Users;
+import dev.rondo.server.command.admin.ConfigSharing;
+import dev.rondo.server.command.admin.SharedSettings;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.Setting;
+import dev.rondo.server.health.Layout;
+import dev.rondo.server.logbook.CommonSettings;
+import dev.rondo.server.logbook.EventList;
+import dev.rondo.server.logbook.Logbook;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the {@link Logbook} with this node's settings, its disk and the other nodes.
+ * Thread-safe.
+ */
+final class NodeLogbook implements ConfigSharing.Cluster {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLogbook.class);
+
+  /** The ring and the users carry these to the other nodes. */
+  private static final Set<Setting<?>> SHARED_OTHERWISE =
+      Set.of(ClusterSettings.KEEP_TOGETHER, NetworkSettings.REQUIREPASS);
+
+  /** Before that, gossip may not have named all live nodes. */
+  private static final int FIRST_OBSERVED_TICK = 5;
+
+  private final NodeBase base;
+  private final Logbook logbook;
+  private final Users users;
+  private final OtherNodes others;
+  private final SharedSettings afterSet;
+  private final CommonSettings settings;
+  private final EventList events;
+
+  // Used only by the thread that ticks.
+  private long ticks;
+  private boolean isFailing;
+
+  NodeLogbook(
+      NodeBase base, Logbook logbook, Users users, OtherNodes others, MaxMemoryConfig limits) {
+    this.base = base;
+    this.logbook = logbook;
+    this.users = users;
+    this.others = others;
+    this.afterSet = limits.confirmedBy(others.settings(), base.background());
+    SharedSettings onlyHere = limits.confirmedBy(SharedSettings.NONE, base.background());
+    this.settings =
+        new CommonSettings(logbook, base.config(), changes -> onlyHere.changed(changes, () -> {}));
+    this.events = new EventList(logbook);
+  }
+
+  /** Reads the logbook of a data directory. */
+  static Logbook read(NodeBase base) throws IOException {
+    try {
+      return new Logbook(
+          WholeFile.logbook(base.directory()),
+          base.replica()::nextHybridTime,
+          new NodeId(base.store().actor()));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          "the file LOGBOOK in %s is damaged: %s. Delete it and inventory/LOGBOOK; other nodes send theirs"
+              .formatted(base.directory(), e.getMessage()),
+          e);
+    }
+  }
+
+  CommonSettings settings() {
+    return settings;
+  }
+
+  EventList events() {
+    return events;
+  }
+
+  /** To be called once a second, on a thread that may wait for the disk. */
+  void tick(Layout layout) {
+    String name = base.config().get(ClusterSettings.NODE_NAME);
+    if (!name.equals(events.nameOf(layout.self()))) {
+      logbook.put(Logbook.Section.NAMES, layout.self().toString(), name);
+    }
+    if (++ticks >= FIRST_OBSERVED_TICK && others.ring() != null) {
+      events.observe(layout);
+    }
+    if (logbook.isChanged() && save()) {
+      others.logbook().show(logbook.bytes(), () -> {});
+    }
+  }
+
+  /** Writes the latest events; false if the disk refuses them. */
+  boolean save() {
+    try {
+      logbook.save();
+      isFailing = false;
+    } catch (UncheckedIOException | StoreException e) {
+      if (!isFailing) {
+        LOG.warn("the logbook cannot be written", e);
+      }
+      isFailing = true;
+    }
+    return !isFailing;
+  }
+
+  @Override
+  public void share(List<Config.Change> changes, Completion<Boolean> done) {
+    settings.share(changes, setting -> !SHARED_OTHERWISE.contains(setting));
+    Completion<Boolean> rest =
+        Completions.then(done, sent -> afterSet.changed(changes, () -> publish(done)));
+    if (changes.stream()
+        .anyMatch(change -> change.name().equalsIgnoreCase(NetworkSettings.REQUIREPASS.name()))) {
+      users.passwordShared();
+      others.users().publish(rest);
+    } else {
+      rest.success(true);
+    }
+  }
+
+  @Override
+  public void unshare(List<String> names, Completion<Long> done) {
+    long count = 0;
+    for (String name : names) {
+      count += settings.unshare(name) ? 1 : 0;
+    }
+    publish(new AllOf<>(1, count, done));
+  }
+
+  @Override
+  public Map<String, String> shared() {
+    return settings.values();
+  }
+
+  private void publish(Completion<Boolean> done) {
+    var unused =
+        CompletableFuture.runAsync(logbook::save, base.background())
+            .whenComplete(
+                (saved, failure) -> {
+                  if (failure == null) {
+                    others.logbook().show(logbook.bytes(), () -> done.success(true));
+                  } else {
+                    done.failure(failure);
+                  }
+                });
+  }
+}
