@@ -247,7 +247,7 @@ scenario_queues() {
         if ((round > 0)); then
           queue_round "$seconds" $clients ${servers[i]} >>"$work/queues-$clients-$i"
         else
-          queue_round $((i == 0 ? 3 : (warm_up + 1) / 2)) $clients ${servers[i]} >"$work/queues-$clients-warm-$i"
+          queue_round $((i == 0 ? 3 : (i == 1 ? 1 : 3) * (warm_up + 1) / 2)) $clients ${servers[i]} >"$work/queues-$clients-warm-$i"
         fi
       done
     done
