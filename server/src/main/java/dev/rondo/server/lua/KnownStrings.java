@@ -6,28 +6,31 @@ import party.iroiro.luajava.LuaNatives;
 
 /**
  * Strings that are kept both in Lua's registry and in Java, because copying one across costs as
- * much as ten other calls of the binding. These are the words of the reply OK, and the first
- * arguments of the latest command: a loop repeats most of them.
+ * much as ten other calls of the binding. These are the words of the reply OK, and the short
+ * arguments of the latest commands: scripts repeat most of them.
  */
 final class KnownStrings {
-  private static final int ARGUMENTS = 4;
+  private static final int MAX_ARGUMENTS = 512;
   private static final int MAX_BYTES = 256;
 
   private final LuaNatives natives;
   private final int registry;
   private final int okName;
   private final int okValue;
-  private final int[] references = new int[ARGUMENTS];
-  private final byte[][] arguments = new byte[ARGUMENTS][0];
+
+  /** The reference of a table with the number of each known argument, from 1. */
+  private final int numbers;
+
+  private final byte[][] arguments = new byte[MAX_ARGUMENTS][0];
+  private int count;
 
   KnownStrings(Lua lua) {
     natives = lua.getLuaNatives();
     registry = natives.getRegistryIndex();
     okName = register(lua, "ok");
     okValue = register(lua, "OK");
-    for (int i = 0; i < ARGUMENTS; i++) {
-      references[i] = register(lua, "");
-    }
+    lua.createTable(0, MAX_ARGUMENTS);
+    numbers = lua.ref();
   }
 
   private static int register(Lua lua, String text) {
@@ -44,26 +47,34 @@ final class KnownStrings {
   }
 
   /**
-   * An argument of the running function, if it is the one remembered for its position; else null.
-   * May leave a value on the stack: Lua gives a function room for 20, and drops them when it
-   * returns.
-   *
-   * @param position 0 for the first
+   * Pushes the table that the next two methods need on top of the stack. A full one is replaced.
    */
-  byte @Nullable [] argument(long thread, int position) {
-    if (position >= ARGUMENTS) {
-      return null;
+  void pushTable(long thread) {
+    if (count == MAX_ARGUMENTS) {
+      natives.lua_createtable(thread, 0, MAX_ARGUMENTS);
+      natives.lua_rawseti(thread, registry, numbers);
+      count = 0;
     }
-    natives.luaJ_rawgeti(thread, registry, references[position]);
-    return natives.lua_rawequal(thread, position + 1, -1) != 0 ? arguments[position] : null;
+    natives.luaJ_rawgeti(thread, registry, numbers);
   }
 
-  /** Remembers an argument of the running function. The bytes must not be changed any more. */
-  void remember(long thread, int position, byte[] bytes) {
-    if (position < ARGUMENTS && bytes.length <= MAX_BYTES) {
-      natives.lua_pushvalue(thread, position + 1);
-      natives.lua_rawseti(thread, registry, references[position]);
-      arguments[position] = bytes;
+  /** The value at an index of the stack, if it is a known string; else null. */
+  byte @Nullable [] argument(long thread, int index) {
+    natives.lua_pushvalue(thread, index);
+    natives.luaJ_rawget(thread, -2);
+    int number = (int) natives.lua_tonumber(thread, -1);
+    natives.lua_settop(thread, -2);
+    return number == 0 ? null : arguments[number - 1];
+  }
+
+  /** Remembers the string at an index, and returns its bytes. They must not be changed any more. */
+  byte[] remember(long thread, int index, byte[] bytes) {
+    if (count < MAX_ARGUMENTS && bytes.length <= MAX_BYTES) {
+      arguments[count++] = bytes;
+      natives.lua_pushvalue(thread, index);
+      natives.lua_pushnumber(thread, count);
+      natives.lua_rawset(thread, -3);
     }
+    return bytes;
   }
 }

@@ -99,26 +99,22 @@ final class LuaStack {
     if (command.length == 0) {
       throw LuaFailure.reply("ERR Please specify at least one argument for this redis lib call");
     }
+    known.pushTable(thread);
     for (int i = 0; i < command.length; i++) {
-      byte[] repeated = known.argument(thread, i);
-      command[i] = repeated != null ? repeated : readArgument(i);
+      byte[] repeated = known.argument(thread, i + 1);
+      command[i] = repeated != null ? repeated : readArgument(i + 1);
     }
     clear(); // the arguments may have left no room for the reply
     return command;
   }
 
-  private byte[] readArgument(int position) {
-    int index = position + 1;
-    byte[] bytes =
-        switch (natives.lua_type(thread, index)) {
-          case STRING -> bytes(index);
-          case NUMBER -> text(natives.lua_tonumber(thread, index));
-          default ->
-              throw LuaFailure.reply(
-                  "ERR Lua redis lib command arguments must be strings or integers");
-        };
-    known.remember(thread, position, bytes);
-    return bytes;
+  private byte[] readArgument(int index) {
+    return switch (natives.lua_type(thread, index)) {
+      case STRING -> known.remember(thread, index, bytes(index));
+      case NUMBER -> text(natives.lua_tonumber(thread, index));
+      default ->
+          throw LuaFailure.reply("ERR Lua redis lib command arguments must be strings or integers");
+    };
   }
 
   /** Formats a number; negative zero becomes "0". */
