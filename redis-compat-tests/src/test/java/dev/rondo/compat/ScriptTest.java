@@ -143,6 +143,27 @@ class ScriptTest extends AgainstEachServer {
   }
 
   @Test
+  void pipelinedScriptsKeepTheirOrderAndTheirErrors() {
+    String script =
+        "EVAL \"local n = redis.call('incr', KEYS[1]) return n % 7 == 0 and redis.error_reply('MINE ' .. n) or n\" 1 count\r\n";
+    try (RawClient client = server().connect()) {
+      client.sendRaw((script.repeat(49) + "INCR count\r\n").repeat(6));
+      for (int i = 1; i <= 300; i++) {
+        assertThat(client.read().encode()).isEqualTo((i % 7 == 0 ? "-MINE " : ":") + i + "\r\n");
+      }
+    }
+  }
+
+  @Test
+  void manyDifferentArgumentsAreNotConfused() {
+    String script =
+        "for i = 1, 3000 do local text = 'v' .. i % 700 redis.call('set', KEYS[1], text) if redis.call('get', KEYS[1]) ~= text then return i end end return 0";
+    try (RawClient client = server().connect()) {
+      assertThat(client.call("EVAL", script, "1", "k").encode()).isEqualTo(":0\r\n");
+    }
+  }
+
+  @Test
   void aClientGetsItsReplyBeforeItsOwnMessage() {
     assumeTrue(isAtLeast(7.2));
     try (RawClient client = server().connect()) {

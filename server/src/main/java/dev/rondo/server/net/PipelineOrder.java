@@ -17,9 +17,9 @@ import java.util.Set;
  *
  * <p>Commands on different keys overlap. Each coordinator lets the writes take effect in their
  * order ({@link dev.rondo.cluster.keyspace.WriteOrder}). Between coordinators there is no order, so
- * a command that hands work to other clients waits for all earlier writes. In a cluster, scripts
- * with the same first key overlap as a <i>line</i>, whose order the routing keeps. Used only on the
- * connection's event loop.
+ * a command that hands work to other clients waits for all earlier writes. Scripts with the same
+ * first key overlap as a <i>line</i>, whose order the routing keeps. Used only on the connection's
+ * event loop.
  */
 public final class PipelineOrder {
   /**
@@ -34,6 +34,7 @@ public final class PipelineOrder {
 
   private final Session session;
   private final boolean inCluster;
+  private final boolean hasLines;
   private final Set<Key> keys = new HashSet<>();
 
   /** The open scripts of the line, the oldest first. */
@@ -43,7 +44,8 @@ public final class PipelineOrder {
   private int writes;
   private int writingScripts;
 
-  public PipelineOrder(Session session, boolean inCluster) {
+  public PipelineOrder(Session session, boolean inCluster, boolean hasLines) {
+    this.hasLines = hasLines;
     this.session = session;
     this.inCluster = inCluster;
   }
@@ -70,7 +72,7 @@ public final class PipelineOrder {
   }
 
   private boolean joinsLine(CommandSpec spec, List<Key> named) {
-    return inCluster
+    return hasLines
         && spec.transactionRunner() != null
         && spec.changesData()
         && !named.isEmpty()

@@ -16,6 +16,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.events.KeyspaceNotifications;
 import dev.rondo.server.load.BigKeys;
 import dev.rondo.server.logbook.Logbook;
+import dev.rondo.server.routing.ScriptLines;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules.ExpiryListener;
 import dev.rondo.storage.key.Key;
@@ -127,6 +128,7 @@ record NodeParts(
                 clients.users().log(), session -> ClientLine.of(session, clock.millis())));
     dispatcher.minReplicas(new MinReplicas(minReplicas()::get, others::liveReplicas));
     dispatcher.audit(new Audit(logbook.events()::addCommand));
+    dispatcher.scriptLines(ScriptLines.ofSingleNode());
     return dispatcher;
   }
 

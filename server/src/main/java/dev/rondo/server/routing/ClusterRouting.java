@@ -34,7 +34,7 @@ public final class ClusterRouting implements CommandRouting {
     this.peers = peers;
     this.router = new Router(peers.state(), needsOneSlot);
     this.local = local;
-    this.scripts = new ScriptLines(this::start, () -> !needsOneSlot.getAsBoolean());
+    this.scripts = new ScriptLines(this::start, nanos -> !needsOneSlot.getAsBoolean());
   }
 
   @Override

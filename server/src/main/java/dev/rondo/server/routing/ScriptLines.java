@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.session.Session;
@@ -12,16 +13,22 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
  * Keeps the order of a client's scripts with the same first key, which a pipeline lets overlap. One
  * is under way at a time. Those that have arrived meanwhile follow as one transaction, so that they
- * share its round trips. Each line is used only on its client's event loop.
+ * share its commit. Each line is used only on its client's event loop.
  */
-final class ScriptLines {
+public final class ScriptLines {
+  /**
+   * On a single node, slower scripts gain nothing, and together they could reach the limits of one.
+   */
+  private static final long QUICK_NANOS = 20_000_000;
+
   /** Further scripts wait for the next transaction. */
   private static final long MAX_BYTES = 256 << 10;
 
@@ -30,48 +37,63 @@ final class ScriptLines {
   private record Waiting(RoutedCall call, ReplyTarget target) {}
 
   private final BiConsumer<RoutedCall, ReplyTarget> start;
-  private final BooleanSupplier mayJoin;
+  private final LongPredicate mayJoin;
   private final Map<Name, Queue<Waiting>> lines = new ConcurrentHashMap<>();
 
   /**
    * @param start runs a call
-   * @param mayJoin whether scripts may become one transaction
+   * @param mayJoin whether scripts may become one transaction, given the nanoseconds for each of
+   *     the last ones
    */
-  ScriptLines(BiConsumer<RoutedCall, ReplyTarget> start, BooleanSupplier mayJoin) {
+  ScriptLines(BiConsumer<RoutedCall, ReplyTarget> start, LongPredicate mayJoin) {
     this.start = start;
     this.mayJoin = mayJoin;
+  }
+
+  /** Runs the writing scripts of a node without a cluster. */
+  public static CommandRouting ofSingleNode() {
+    ScriptLines lines = new ScriptLines(RoutedCall::runHere, nanos -> nanos < QUICK_NANOS);
+    return (dispatcher, command, session, consistency, target) -> {
+      RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
+      List<Key> keys = call.keys();
+      if (keys.isEmpty()) {
+        call.runHere(target);
+      } else {
+        lines.run(call, keys.get(0), target);
+      }
+    };
   }
 
   void run(RoutedCall script, Key firstKey, ReplyTarget target) {
     Name name = new Name(script.session, firstKey);
     Queue<Waiting> line = lines.putIfAbsent(name, new ArrayDeque<>(0));
     if (line == null) {
-      start.accept(script, new Turn(name, List.of(target)));
+      start.accept(script, new Turn(name, script, List.of(target)));
     } else {
       line.add(new Waiting(script, target));
     }
   }
 
-  private void startNext(Name name) {
+  private void startNext(Name name, boolean joins) {
     Queue<Waiting> line = Objects.requireNonNull(lines.get(name));
     if (line.isEmpty()) {
       lines.remove(name);
       return;
     }
-    List<Waiting> next = take(line);
+    List<Waiting> next = take(line, joins);
     RoutedCall first = next.get(0).call();
     start.accept(
         next.size() == 1
             ? first
             : new RoutedScripts(first, next.stream().map(each -> each.call().command).toList()),
-        new Turn(name, next.stream().map(Waiting::target).toList()));
+        new Turn(name, first, next.stream().map(Waiting::target).toList()));
   }
 
-  private List<Waiting> take(Queue<Waiting> line) {
+  private static List<Waiting> take(Queue<Waiting> line, boolean joins) {
     List<Waiting> taken = new ArrayList<>(List.of(line.remove()));
     RoutedCall first = taken.get(0).call();
     long bytes = first.command.sizeBytes();
-    while (!line.isEmpty() && mayJoin.getAsBoolean()) {
+    while (!line.isEmpty() && joins) {
       RoutedCall next = line.element().call();
       bytes += next.command.sizeBytes();
       if (bytes > MAX_BYTES || !next.consistency.equals(first.consistency)) {
@@ -87,7 +109,12 @@ final class ScriptLines {
     private final Name name;
     private final List<ReplyTarget> targets;
 
-    Turn(Name name, List<ReplyTarget> targets) {
+    private final LongSupplier nanoClock;
+    private final long begunNanos;
+
+    Turn(Name name, RoutedCall first, List<ReplyTarget> targets) {
+      this.nanoClock = first.dispatcher.nanoClock();
+      this.begunNanos = nanoClock.getAsLong();
       this.name = name;
       this.targets = targets;
     }
@@ -112,7 +139,8 @@ final class ScriptLines {
           .connection()
           .execute(
               () -> {
-                startNext(name);
+                startNext(
+                    name, mayJoin.test((nanoClock.getAsLong() - begunNanos) / targets.size()));
                 IntStream.range(0, targets.size()).forEach(reply);
               });
     }

@@ -81,6 +81,7 @@ public final class Dispatcher {
   private final AccessControl access;
   private MinReplicas minReplicas = MinReplicas.NONE;
   private Audit audit = Audit.NONE;
+  private @Nullable CommandRouting scriptLines;
 
   /**
    * Creates a dispatcher that runs all commands locally, has no data limit, and never blocks a
@@ -181,6 +182,19 @@ public final class Dispatcher {
    */
   public void audit(Audit reporter) {
     audit = reporter;
+  }
+
+  /**
+   * Sets what orders a client's writing scripts where nothing is routed; to be called before the
+   * first command.
+   */
+  public void scriptLines(CommandRouting lines) {
+    scriptLines = lines;
+  }
+
+  /** Whether a client's scripts with the same first key keep their order although they overlap. */
+  public boolean ordersScripts() {
+    return routing != null || scriptLines != null;
   }
 
   /** The check of {@code min-replicas-to-write}. */
@@ -305,10 +319,14 @@ public final class Dispatcher {
 
   /** Runs a checked command on the node that is responsible for it. */
   public void route(Command command, Session session, Consistency consistency, ReplyTarget target) {
-    if (routing == null) {
-      runHere(command, session, consistency, target);
-    } else {
+    if (routing != null) {
       routing.route(this, command, session, consistency, target);
+    } else if (scriptLines != null
+        && command.spec().transactionRunner() != null
+        && command.spec().changesData()) {
+      scriptLines.route(this, command, session, consistency, target);
+    } else {
+      runHere(command, session, consistency, target);
     }
   }
 
