@@ -276,11 +276,15 @@ public final class SimNetwork {
     stream.lastArrivalNanos = Math.max(stream.lastArrivalNanos + 1, now + delayNanos(stream.link));
     String label = stream.label(message);
     int life = stream.link.to.life();
+    // a reply takes the connection of its request, which ends with the process that sent it
+    int fromLife = stream.link.from.life();
     simulation.after(
-        stream.lastArrivalNanos - now, label, () -> arrive(stream, arriving, label, life));
+        stream.lastArrivalNanos - now,
+        label,
+        () -> arrive(stream, arriving, label, fromLife, life));
   }
 
-  private void arrive(Stream stream, Message message, String label, int life) {
+  private void arrive(Stream stream, Message message, String label, int fromLife, int life) {
     Link link = stream.link;
     SimNode from = link.from;
     SimNode to = link.to;
@@ -289,7 +293,7 @@ public final class SimNetwork {
     }
     simulation.trace(label, contents(message));
     link.isOpen = true;
-    int fromLife = from.life();
+
     Inbox.ReplyTo replyTo =
         reply -> {
           if (from.isRunning() && from.life() == fromLife && to.isRunning()) {
