@@ -13,6 +13,7 @@ import dev.rondo.storage.store.ScanPage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,9 +57,15 @@ class SlotFetchTest {
 
   /** Answers the only open request, and returns its node and kind. */
   private String answer(Status status) {
-    List<TestPeers.Sent> sent = peers.takeSent();
+    List<TestPeers.Sent> sent = Awaitility.await().until(peers::takeSent, some -> !some.isEmpty());
     assertThat(sent).hasSize(1);
     NodeId asked = sent.get(0).to();
+    if (sent.get(0).message() instanceof Message.FetchBodies bodies) {
+      peers.requests.replied(
+          asked,
+          new Message.FetchBodiesReply(bodies.id(), status, ScanPage.END, 1, 0, new byte[0]));
+      return asked.actor() + " BODIES";
+    }
     Message.FetchRows request = (Message.FetchRows) sent.get(0).message();
     peers.requests.replied(
         asked, new Message.FetchRowsReply(request.id(), status, ScanPage.END, new byte[0]));
@@ -72,6 +79,7 @@ class SlotFetchTest {
 
   @Test
   void rowsComeFromTheGivingNodeAndVersionsFromTheOthers() {
+    assertThat(answer(Status.FAILED)).isEqualTo("1 BODIES");
     assertThat(answer(Status.OK)).isEqualTo("2 FULL_OR_OFFER");
     assertThat(answer(Status.OK)).isEqualTo("1 VERSION");
     assertThat(answer(Status.OK)).isEqualTo("3 VERSION");
@@ -80,6 +88,7 @@ class SlotFetchTest {
 
   @Test
   void damagedReplicasAreSkipped() {
+    assertThat(answer(Status.FAILED)).isEqualTo("1 BODIES");
     assertThat(answer(Status.OK)).isEqualTo("2 FULL_OR_OFFER");
     assertThat(answer(Status.FAILED)).isEqualTo("1 VERSION");
     assertThat(answer(Status.FAILED)).isEqualTo("3 VERSION");
@@ -88,12 +97,20 @@ class SlotFetchTest {
 
   @Test
   void oneReplicaMustSendAllRows() {
+    assertThat(answer(Status.FAILED)).isEqualTo("1 BODIES");
     assertThat(answer(Status.FAILED)).isEqualTo("2 FULL_OR_OFFER");
     assertThat(answer(Status.FAILED)).isEqualTo("1 FULL_OR_OFFER");
     assertThat(answer(Status.FAILED)).isEqualTo("3 FULL_OR_OFFER");
     assertThat(answer(Status.FAILED)).isEqualTo("2 FULL_OR_OFFER");
     assertThat(answer(Status.OK)).isEqualTo("1 FULL_OR_OFFER");
     assertThat(answer(Status.OK)).isEqualTo("3 VERSION");
+    assertCompletes();
+  }
+
+  @Test
+  void afterTheBodiesAllVersionsAreCompared() {
+    assertThat(Stream.generate(() -> answer(Status.OK)).limit(4).toList())
+        .containsExactly("1 BODIES", "2 VERSION", "1 VERSION", "3 VERSION");
     assertCompletes();
   }
 }
