@@ -4,6 +4,7 @@ import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.Machine;
 import dev.rondo.storage.engine.StoreLimits;
 import dev.rondo.storage.engine.StoreResources;
 import dev.rondo.storage.entry.TreeElements;
@@ -54,6 +55,7 @@ final class SimDisk {
 
   private final Set<Key> damaged = new HashSet<>();
   private int boots;
+  private boolean hasLostWitness;
   private SimTable table;
   private SimLog log = new SimLog();
   private SimBodyFiles bodies = new SimBodyFiles();
@@ -95,7 +97,17 @@ final class SimDisk {
 
   /** Opens the store of a process that starts now. */
   DiskStore open(InstantSource clock, SimThreads threads) {
-    return open(table, log, bodies, random.nextLong(), clock, threads);
+    DiskStore store = open(table, log, bodies, random.nextLong(), clock, threads);
+    hasLostWitness = false;
+    return store;
+  }
+
+  /** It has no witness. Unless it needs one, only the marks expose an old copy. */
+  private record SimMachine(String bootId, boolean needsWitness) implements Machine {}
+
+  /** The next process starts in a new container on the same machine. */
+  void loseWitness() {
+    hasLostWitness = true;
   }
 
   private DiskStore open(
@@ -120,7 +132,7 @@ final class SimDisk {
                 (key, row) -> {},
                 threads,
                 limits,
-                () -> "boot " + boots),
+                new SimMachine("boot " + boots, hasLostWitness)),
             new ExpiryRules((key, entry) -> false, (key, entry) -> {}));
     store.pauseExpiry(true);
     threads.afterTask(() -> check(store));

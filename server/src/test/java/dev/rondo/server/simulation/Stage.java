@@ -161,7 +161,10 @@ final class Stage {
       case STOP -> ifRunning(first, first::vanish);
       case RESTART -> restart(first, first::crash, () -> {});
       case LOSE_POWER -> restart(first, first::losePower, () -> {});
-      case RESTORE -> restart(first, first::crash, Objects.requireNonNull(snapshots.get(first)));
+      case RESTORE -> {
+        first.disk.loseWitness();
+        restart(first, first::crash, Objects.requireNonNull(snapshots.get(first)));
+      }
       case PURGE -> repairAfter(SETTLE_AGE_MILLIS + 500);
     }
   }

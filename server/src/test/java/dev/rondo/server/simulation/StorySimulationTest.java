@@ -172,6 +172,12 @@ final class StorySimulationTest {
     actAsOneNode(1, THREE, plots);
   }
 
+  /** The copy is too recent for the marks, and only one other node has the writes since. */
+  @Test
+  void storiesOfARecentCopy() {
+    actAsOneNode(1, THREE, List.of(Plot.of(join(CUT_OFF.of("C"), RESTORE.of("A")))));
+  }
+
   @Test
   void storiesOfAFlush() {
     List<Plot> plots =

@@ -24,12 +24,15 @@ final class LinuxMachine implements Machine {
 
   private final ByteBuffer witness;
 
-  private LinuxMachine(ByteBuffer witness) {
+  private final boolean needsWitness;
+
+  private LinuxMachine(ByteBuffer witness, boolean needsWitness) {
+    this.needsWitness = needsWitness;
     this.witness = witness;
   }
 
   static Machine withoutWitness() {
-    return new LinuxMachine(ByteBuffer.allocate(Long.BYTES));
+    return new LinuxMachine(ByteBuffer.allocate(Long.BYTES), false);
   }
 
   /** The name has the path, too, because a copy of a directory has the same actor. */
@@ -41,11 +44,10 @@ final class LinuxMachine implements Machine {
 
   static Machine withWitness(Path file) {
     try {
-      return new LinuxMachine(map(file));
+      return new LinuxMachine(map(file), true);
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.info(
-          "a disk that loses writes is noticed only if the machine restarts: {}", e.toString());
-      return withoutWitness();
+      LOG.info("this node has no witness, so it recovers after each crash: {}", e.toString());
+      return new LinuxMachine(ByteBuffer.allocate(Long.BYTES), true);
     }
   }
 
@@ -79,6 +81,11 @@ final class LinuxMachine implements Machine {
     } catch (IOException notLinux) {
       return "";
     }
+  }
+
+  @Override
+  public boolean needsWitness() {
+    return needsWitness;
   }
 
   @Override

@@ -33,9 +33,11 @@ final class LostWrites {
     byte[] lastBootId = table.get(Family.META, MetaRows.UNFORCED);
     if (lastBootId != null && (bootId.length == 0 || !Arrays.equals(lastBootId, bootId))) {
       note("the node was not shut down, and the machine may have restarted since");
+    } else if (lastBootId != null && machine.needsWitness() && machine.witnessed() == 0) {
+      note("the node was not shut down, and its directory may be an earlier copy");
     }
     allowsUnforced = fsync != Fsync.ALWAYS;
-    if (allowsUnforced) {
+    if (allowsUnforced || machine.needsWitness()) {
       table.put(Family.META, MetaRows.UNFORCED, bootId);
     } else {
       noteAllForced();

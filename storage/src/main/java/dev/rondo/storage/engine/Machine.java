@@ -8,6 +8,13 @@ public interface Machine {
   /** Differs after each start of the operating system; empty if it is unknown. */
   String bootId();
 
+  /**
+   * Whether only a witness proves that a directory which was not closed is the latest, and no copy.
+   */
+  default boolean needsWitness() {
+    return false;
+  }
+
   /** The last position given to {@link #witness} since the machine started; 0 if it is unknown. */
   default long witnessed() {
     return 0;

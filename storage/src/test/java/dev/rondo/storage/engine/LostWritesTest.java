@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class LostWritesTest {
   @TempDir Path directory;
@@ -97,6 +99,14 @@ class LostWritesTest {
     assertThat(mayHaveLostWrites(latest, witnessIn("of latest")))
         .isEqualTo(witnessIn("none").bootId().isEmpty());
     assertThat(mayHaveLostWrites(data(), LinuxMachine.withWitness(witness))).isFalse();
+  }
+
+  /** As a snapshot of a running node's volume in a new container. */
+  @ParameterizedTest
+  @EnumSource(Fsync.class)
+  void withoutItsWitnessOnlyAClosedDirectoryIsTrusted(Fsync fsync) throws IOException {
+    assertThat(mayHaveLostWrites(killed(fsync, witnessIn("first")), witnessIn("second"))).isTrue();
+    assertThat(mayHaveLostWrites(data(), witnessIn("third"))).isFalse();
   }
 
   private Machine witnessIn(String name) {
