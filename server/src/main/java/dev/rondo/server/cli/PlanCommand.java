@@ -1,6 +1,5 @@
 package dev.rondo.server.cli;
 
-import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.server.config.InvalidSettingException;
 import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.json.Json;
@@ -96,7 +95,7 @@ final class PlanCommand implements Callable<Integer> {
 
   @Option(
       names = "--disk-read-cost",
-      defaultValue = "190",
+      defaultValue = "70",
       description = "The same for a read from the disk. Default: ${DEFAULT-VALUE}")
   private double diskReadMicros;
 
@@ -176,7 +175,7 @@ final class PlanCommand implements Callable<Integer> {
     fields.put("disk-bytes", plan.diskBytes());
     fields.put("network-bytes-per-second", plan.networkBytes());
     fields.put("busy-cores", Math.round(plan.cores()));
-    fields.put("replace-seconds", plan.replaceSeconds(NodeSettings.MOVE_BYTES_PER_SECOND));
+    fields.put("replace-seconds", plan.replaceSeconds());
     return fields;
   }
 
@@ -208,9 +207,8 @@ final class PlanCommand implements Callable<Integer> {
             100 * SizePlan.IN_MEMORY),
         "Network: clients use any node, which gets sessions from others and sends them copies.",
         text(
-            "A lost node is replaced in %,d seconds at the default move-bandwidth, and in %,d at best.",
-            plan.replaceSeconds(NodeSettings.MOVE_BYTES_PER_SECOND),
-            plan.replaceSeconds(SizePlan.FASTEST_MOVE_BYTES_PER_SECOND)),
+            "A lost node is replaced in about %,d seconds; on busy nodes, expect twice as long.",
+            plan.replaceSeconds()),
         "",
         "Machines differ by a factor of two and more. Before you buy some, measure a read and a write"
             + " on one of them, and name them with --read-cost and --write-cost.");

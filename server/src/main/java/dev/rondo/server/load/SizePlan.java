@@ -30,8 +30,8 @@ public record SizePlan(
   /** Replaced and expired sessions may take as much of the disk as the present ones. */
   public static final int DISK_FACTOR = 2;
 
-  /** The speed of a join without a limit; see docs/PERFORMANCE.md. */
-  public static final long FASTEST_MOVE_BYTES_PER_SECOND = 100_000_000;
+  /** The speed of a join; see docs/PERFORMANCE.md. The default move-bandwidth allows it. */
+  private static final long MOVE_BYTES_PER_SECOND = 55_000_000;
 
   /** A topology with more nodes does not fit a gossip packet, see docs/MOVEMENT.md. */
   public static final int MAX_NODES = 300;
@@ -94,8 +94,8 @@ public record SizePlan(
   }
 
   /** How long a new node takes to fetch the sessions of a lost one. */
-  public long replaceSeconds(long bytesPerSecond) {
-    return Math.round(diskBytes * TARGET / DISK_FACTOR / bytesPerSecond);
+  public long replaceSeconds() {
+    return Math.round(diskBytes * TARGET / DISK_FACTOR / MOVE_BYTES_PER_SECOND);
   }
 
   /** The cost of a load on the given number of nodes, when clients pick nodes at random. */

@@ -84,6 +84,6 @@ class SizePlanTest {
   void replacementFetchesTheSessionsOfOneNode() {
     SizePlan plan =
         SizePlan.withNodes(15, new SizePlan.Load(50_000_000, 1900, 0, 0, 3, 1, 8), COSTS);
-    assertThat(plan.replaceSeconds(100_000_000)).isEqualTo(200);
+    assertThat(plan.replaceSeconds()).isEqualTo(364);
   }
 }
