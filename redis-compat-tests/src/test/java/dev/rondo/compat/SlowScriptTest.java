@@ -61,11 +61,20 @@ class SlowScriptTest extends AgainstEachServer {
 
   @Test
   void aTransactionEndsWithItsKilledScript() {
+    killTransactionAfter("SET", "k", "1");
+  }
+
+  @Test
+  void aKilledTransactionDoesNotConfirmItsMessages() {
+    killTransactionAfter("EVAL", "return redis.call('publish', 'news', 1)", "0");
+  }
+
+  private void killTransactionAfter(String... command) {
     skipOnRedis("there the changes of a transaction cannot be undone");
     try (RawClient slow = server().connect();
         RawClient other = server().connect()) {
       slow.call("MULTI");
-      slow.call("SET", "k", "1");
+      slow.call(command);
       slow.call("EVAL", "while true do end", "1", "k");
       slow.send("EXEC");
       Awaitility.await()
@@ -75,6 +84,25 @@ class SlowScriptTest extends AgainstEachServer {
       assertThat(slow.read().encode())
           .isEqualTo("-ERR Script killed by user with SCRIPT KILL...\r\n");
       assertThat(other.call("EXISTS", "k").encode()).isEqualTo(":0\r\n");
+    }
+  }
+
+  @Test
+  void aPauseHoldsBackTheRestOfAPipeline() {
+    skipOnRedis("there a busy script keeps CLIENT PAUSE out");
+    try (RawClient slow = server().connect();
+        RawClient other = server().connect()) {
+      slow.sendRaw(
+          "EVAL \"while true do end\" 1 k\r\nEVAL \"return redis.call('incr', KEYS[1])\" 1 k\r\n");
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> other.call("EVAL", "return 1", "1", "k").encode().equals(BUSY));
+      other.call("CLIENT", "PAUSE", "60000", "WRITE");
+      other.call("SCRIPT", "KILL");
+      assertThat(slow.read().encode()).contains("Script killed");
+      assertThat(other.call("INFO", "clients").encode()).contains("blocked_clients:1");
+      other.call("CLIENT", "UNPAUSE");
+      assertThat(slow.read().encode()).isEqualTo(":1\r\n");
     }
   }
 

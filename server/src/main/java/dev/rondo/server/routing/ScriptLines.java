@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;
@@ -78,6 +79,11 @@ public final class ScriptLines {
     Queue<Waiting> line = Objects.requireNonNull(lines.get(name));
     if (line.isEmpty()) {
       lines.remove(name);
+      return;
+    }
+    ClientPause pause = line.element().call().dispatcher.pause();
+    if (pause.mode() != ClientPause.Mode.NONE) {
+      pause.whenOver(() -> name.session().connection().execute(() -> startNext(name, joins)));
       return;
     }
     List<Waiting> next = take(line, joins);

@@ -36,6 +36,10 @@ final class AfterCommit {
     tasks.add(new Task(send, bytes));
   }
 
+  boolean isEmpty() {
+    return tasks.isEmpty();
+  }
+
   /** Runs all tasks in their order, and then another one; perhaps on other threads. */
   void run(Runnable then) {
     for (runPortion(); !tasks.isEmpty(); runPortion()) {

@@ -167,6 +167,11 @@ public final class Execution {
     afterCommit.add(task, bytes);
   }
 
+  /** Whether something waits for the commit. */
+  boolean awaitsCommit() {
+    return !afterCommit.isEmpty();
+  }
+
   /** Runs a task when the attempt has succeeded, whether it has changed anything or not. */
   public void whenDone(Runnable task) {
     if (done) {

@@ -160,7 +160,7 @@ final class ScriptRun<T extends @Nullable Object>
       return;
     }
     Execution.Stop stop = execution.stopped();
-    if (stop != null && !request.isOneScript() && view.isChanged()) {
+    if (stop != null && !request.isOneScript() && (view.isChanged() || execution.awaitsCommit())) {
       throw stop.failure(); // the other commands' replies describe changes that are discarded
     } else if (stop != null) {
       succeed(result);

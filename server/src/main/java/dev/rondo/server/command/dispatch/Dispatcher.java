@@ -197,6 +197,11 @@ public final class Dispatcher {
     return routing != null || scriptLines != null;
   }
 
+  /** The state of CLIENT PAUSE. */
+  public ClientPause pause() {
+    return pause;
+  }
+
   /** The check of {@code min-replicas-to-write}. */
   public MinReplicas minReplicas() {
     return minReplicas;
