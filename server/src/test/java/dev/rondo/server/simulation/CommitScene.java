@@ -198,7 +198,10 @@ final class CommitScene {
   void awaitEmptyLedgers() {
     long endNanos = simulation.nowNanos() + SWEEP.toNanos();
     while (!ledgers.stream().allMatch(this::isEmpty)) {
-      assertThat(simulation.nowNanos()).as("the time of empty ledgers").isLessThan(endNanos);
+      if (simulation.nowNanos() >= endNanos) {
+        cluster.repair(); // a holder may have crashed before it sent a removal
+        assertThat(ledgers).allMatch(this::isEmpty);
+      }
       pass(1000);
     }
   }
