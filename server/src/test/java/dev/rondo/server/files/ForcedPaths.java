@@ -21,7 +21,7 @@ public final class ForcedPaths {
     void run() throws IOException;
   }
 
-  /** The absolute paths that a task forces, in order. */
+  /** The absolute paths that a task forces on this thread, in order. */
   public static List<Path> of(Task task) throws IOException {
     Path events = Files.createTempFile("forced", ".jfr");
     try (Recording recording = new Recording()) {
@@ -32,6 +32,7 @@ public final class ForcedPaths {
       recording.dump(events);
       return RecordingFile.readAllEvents(events).stream()
           .filter(event -> event.getEventType().getName().equals(EVENT))
+          .filter(event -> event.getThread().getJavaThreadId() == Thread.currentThread().getId())
           .sorted(Comparator.comparing(RecordedEvent::getStartTime))
           .map(event -> Path.of(event.getString("path")).toAbsolutePath())
           .toList();

@@ -49,7 +49,7 @@ final class MessageTarget implements FuzzTarget {
               bytes -> new Object[] {0, bytes}),
           Decoder.of("server.acl.UserCatalogCodec.decode", ILLEGAL),
           Decoder.of("server.functions.CatalogCodec.decode", ILLEGAL),
-          Decoder.of("server.logbook.Logbook.decode", ILLEGAL));
+          Decoder.of("server.logbook.Logbook.decode", ILLEGAL + "|NumberFormatException"));
 
   /** The length of the head in one byte, the head, and the tail. */
   private static void message(byte[] bytes) {

@@ -182,7 +182,8 @@ class DoctorTest {
         .isEqualTo(3);
     assertThat(first.rondo("doctor", "--may-stop", third.address(), "--wait").status()).isZero();
 
-    first.send(IntStream.range(0, 10_000).mapToObj(i -> "SET {hinted}" + i + " v"));
+    // more than the limit, because a busy machine may refuse some
+    first.send(IntStream.range(0, 15_000).mapToObj(i -> "SET {hinted}" + i + " v"));
     assertThat(awaitFinding(second, Check.HINTS_PILE_UP).text())
         .contains("hints", "for " + third.address());
 
