@@ -109,6 +109,9 @@ scenario_churn() {
   done
   wait "$writer"
   redis-cli -p "$rondo_port" flushdb >/dev/null
-  sleep 120
-  disk_over_data "two minutes after FLUSHDB"
+  # each row is deleted before its file is freed
+  for minute in 1 2 3 4 5; do
+    sleep 60
+    disk_over_data "minute $minute after FLUSHDB"
+  done
 }
