@@ -1,9 +1,9 @@
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.server.command.replies.LazyList;
-import dev.rondo.server.rdb.RdbPayload;
-import dev.rondo.server.rdb.RestoredValue;
-import dev.rondo.server.rdb.RestoredValue.HashValue;
+import dev.rondo.server.redis.rdb.RdbPayload;
+import dev.rondo.server.redis.rdb.RestoredValue;
+import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.stream.StreamFigures;
 import dev.rondo.storage.stream.StreamId;

@@ -8,7 +8,9 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -24,13 +26,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Which code may use which, over the main classes of all modules (the server sees them all). A rule
- * about a package that does not exist yet holds.
- */
+/** Which code may use which, over the main classes of all modules (the server sees them all). */
 @AnalyzeClasses(packages = "dev.rondo", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
 
@@ -39,23 +40,28 @@ final class ArchitectureTest {
   private static final String STORAGE = "dev.rondo.storage..";
   private static final String ROCKSDB = "dev.rondo.storage.table..";
   private static final String CLUSTER = "dev.rondo.cluster..";
-  private static final String TLS = "dev.rondo.server.tls..";
+  private static final String TLS = "dev.rondo.server.edge.tls..";
   private static final String CLUSTER_NETTY = "dev.rondo.cluster.netty..";
   private static final String SERVER = "dev.rondo.server..";
-  private static final String SERVER_NET = "dev.rondo.server.net..";
-  private static final String CLIENT = "dev.rondo.server.client..";
-  private static final String CLI = "dev.rondo.server.cli..";
+  private static final String SERVER_NET = "dev.rondo.server.edge.net..";
+  private static final String CLIENT = "dev.rondo.server.redis.client..";
+  private static final String CLI = "dev.rondo.server.tools.cli..";
+
+  private static final String TOOLS = "dev.rondo.server.tools..";
+
+  /** Packages of the server that only hold other packages. */
+  private static final Set<String> GROUPS =
+      Set.of("redis", "support", "edge", "feature", "admin", "tools");
 
   @ArchTest
   static final ArchRule everyClassIsInAModule =
-      classes().should().resideInAnyPackage(RESP, STORAGE, CLUSTER, SERVER).allowEmptyShould(true);
+      classes().should().resideInAnyPackage(RESP, STORAGE, CLUSTER, SERVER);
 
   @ArchTest
   static final ArchRule everyPackageIsNullMarked =
       classes()
           .should(be(inANullMarkedPackage()))
-          .because("a package without @NullMarked is not checked for null")
-          .allowEmptyShould(true);
+          .because("a package without @NullMarked is not checked for null");
 
   @ArchTest static final ArchRule respKnowsNoSibling = mayNotKnow(RESP, STORAGE, CLUSTER, SERVER);
 
@@ -63,6 +69,62 @@ final class ArchitectureTest {
   static final ArchRule storageKnowsNoSibling = mayNotKnow(STORAGE, RESP, CLUSTER, SERVER);
 
   @ArchTest static final ArchRule clusterKnowsOnlyStorage = mayNotKnow(CLUSTER, RESP, SERVER);
+
+  @ArchTest
+  static final ArchRule serverHasLayers =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("main")
+          .definedBy("dev.rondo.server")
+          .layer("tools")
+          .definedBy(TOOLS)
+          .layer("node")
+          .definedBy("dev.rondo.server.node")
+          .layer("routing")
+          .definedBy("dev.rondo.server.routing")
+          .layer("admin")
+          .definedBy("dev.rondo.server.admin..")
+          .layer("command")
+          .definedBy("dev.rondo.server.command..")
+          .layer("feature")
+          .definedBy("dev.rondo.server.feature..")
+          .layer("edge")
+          .definedBy("dev.rondo.server.edge..")
+          .layer("config")
+          .definedBy("dev.rondo.server.config")
+          .layer("redis")
+          .definedBy("dev.rondo.server.redis..")
+          .layer("support")
+          .definedBy("dev.rondo.server.support..")
+          .whereLayer("main")
+          .mayNotBeAccessedByAnyLayer()
+          .whereLayer("tools")
+          .mayOnlyBeAccessedByLayers("main")
+          .whereLayer("node")
+          .mayOnlyBeAccessedByLayers("main")
+          .whereLayer("routing")
+          .mayOnlyBeAccessedByLayers("node", "admin")
+          .whereLayer("admin")
+          .mayOnlyBeAccessedByLayers("main", "tools", "node", "command")
+          .whereLayer("redis")
+          .mayNotAccessAnyLayer()
+          .whereLayer("support")
+          .mayNotAccessAnyLayer()
+          .ensureAllClassesAreContainedInArchitectureIgnoring(RESP, STORAGE, CLUSTER);
+
+  @ArchTest
+  static final ArchRule onlyToolsUseTheirLibraries =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(TOOLS)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("picocli..", "com.moilioncircle..");
+
+  /** So nothing in the module uses {@code node}, which connects all its parts. */
+  @ArchTest
+  static final ArchRule clusterHasNoCycles =
+      slices().matching("dev.rondo.cluster.(*)..").should().beFreeOfCycles();
 
   /** The tools' client speaks to servers through Netty's Redis codec. */
   @ArchTest
@@ -72,8 +134,7 @@ final class ArchitectureTest {
           .resideOutsideOfPackages(RESP, SERVER_NET, TLS, CLUSTER_NETTY, CLIENT)
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("io.netty..")
-          .allowEmptyShould(true);
+          .resideInAPackage("io.netty..");
 
   @ArchTest
   static final ArchRule rocksDbStaysInItsPackage =
@@ -82,8 +143,7 @@ final class ArchitectureTest {
           .resideOutsideOfPackage(ROCKSDB)
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("org.rocksdb..")
-          .allowEmptyShould(true);
+          .resideInAPackage("org.rocksdb..");
 
   @ArchTest
   static final ArchRule clusterLogicIsGivenItsWorld =
@@ -93,38 +153,28 @@ final class ArchitectureTest {
           .dependOnClassesThat(threadsSocketsOrFiles())
           .orShould()
           .accessTargetWhere(target(ambientTimeOrRandomness()))
-          .because("the same code runs on real nodes and inside the simulator")
-          .allowEmptyShould(true);
+          .because("the same code runs on real nodes and inside the simulator");
 
   @ArchTest
   static final ArchRule nobodySleeps =
       noClasses()
           .should()
           .accessTargetWhere(target(sleep()))
-          .because("a scheduler waits, and a test can drive it")
-          .allowEmptyShould(true);
+          .because("a scheduler waits, and a test can drive it");
 
   @ArchTest
   static final ArchRule loggingGoesThroughSlf4j =
-      noClasses()
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("java.util.logging..")
-          .allowEmptyShould(true);
+      noClasses().should().dependOnClassesThat().resideInAPackage("java.util.logging..");
 
   @ArchTest
   static final ArchRule onlyTheCommandLinePrints =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage(CLI)
-          .should(ACCESS_STANDARD_STREAMS)
-          .allowEmptyShould(true);
+      noClasses().that().resideOutsideOfPackage(CLI).should(ACCESS_STANDARD_STREAMS);
 
   /** The last paragraph of a package's page is the rule, for the packages below it, too. */
   @ArchTest
   static void packagesUseOnlyWhatTheirPagesAllow(JavaClasses classes) throws IOException {
     for (JavaPackage module : classes.getPackage("dev.rondo").getSubpackages()) {
-      for (JavaPackage user : module.getSubpackages()) {
+      for (JavaPackage user : partsOf(module)) {
         Path page =
             Path.of(
                 "..",
@@ -136,7 +186,7 @@ final class ArchitectureTest {
         assertThat(text).as("%s", page).contains(MAY_USE);
         String allowed = text.substring(text.indexOf(MAY_USE));
         String[] forbidden =
-            module.getSubpackages().stream()
+            partsOf(module).stream()
                 .filter(
                     other ->
                         !other.equals(user)
@@ -150,14 +200,23 @@ final class ArchitectureTest {
     }
   }
 
+  private static List<JavaPackage> partsOf(JavaPackage module) {
+    return module.getSubpackages().stream()
+        .flatMap(
+            part ->
+                GROUPS.contains(part.getRelativeName())
+                    ? part.getSubpackages().stream()
+                    : Stream.of(part))
+        .toList();
+  }
+
   private static ArchRule mayNotKnow(String module, String... others) {
     return noClasses()
         .that()
         .resideInAPackage(module)
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(others)
-        .allowEmptyShould(true);
+        .resideInAnyPackage(others);
   }
 
   private static DescribedPredicate<JavaClass> inANullMarkedPackage() {

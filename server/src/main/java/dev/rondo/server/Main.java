@@ -1,8 +1,8 @@
 package dev.rondo.server;
 
-import dev.rondo.server.cli.NodeStarter;
-import dev.rondo.server.cli.RondoCli;
 import dev.rondo.server.node.RondoServer;
+import dev.rondo.server.tools.cli.NodeStarter;
+import dev.rondo.server.tools.cli.RondoCli;
 import java.net.InetSocketAddress;
 import java.security.Security;
 import org.jspecify.annotations.Nullable;

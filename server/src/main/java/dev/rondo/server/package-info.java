@@ -1,19 +1,16 @@
 /**
- * A whole node. {@link dev.rondo.server.Main} starts the process, and {@code node} creates all
- * parts and connects them.
+ * A whole node, and its tools. {@code Main} starts the process.
  *
- * <p>The way of a command: {@code net} receives it, the dispatcher in {@code command} checks it,
- * {@code routing} sends it to another node if necessary, and a handler in a package below {@code
- * command} runs it on the keyspace of {@code dev.rondo.cluster}.
+ * <pre>
+ *   tools                          the command line, import and export
+ *   node                           creates the parts below, and connects them
+ *   edge -> command -> routing     the way of a request: connection, checks and handler, other nodes
+ *   feature, admin, config         what serves several commands; what serves operators; settings
+ *   redis, support                 Redis's formats and languages; helpers that know no node
+ * </pre>
  *
- * <p>Around that: {@code session} and {@code consistency} hold what a client has set; {@code
- * config} the settings; {@code metrics} and {@code load} what can be observed; {@code blocking},
- * {@code tracking}, {@code events}, {@code script}, {@code functions}, {@code eviction}, {@code
- * acl}, {@code tls}, {@code migration} and {@code backup} one feature each; {@code shared} the
- * catalogs that nodes exchange; {@code cli} the command line; {@code text}, {@code rdb} and {@code
- * lua} algorithms, formats and the script interpreter.
- *
- * <p>This package uses {@code cli} and {@code node}, and no other package uses it.
+ * <p>A handler runs on a keyspace of {@link dev.rondo.cluster}. Each package's page ends with the
+ * packages that it may use. {@code ArchitectureTest} enforces these lists and the layers.
  */
 @NullMarked
 package dev.rondo.server;

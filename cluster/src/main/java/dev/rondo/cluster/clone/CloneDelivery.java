@@ -179,7 +179,7 @@ public final class CloneDelivery {
       Completion<Boolean> fetched =
           Completions.of(
               changed -> {
-                hasIt(node);
+                deliveredTo(node);
                 ended.success(true);
               },
               cause -> requests.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
@@ -202,7 +202,7 @@ public final class CloneDelivery {
       }
     }
 
-    private synchronized void hasIt(NodeId node) {
+    private synchronized void deliveredTo(NodeId node) {
       quorum.answered(node, state);
     }
 

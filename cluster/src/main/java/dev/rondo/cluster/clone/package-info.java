@@ -4,7 +4,7 @@
  * dev.rondo.cluster.clone.CloneDelivery}).
  *
  * <p>In this module it may use {@code keyspace}, {@code peer}, {@code quorum}, {@code replica},
- * {@code replication} and {@code transport}.
+ * {@code replication}, {@code transport} and {@code vectorclock}.
  */
 @NullMarked
 package dev.rondo.cluster.clone;

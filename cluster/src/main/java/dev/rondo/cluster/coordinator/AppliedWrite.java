@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record AppliedWrite<T extends @Nullable Object>(
     Part part,
-    Writes.Request request,
+    WriteAdmission.Request request,
     @Nullable Lease lease,
     boolean isLeased,
     UnconfirmedKeys.OpenWrite open,
@@ -62,7 +62,7 @@ record AppliedWrite<T extends @Nullable Object>(
 
   boolean allowsFallbacks() {
     return !flushes()
-        && request.mode() == Writes.Mode.SLOPPY
+        && request.mode() == WriteAdmission.Mode.SLOPPY
         && request.level() != Level.Named.SERIAL;
   }
 

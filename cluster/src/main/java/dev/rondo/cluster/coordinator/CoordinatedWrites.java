@@ -4,7 +4,6 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.MarkedException;
@@ -12,6 +11,7 @@ import dev.rondo.cluster.keyspace.RefusedException;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -37,7 +37,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that this node coordinates. Each waits until {@link Writes} allows it, for its
+ * The writes that this node coordinates. Each waits until {@link WriteAdmission} allows it, for its
  * client's earlier writes, and for claims and marks on its keys. Then it is applied to this node's
  * copy, and the result is sent to the other replicas. Thread-safe.
  */
@@ -60,8 +60,8 @@ public final class CoordinatedWrites {
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
   private final WaitPolicy waitPolicy;
-  private final LeaseAuthority.Holder holder;
-  private final Writes writes;
+  private final LeasePermit.Holder holder;
+  private final WriteAdmission writes;
   private final Replication replication;
   private final MarkedException.Waiting marks;
 
@@ -72,7 +72,7 @@ public final class CoordinatedWrites {
       SlotLeases leases,
       UnconfirmedKeys unconfirmed,
       WaitPolicy waitPolicy,
-      Writes writes,
+      WriteAdmission writes,
       Replication replication,
       MarkedException.Waiting marks) {
     this.marks = marks;
@@ -82,14 +82,14 @@ public final class CoordinatedWrites {
     this.leases = leases;
     this.unconfirmed = unconfirmed;
     this.waitPolicy = waitPolicy;
-    this.holder = new LeaseAuthority.Holder(state, local, leases, unconfirmed, writes);
+    this.holder = new LeasePermit.Holder(state, local, leases, unconfirmed, writes);
     this.writes = writes;
     this.replication = replication;
   }
 
   /** Changes one key. */
   public <T extends @Nullable Object> void update(
-      Writes.Request request, Update<T> update, Completion<T> done) {
+      WriteAdmission.Request request, Update<T> update, Completion<T> done) {
     run(
         request,
         request.deadlineNanos(),
@@ -102,7 +102,7 @@ public final class CoordinatedWrites {
                 .apply(
                     present.keys().get(0),
                     update,
-                    authority(present, lease),
+                    permit(present, lease),
                     new Applied<>(present, lease, update.turn(), RowWrite::result, ended)));
   }
 
@@ -112,8 +112,9 @@ public final class CoordinatedWrites {
    * @param done receives whether it has a row
    */
   public void writeBack(Key key, long deadlineNanos, Completion<Boolean> done) {
-    Writes.Request request =
-        new Writes.Request(List.of(key), null, Level.Named.QUORUM, Writes.Mode.READ, deadlineNanos);
+    WriteAdmission.Request request =
+        new WriteAdmission.Request(
+            List.of(key), null, Level.Named.QUORUM, WriteAdmission.Mode.READ, deadlineNanos);
     writes.run(
         request,
         done,
@@ -123,14 +124,14 @@ public final class CoordinatedWrites {
           } else {
             Completion<RowWrite<Boolean>> applied =
                 new Applied<>(request, lease, null, write -> write.basis().size() > 0, ended);
-            local.writes().writeBack(key, authority(request, lease), applied);
+            local.writes().writeBack(key, permit(request, lease), applied);
           }
         });
   }
 
   /** Runs a transaction on the keys of a request. */
   public <T extends @Nullable Object> void transact(
-      Writes.Request request, Transaction<T> work, Completion<T> done) {
+      WriteAdmission.Request request, Transaction<T> work, Completion<T> done) {
     transact(request, work.turn(), hasLease -> work, () -> {}, done);
   }
 
@@ -145,7 +146,7 @@ public final class CoordinatedWrites {
    * @param sent runs when its changes are applied here and on their way to the replicas
    */
   public <T extends @Nullable Object> void transact(
-      Writes.Request request,
+      WriteAdmission.Request request,
       WriteOrder.@Nullable Turn turn,
       Work<T> work,
       Runnable sent,
@@ -169,14 +170,14 @@ public final class CoordinatedWrites {
               .applyAll(
                   present.keys(),
                   work.choose(lease != null),
-                  authority(present, lease),
+                  permit(present, lease),
                   replicating(present, lease, open, applied, ended));
         });
   }
 
   /** Runs a transaction on all keys. */
   public <T extends @Nullable Object> void transactExclusively(
-      Writes.Request request, Transaction<T> work, Completion<T> done) {
+      WriteAdmission.Request request, Transaction<T> work, Completion<T> done) {
     run(
         request,
         request.deadlineNanos(),
@@ -189,21 +190,21 @@ public final class CoordinatedWrites {
               .writes()
               .applyExclusively(
                   work,
-                  authority(present, lease),
+                  permit(present, lease),
                   new UsedKeys(unconfirmed, state, open, lease),
                   replicating(present, lease, open, () -> end(work.turn()), ended));
         });
   }
 
   private interface Allowed<T extends @Nullable Object> {
-    void run(Writes.Request request, @Nullable Lease lease, Completion<T> done);
+    void run(WriteAdmission.Request request, @Nullable Lease lease, Completion<T> done);
   }
 
   /**
    * @param waitUntilNanos the first deadline; a write that has waited gets a new one to replicate
    */
   private <T extends @Nullable Object> void run(
-      Writes.Request request,
+      WriteAdmission.Request request,
       long waitUntilNanos,
       WriteOrder.@Nullable Turn turn,
       boolean needsElements,
@@ -262,13 +263,13 @@ public final class CoordinatedWrites {
     }
   }
 
-  private Authority authority(Writes.Request request, @Nullable Lease lease) {
-    return lease == null ? Authority.WITHOUT_LEASE : holder.authority(request, lease);
+  private WritePermit permit(WriteAdmission.Request request, @Nullable Lease lease) {
+    return lease == null ? WritePermit.WITHOUT_LEASE : holder.permit(request, lease);
   }
 
   /** Sends what a write of one key did to the other replicas. It is open from its creation on. */
   private final class Applied<T extends @Nullable Object> implements Completion<RowWrite<T>> {
-    private final Writes.Request request;
+    private final WriteAdmission.Request request;
     private final @Nullable Lease lease;
     private final WriteOrder.@Nullable Turn turn;
     private final Function<RowWrite<T>, T> result;
@@ -277,7 +278,7 @@ public final class CoordinatedWrites {
     private final long failedCommits = local.store().failedCommits();
 
     Applied(
-        Writes.Request request,
+        WriteAdmission.Request request,
         @Nullable Lease lease,
         WriteOrder.@Nullable Turn turn,
         Function<RowWrite<T>, T> result,
@@ -306,7 +307,7 @@ public final class CoordinatedWrites {
       replication.replicate(
           new AppliedWrite<>(
               AppliedWrite.Part.all(record),
-              applied.isWriteBack() ? request.in(Writes.Mode.STRICT) : request,
+              applied.isWriteBack() ? request.in(WriteAdmission.Mode.STRICT) : request,
               lease,
               isLeased(request, lease),
               open,
@@ -325,7 +326,7 @@ public final class CoordinatedWrites {
     }
   }
 
-  private boolean isLeased(Writes.Request request, @Nullable Lease lease) {
+  private boolean isLeased(WriteAdmission.Request request, @Nullable Lease lease) {
     return lease != null && request.isLeased(state);
   }
 
@@ -360,7 +361,7 @@ public final class CoordinatedWrites {
    * @param open of the keys that it may have read or changed
    */
   private <T extends @Nullable Object> Completion<AppliedTransaction<T>> replicating(
-      Writes.Request request,
+      WriteAdmission.Request request,
       @Nullable Lease lease,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
       Runnable sent,
@@ -394,7 +395,7 @@ public final class CoordinatedWrites {
 
   /** Sends what a transaction did to the other replicas, as one record. */
   private <T extends @Nullable Object> void replicateAll(
-      Writes.Request request,
+      WriteAdmission.Request request,
       @Nullable Lease lease,
       AppliedTransaction<T> applied,
       Map<Key, UnconfirmedKeys.OpenWrite> open,
@@ -414,7 +415,7 @@ public final class CoordinatedWrites {
       replication.replicate(
           new AppliedWrite<>(
               part,
-              onlyWritesBack ? request.in(Writes.Mode.STRICT) : request,
+              onlyWritesBack ? request.in(WriteAdmission.Mode.STRICT) : request,
               lease,
               isLeased(request, lease),
               UnconfirmedKeys.together(ofRows),
@@ -433,7 +434,7 @@ public final class CoordinatedWrites {
    * @param hasWritten whether the request changed other keys, so that it cannot be repeated
    */
   private <T extends @Nullable Object> void answerConfirmed(
-      Writes.Request request,
+      WriteAdmission.Request request,
       Map<Key, VectorClock> read,
       @Nullable Lease lease,
       boolean hasWritten,
@@ -467,7 +468,11 @@ public final class CoordinatedWrites {
 
   /** Ends when a majority has a version that this node has made in this term. */
   private void awaitMajority(
-      Writes.Request request, Key key, VectorClock version, Lease lease, Completion<Boolean> done) {
+      WriteAdmission.Request request,
+      Key key,
+      VectorClock version,
+      Lease lease,
+      Completion<Boolean> done) {
     switch (unconfirmed.verdict(
         key,
         version,

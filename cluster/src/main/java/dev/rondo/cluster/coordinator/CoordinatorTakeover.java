@@ -63,7 +63,8 @@ public final class CoordinatorTakeover {
    * @param lease of the slot; null without one
    * @param done receives the failure if the copies cannot be read; the write does not run then
    */
-  void run(Writes.Request request, @Nullable Lease lease, Runnable write, Completion<?> done) {
+  void run(
+      WriteAdmission.Request request, @Nullable Lease lease, Runnable write, Completion<?> done) {
     if (request.keys().isEmpty()) {
       write.run(); // it has waited until this node has everything
     } else if (lease == null) {
@@ -75,7 +76,7 @@ public final class CoordinatorTakeover {
     }
   }
 
-  private void readAndRun(Writes.Request request, Runnable write, Completion<?> done) {
+  private void readAndRun(WriteAdmission.Request request, Runnable write, Completion<?> done) {
     Loop.forEach(
         request.keys(),
         KEYS_AT_ONCE,
@@ -90,7 +91,7 @@ public final class CoordinatorTakeover {
 
   /** A version of this term was made after a majority had been read. */
   private void readFirst(
-      Writes.Request request, Key key, VectorClock mine, Completion<Boolean> done) {
+      WriteAdmission.Request request, Key key, VectorClock mine, Completion<Boolean> done) {
     int slot = key.slot();
     if (mine.madeBy(state.leasedActor(state.self().actor())) >= leases.term(slot)) {
       done.success(true);

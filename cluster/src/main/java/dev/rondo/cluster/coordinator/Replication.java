@@ -10,7 +10,7 @@ import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replica.AppliedTransaction;
 import dev.rondo.cluster.replication.Hints;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.ReplicaStreams;
+import dev.rondo.cluster.replication.ReplicaQueues;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.KeyedRow;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the versions that this node has made to their replicas. The writes of one iteration of an
- * event loop enter the {@link ReplicaStreams} together, once this node has committed them. So no
+ * event loop enter the {@link ReplicaQueues} together, once this node has committed them. So no
  * replica has a write that this node has undone because its disk failed. Thread-safe.
  */
 public final class Replication {
@@ -42,7 +42,7 @@ public final class Replication {
   final Consumer<Restatement> restate;
 
   private final Iterations iterations;
-  private final ReplicaStreams streams;
+  private final ReplicaQueues streams;
 
   private final ReplicaAvailability availability;
   private final PendingWrites deliveries = new PendingWrites();
@@ -70,13 +70,13 @@ public final class Replication {
     this.client = client;
     this.hints = hints;
     this.isSloppy = settings.sloppy();
-    this.streams = new ReplicaStreams(state, requests, iterations, client, settings.busyWrites());
+    this.streams = new ReplicaQueues(state, requests, iterations, client, settings.busyWrites());
     this.availability = availability;
     this.leases = leases;
     this.outboxes = new Outbox[iterations.loops()];
   }
 
-  public ReplicaStreams streams() {
+  public ReplicaQueues streams() {
     return streams;
   }
 
@@ -182,7 +182,7 @@ public final class Replication {
 
     @Override
     public void leave() {
-      List<ReplicaStreams.Shipment> shipments = new ArrayList<>(groups.size());
+      List<ReplicaQueues.Shipment> shipments = new ArrayList<>(groups.size());
       groups.forEach(group -> group.start(shipments));
       streams.send(shipments);
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record Restatement(
     long actor,
     Lease lease,
-    Writes.Request request,
+    WriteAdmission.Request request,
     List<IncomingRow> rows,
     Completion<Boolean> done)
     implements Transaction<Boolean> {
@@ -36,7 +36,7 @@ public record Restatement(
   static Optional<Restatement> of(
       long actor,
       Lease lease,
-      Writes.Request request,
+      WriteAdmission.Request request,
       List<KeyedRow> sent,
       Completion<Boolean> done) {
     List<IncomingRow> rows =

@@ -43,7 +43,7 @@ final class WeakTakeover {
   }
 
   /** As {@link CoordinatorTakeover#run}. */
-  void run(Writes.Request request, Runnable write, Completion<?> done) {
+  void run(WriteAdmission.Request request, Runnable write, Completion<?> done) {
     List<NodeId> replicas = state.replicasOfLevel(request.level(), state.replicas(request.slot()));
     if (!request.isForAny(slot -> mayMissWrites(slot, replicas))) {
       write.run();
@@ -69,7 +69,7 @@ final class WeakTakeover {
    * all that can be reached: a former one may have arrived at a single replica, and with different
    * majorities for the keys this node would get a part of it.
    */
-  private Level levelFor(Writes.Request request, List<NodeId> replicasOfLevel) {
+  private Level levelFor(WriteAdmission.Request request, List<NodeId> replicasOfLevel) {
     int majority = replicasOfLevel.size() / 2 + 1;
     int live = state.live(replicasOfLevel).size();
     if (replicasOfLevel.size() < state.replicas(request.slot()).size()) {
@@ -84,7 +84,7 @@ final class WeakTakeover {
   }
 
   private void bringUpToDate(
-      Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+      WriteAdmission.Request request, Key key, Level level, Completion<Boolean> done) {
     local.stored(
         key,
         false,
@@ -110,7 +110,7 @@ final class WeakTakeover {
    * may have missed writes, a majority without it. Fewer when not so many are live, and none if
    * those are too few for the level.
    */
-  private List<NodeId> others(Writes.Request request, Level level) {
+  private List<NodeId> others(WriteAdmission.Request request, Level level) {
     List<NodeId> replicas = state.replicas(request.slot());
     List<NodeId> others = state.readers(state.replicasOfLevel(request.level(), replicas));
     boolean counts = others.remove(state.self()) && state.isCaughtUp(state.self());
@@ -125,7 +125,8 @@ final class WeakTakeover {
    * Merges the copies, unless another write of the key does so. It then compares versions again
    * afterwards: ten writes need the contents only once.
    */
-  private void mergeOnce(Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+  private void mergeOnce(
+      WriteAdmission.Request request, Key key, Level level, Completion<Boolean> done) {
     boolean[] isFirst = {false};
     merging.compute(
         key,
@@ -149,7 +150,8 @@ final class WeakTakeover {
     }
   }
 
-  private void merge(Writes.Request request, Key key, Level level, Completion<Boolean> done) {
+  private void merge(
+      WriteAdmission.Request request, Key key, Level level, Completion<Boolean> done) {
     reader.read(
         new Reads.Request(key, true, level, request.deadlineNanos()),
         Completions.<@Nullable Entry>then(

@@ -9,7 +9,7 @@ import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.Outgoing;
 import dev.rondo.cluster.replication.RecordRun;
-import dev.rondo.cluster.replication.ReplicaStreams.Shipment;
+import dev.rondo.cluster.replication.ReplicaQueues.Shipment;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
@@ -94,7 +94,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     List<NodeId> live = liveTargets();
     boolean areAllLive = live.size() == progress.targets().size();
     if (!areAllLive && writes.size() > 1) {
-      apart().forEach(single -> single.start(shipments));
+      split().forEach(single -> single.start(shipments));
       return;
     }
     on(each -> each.started(live));
@@ -135,7 +135,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   @Override
-  public synchronized List<WriteGroup> apart() {
+  public synchronized List<WriteGroup> split() {
     if (writes.size() == 1) {
       return List.of(this);
     }
@@ -157,7 +157,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   @Override
   public void answered(NodeId replica, Written result) {
     if (result != Written.YES && writes.size() > 1) {
-      apart();
+      split();
     }
     on(each -> each.answered(replica, result));
   }

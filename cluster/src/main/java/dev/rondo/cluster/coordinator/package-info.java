@@ -4,7 +4,7 @@
  * <pre>
  *   CoordinatedWrites -> Writes               waits for the slot, its lease and enough replicas
  *                     -> CoordinatorTakeover  merges what an earlier coordinator wrote
- *                     -> LocalWrites          makes the new version in this node's copy
+ *                     -> VersionWriter          makes the new version in this node's copy
  *                     -> Replication          collects the writes of an iteration until its commit
  *                     -> WriteGroup           sends them, keeps hints and answers the writes
  *                     -> WriteProgress        decides each of these steps: a state machine

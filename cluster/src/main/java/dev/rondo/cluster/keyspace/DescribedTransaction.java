@@ -7,7 +7,7 @@ record DescribedTransaction<T extends @Nullable Object>(
     Transaction<T> work,
     Transaction.Kind kind,
     long origin,
-    @Nullable OtherAttempt otherAttempt,
+    @Nullable RetryGuard retryGuard,
     WriteOrder.@Nullable Turn turn,
     Claims.@Nullable Claim claim)
     implements Transaction<T> {

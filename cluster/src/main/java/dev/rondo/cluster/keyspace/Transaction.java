@@ -22,8 +22,8 @@ public interface Transaction<T extends @Nullable Object> {
     return 0;
   }
 
-  /** See {@link Update#otherAttempt}. */
-  default @Nullable OtherAttempt otherAttempt() {
+  /** See {@link Update#retryGuard}. */
+  default @Nullable RetryGuard retryGuard() {
     return null;
   }
 
@@ -69,18 +69,18 @@ public interface Transaction<T extends @Nullable Object> {
   /** Some work as work of a kind. */
   static <T extends @Nullable Object> Transaction<T> of(Kind kind, Transaction<T> work) {
     return new DescribedTransaction<>(
-        work, kind, work.origin(), work.otherAttempt(), work.turn(), work.claim());
+        work, kind, work.origin(), work.retryGuard(), work.turn(), work.claim());
   }
 
   /** The same work, requested by a client. */
   default Transaction<T> by(
-      long client, @Nullable OtherAttempt otherAttempt, WriteOrder.@Nullable Turn turn) {
-    return new DescribedTransaction<>(this, kind(), client, otherAttempt, turn, claim());
+      long client, @Nullable RetryGuard retryGuard, WriteOrder.@Nullable Turn turn) {
+    return new DescribedTransaction<>(this, kind(), client, retryGuard, turn, claim());
   }
 
   /** The same work, done by the owner of a claim. */
   default Transaction<T> under(Claims.@Nullable Claim claim) {
-    return new DescribedTransaction<>(this, kind(), origin(), otherAttempt(), turn(), claim);
+    return new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), claim);
   }
 
   /** The keys as the transaction sees them, with its own changes. */

@@ -49,7 +49,7 @@ public interface Update<T extends @Nullable Object> {
   }
 
   /** Another attempt of this update that may have been applied; null for none. */
-  default @Nullable OtherAttempt otherAttempt() {
+  default @Nullable RetryGuard retryGuard() {
     return null;
   }
 
@@ -61,16 +61,16 @@ public interface Update<T extends @Nullable Object> {
   /**
    * The same update, requested by a client.
    *
-   * @param otherAttempt see {@link #otherAttempt()}
+   * @param retryGuard see {@link #retryGuard()}
    */
   static <T extends @Nullable Object> Update<T> by(
       long client,
-      @Nullable OtherAttempt otherAttempt,
+      @Nullable RetryGuard retryGuard,
       WriteOrder.@Nullable Turn turn,
       Update<T> update) {
     return update instanceof Described<T> known
-        ? new Described<>(known.update, known.use, known.fields, client, otherAttempt, turn)
-        : new Described<>(update, Use.CONTENTS, List.of(), client, otherAttempt, turn);
+        ? new Described<>(known.update, known.use, known.fields, client, retryGuard, turn)
+        : new Described<>(update, Use.CONTENTS, List.of(), client, retryGuard, turn);
   }
 
   /** An update that uses only existence, type, version and expiry of the entry. */
@@ -110,7 +110,7 @@ public interface Update<T extends @Nullable Object> {
       Use use,
       List<byte[]> fields,
       long origin,
-      @Nullable OtherAttempt otherAttempt,
+      @Nullable RetryGuard retryGuard,
       WriteOrder.@Nullable Turn turn)
       implements Update<T> {
     Described(Update<T> update, Use use, List<byte[]> fields) {

@@ -3,7 +3,7 @@
  * updates and transactions that change it, the claims and turns that these wait for, and the
  * consistency levels of a request.
  *
- * <p>In this module it may use no other sub-package.
+ * <p>In this module it may use {@code ring}.
  */
 @NullMarked
 package dev.rondo.cluster.keyspace;

@@ -3,7 +3,7 @@ package dev.rondo.cluster.lease;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
@@ -131,7 +131,7 @@ public final class CopyComparison {
           ConnectionClass.BULK,
           requests.deadlineIn(TIMEOUT_MILLIS),
           id -> new Message.Hashes(id, state.epoch(), false, first, last),
-          new Expected<>(Message.HashesReply.class, done));
+          new ReplyCallback<>(Message.HashesReply.class, done));
     }
 
     private void compare(List<SlotLeaves> mine, Collection<Message.HashesReply> replies) {

@@ -1,14 +1,14 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Expected;
 import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -403,7 +403,8 @@ public final class Leases implements SlotLeases {
         ConnectionClass.GOSSIP, // as heartbeats: clients' requests must not delay it
         requests.deadlineIn(LeaseTimes.HELD_MILLIS),
         id -> new Message.LeaseRequest(id, incarnation.getAsLong(), number, answered, runs, terms),
-        new Expected<>(Message.LeaseReply.class, reply -> answered(node, round, reply), () -> {}));
+        new ReplyCallback<>(
+            Message.LeaseReply.class, reply -> answered(node, round, reply), () -> {}));
   }
 
   private void answered(NodeId node, HeldLeases.Round round, Message.LeaseReply reply) {

@@ -17,7 +17,7 @@
  * <p>Weak writes need no lease; see {@code cluster/WRITES.md}. {@link
  * dev.rondo.cluster.peer.SlotLeases} is what the coordinator sees of it.
  *
- * <p>In this module it may use {@code clock}, {@code peer}, {@code replica} and {@code transport}.
+ * <p>In this module it may use {@code peer}, {@code replica}, {@code time} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.lease;

@@ -3,7 +3,7 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.store.ScanPage;
@@ -132,7 +132,7 @@ final class BodyFetch {
       intake.ask(
           from,
           id -> new Message.FetchBodies(id, place.cursor(), slots.toByteArray()),
-          new Expected<>(
+          new ReplyCallback<>(
               Message.FetchBodiesReply.class,
               Completions.attempt(
                   both,

@@ -31,7 +31,7 @@ final class EarlyWrites {
   /**
    * The slots that do not belong to this node, once it has the topology; all are forgotten then.
    */
-  synchronized List<SlotRun> superfluous(Topology now) {
+  synchronized List<SlotRun> takeForeignSlots(Topology now) {
     if (slots.isEmpty() || now.epoch() < epoch) {
       return List.of();
     }

@@ -4,7 +4,7 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replication.RemoteCopy;
@@ -53,7 +53,7 @@ final class RowIntake {
     return node.requests().monotonicMillis() - startedMillis;
   }
 
-  void ask(NodeId sender, LongFunction<Message.Request> message, Expected<?> reply) {
+  void ask(NodeId sender, LongFunction<Message.Request> message, ReplyCallback<?> reply) {
     Requests requests = node.requests();
     requests.send(
         sender,
@@ -164,12 +164,12 @@ final class RowIntake {
     ask(
         sender,
         id -> new Message.Read(id, node.state().epoch(), key, ReadKind.FULL_OR_OFFER),
-        new Expected<>(
+        new ReplyCallback<>(
             Message.ReadReply.class,
             Completions.attempt(
                 fetched,
                 read -> {
-                  Expected.requireOk(read.status());
+                  ReplyCallback.requireOk(read.status());
                   byte[] row = read.row();
                   count(row == null ? 0 : row.length, row == null ? 0 : 1);
                   return Optional.ofNullable(row).map(EntryCodec::decodeRowOrOffer);

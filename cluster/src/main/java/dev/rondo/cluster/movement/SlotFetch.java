@@ -3,7 +3,7 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.ring.Movement;
 import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.cluster.transport.Message;
@@ -230,7 +230,7 @@ final class SlotFetch {
                 part.run().lastSlot(),
                 part.cursor(),
                 RowPage.BYTES),
-        new Expected<>(
+        new ReplyCallback<>(
             Message.FetchRowsReply.class,
             page -> {
               if (page.status() == Status.OK) {

@@ -89,9 +89,9 @@ public final class SlotReceiver {
   public void follow(@Nullable Topology before, Topology now) {
     NodeId self = dependencies.state().self();
     if (before != null && before.plan() != null) {
-      leftovers.add(superfluous(before, now));
+      leftovers.add(takeForeignSlots(before, now));
     }
-    leftovers.add(earlyWrites.superfluous(now));
+    leftovers.add(earlyWrites.takeForeignSlots(now));
     Plan plan = now.plan();
     synchronized (this) {
       epoch = now.epoch();
@@ -138,7 +138,7 @@ public final class SlotReceiver {
   }
 
   /** The slots that no longer belong to this node, or never did. */
-  private List<SlotRun> superfluous(Topology before, Topology now) {
+  private List<SlotRun> takeForeignSlots(Topology before, Topology now) {
     NodeId self = dependencies.state().self();
     if (now.origin().hasSameSlotsAs(before.target())) {
       return before.toBeLost(self);

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.netty.Admission.Demand;
+import dev.rondo.cluster.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
 import java.nio.ByteBuffer;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * cluster's secret, so it cannot be sent back. Either side may answer REFUSED instead and close the
  * connection.
  *
- * <p>A side whose {@link Admission} demands a password answers the other's HELLO with CHALLENGE,
- * and continues after a right PASSWORD. So the accepting side shows neither its id nor a proof of
- * the password to a node that it has not admitted.
+ * <p>A side whose {@link PeerAdmission} demands a password answers the other's HELLO with
+ * CHALLENGE, and continues after a right PASSWORD. So the accepting side shows neither its id nor a
+ * proof of the password to a node that it has not admitted.
  */
 final class Handshake {
   private static final int MIN_VERSION = 1;
@@ -172,7 +172,7 @@ final class Handshake {
   }
 
   private Step demand(NodeId node, int version, byte[] other) {
-    Admission admission = self.admission();
+    PeerAdmission admission = self.admission();
     Demand demand = certified ? Demand.NOTHING : admission.demandOf(node);
     if (demand == Demand.NOTHING) {
       return admit(other);

@@ -18,7 +18,7 @@ public record Identity(
     NodeAddress address,
     String clusterName,
     ClusterSecret secret,
-    Admission admission) {
+    PeerAdmission admission) {
   public Identity {
     if (clusterName.getBytes(UTF_8).length > Hello.MAX_TEXT_BYTES
         || address.host().getBytes(UTF_8).length > Hello.MAX_TEXT_BYTES) {
@@ -28,6 +28,6 @@ public record Identity(
 
   /** A node that admits others by the secret alone. */
   public Identity(NodeId node, NodeAddress address, String clusterName, ClusterSecret secret) {
-    this(node, address, clusterName, secret, Admission.BY_SECRET);
+    this(node, address, clusterName, secret, PeerAdmission.BY_SECRET);
   }
 }

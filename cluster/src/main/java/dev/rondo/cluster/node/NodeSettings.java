@@ -1,8 +1,8 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.membership.MembershipConfig;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.gossip.MembershipConfig;
 import dev.rondo.cluster.quorum.RequestSettings;
-import dev.rondo.cluster.repair.RepairSettings;
 
 /**
  * The settings of a member.

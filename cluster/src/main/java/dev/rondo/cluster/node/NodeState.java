@@ -1,10 +1,11 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.Membership;
+import dev.rondo.cluster.gossip.UnreachableNodes;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.membership.Member;
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.membership.Membership;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.SlotLeases;
@@ -13,6 +14,8 @@ import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.NewSlots;
+import dev.rondo.cluster.ringchange.RingHolder;
 import dev.rondo.cluster.transport.NodeAddress;
 import java.util.Iterator;
 import java.util.List;

@@ -1,21 +1,18 @@
 /**
- * One member of a cluster: all other packages together.
+ * Creates the parts of a member, connects them, and runs their timers.
  *
  * <pre>
  *   transport -> Node -> Membership  gossip; with the ring it makes the NodeState that all parts read
  *                     -> DataPath    forwarded commands, leases, reads and writes, hints
- *                     -> RingPart    the node's own state; founds and changes the ring
+ *                     -> RingPart    the node's own state, and changes of the ring
  *                     -> AntiEntropy, Recovery, ClockComparison, Detours around dead links
- *   handlers -> ReplicatedKeyspace -> Reads, CoordinatedWrites or Transactions
  * </pre>
  *
- * <p>{@link dev.rondo.cluster.node.MemberLifecycle} lists the states of a node, and what changes
- * them.
- *
- * <p>In this module it may use {@code clock}, {@code clone}, {@code coordinator}, {@code forward},
- * {@code keyspace}, {@code lease}, {@code membership}, {@code movement}, {@code peer}, {@code
- * quorum}, {@code read}, {@code recovery}, {@code repair}, {@code replica}, {@code replication},
- * {@code ring}, {@code transaction} and {@code transport}.
+ * <p>In this module it may use {@code antientropy}, {@code clone}, {@code forward}, {@code gossip},
+ * {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code lifecycle}, {@code movement},
+ * {@code peer}, {@code quorum}, {@code recovery}, {@code relay}, {@code replica}, {@code
+ * replication}, {@code request}, {@code ring}, {@code ringchange}, {@code time}, {@code
+ * transaction} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.node;

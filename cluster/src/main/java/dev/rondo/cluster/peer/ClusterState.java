@@ -1,9 +1,9 @@
 package dev.rondo.cluster.peer;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.membership.Member;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.version.ReservedActors;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@
  * {@link dev.rondo.cluster.peer.Requests} matches replies with requests, checks their deadlines,
  * and bounds their number.
  *
- * <p>In this module it may use {@code keyspace}, {@code membership} and {@code transport}.
+ * <p>In this module it may use {@code gossip}, {@code keyspace} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.peer;

@@ -2,7 +2,7 @@ package dev.rondo.cluster.recovery;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
@@ -70,7 +70,7 @@ final class MarkExchange {
             ConnectionClass.GOSSIP,
             requests.deadlineIn(TIMEOUT_MILLIS),
             id -> new Message.Mark(id, marks.toSend(member)),
-            new Expected<>(
+            new ReplyCallback<>(
                 Message.MarkReply.class,
                 reply -> answered(member, peer, reply),
                 () -> failed(peer)));

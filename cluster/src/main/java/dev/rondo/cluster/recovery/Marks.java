@@ -23,7 +23,7 @@ final class Marks {
 
   private final StateFile file;
   private final Store store;
-  private final Ledger ledger;
+  private final ContactHistory ledger;
 
   /** The marks to send: those of the last save that has ended. */
   private Map<NodeId, Long> durable;
@@ -42,13 +42,13 @@ final class Marks {
     this.durable = told();
   }
 
-  private static Ledger load(StateFile file) {
+  private static ContactHistory load(StateFile file) {
     byte[] bytes = file.load();
     try {
-      return bytes == null ? new Ledger() : Ledger.decode(bytes);
+      return bytes == null ? new ContactHistory() : ContactHistory.decode(bytes);
     } catch (IllegalArgumentException damaged) {
       LOG.warn("the marks cannot be decoded, so this node recovers: {}", damaged.getMessage());
-      Ledger empty = new Ledger();
+      ContactHistory empty = new ContactHistory();
       empty.wentBack = true;
       return empty;
     }
@@ -66,7 +66,7 @@ final class Marks {
 
   /** Notes a member's mark, and returns the highest one that it has ever sent. */
   synchronized long hear(NodeId member, long mark) {
-    Ledger.Row row = ledger.of(member);
+    ContactHistory.Row row = ledger.of(member);
     isChanged |= mark > row.heard;
     row.heard = Math.max(row.heard, mark);
     return row.heard;
@@ -79,7 +79,7 @@ final class Marks {
 
   /** The next mark for a member will be higher than the one that it knows. */
   synchronized void raise(NodeId member, long known) {
-    Ledger.Row row = ledger.of(member);
+    ContactHistory.Row row = ledger.of(member);
     isChanged |= known >= row.told;
     row.told = Math.max(row.told, known + 1);
   }
@@ -94,7 +94,7 @@ final class Marks {
     ledger.address = present;
   }
 
-  /** See {@link Ledger#wentBack}. */
+  /** See {@link ContactHistory#wentBack}. */
   synchronized boolean wentBack() {
     return ledger.wentBack;
   }
@@ -104,7 +104,7 @@ final class Marks {
     ledger.wentBack = value;
   }
 
-  /** See {@link Ledger.Row#isUnmerged}. */
+  /** See {@link ContactHistory.Row#isUnmerged}. */
   synchronized List<NodeId> unmerged() {
     return ledger.rows.keySet().stream().filter(member -> ledger.of(member).isUnmerged).toList();
   }

@@ -3,7 +3,7 @@ package dev.rondo.cluster.recovery;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Contact;
@@ -44,6 +44,6 @@ public record TwinCheck(NodeId self, Transport transport, Requests requests, Sch
         ConnectionClass.GOSSIP,
         requests.deadlineIn(PATIENCE_MILLIS),
         Message.Clock::new,
-        new Expected<>(Message.ClockReply.class, Completions.always(decide)));
+        new ReplyCallback<>(Message.ClockReply.class, Completions.always(decide)));
   }
 }

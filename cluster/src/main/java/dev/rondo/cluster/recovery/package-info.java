@@ -4,13 +4,14 @@
  *
  * <p>The store notices what it can see on its machine. For the rest, members exchange {@link
  * dev.rondo.cluster.recovery.Marks} that only grow, and keep them in the {@link
- * dev.rondo.cluster.recovery.Ledger}. {@link dev.rondo.cluster.recovery.Recovery} decides whether
- * the node counts, and has one {@link dev.rondo.cluster.recovery.PeerMerge} for each member whose
- * rows it still needs. Meanwhile the {@link dev.rondo.cluster.recovery.Gate} refuses the requests
- * of other nodes. {@link dev.rondo.cluster.recovery.TwinCheck} finds out whether a copied
+ * dev.rondo.cluster.recovery.ContactHistory}. {@link dev.rondo.cluster.recovery.Recovery} decides
+ * whether the node counts, and has one {@link dev.rondo.cluster.recovery.PeerMerge} for each member
+ * whose rows it still needs. Meanwhile the {@link dev.rondo.cluster.recovery.Gate} refuses the
+ * requests of other nodes. {@link dev.rondo.cluster.recovery.TwinCheck} finds out whether a copied
  * directory's original is still in use.
  *
- * <p>In this module it may use {@code peer}, {@code repair}, {@code replica} and {@code transport}.
+ * <p>In this module it may use {@code antientropy}, {@code peer}, {@code replica} and {@code
+ * transport}.
  */
 @NullMarked
 package dev.rondo.cluster.recovery;

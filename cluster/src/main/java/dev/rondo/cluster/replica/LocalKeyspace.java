@@ -1,7 +1,6 @@
 package dev.rondo.cluster.replica;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
@@ -12,6 +11,7 @@ import dev.rondo.cluster.keyspace.NewCollection;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
@@ -93,7 +93,7 @@ final class LocalKeyspace implements Keyspace {
                   update,
                   replica.nowMillis(),
                   replica.events().isListening(),
-                  Authority.WITHOUT_LEASE);
+                  WritePermit.WITHOUT_LEASE);
       new SingleWrite<T>(replica, SingleWrite.Kind.LOCAL, key, write, update.origin(), done) {
         @Override
         void fail(Throwable cause) {
@@ -134,7 +134,7 @@ final class LocalKeyspace implements Keyspace {
                     replica.writes().versioning(),
                     attempt,
                     nowMillis,
-                    Authority.WITHOUT_LEASE,
+                    WritePermit.WITHOUT_LEASE,
                     null,
                     work)
                 .run(work);

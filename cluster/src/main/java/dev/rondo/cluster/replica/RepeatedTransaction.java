@@ -1,6 +1,6 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.HashMap;
@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a transaction of which {@linkplain OtherAttempt another attempt} may have run. */
+/** The keys of a transaction of which {@linkplain RetryGuard another attempt} may have run. */
 public final class RepeatedTransaction {
-  private final Function<Key, OtherAttempt> other;
+  private final Function<Key, RetryGuard> other;
   private final Rows rows;
   private final Set<Key> used = new HashSet<>();
 
@@ -25,7 +25,7 @@ public final class RepeatedTransaction {
     @Nullable Entry read(Key key);
   }
 
-  public RepeatedTransaction(Function<Key, OtherAttempt> other, Rows rows) {
+  public RepeatedTransaction(Function<Key, RetryGuard> other, Rows rows) {
     this.other = other;
     this.rows = rows;
   }
@@ -44,7 +44,7 @@ public final class RepeatedTransaction {
   public void check(long nowMillis) {
     boolean isChanged = false;
     for (Map.Entry<Key, Optional<Entry>> updated : before.entrySet()) {
-      OtherAttempt ofKey = other.apply(updated.getKey());
+      RetryGuard ofKey = other.apply(updated.getKey());
       Entry old = updated.getValue().orElse(null);
       Entry after = Replica.live(rows.read(updated.getKey()), nowMillis);
       ofKey.check(old, Replica.live(old, nowMillis), after, nowMillis);

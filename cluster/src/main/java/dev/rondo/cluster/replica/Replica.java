@@ -4,6 +4,9 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.vectorclock.ClockPruning;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -37,7 +40,7 @@ public final class Replica {
 
   private final Claims claims;
   private final Merges merges;
-  private final LocalWrites writes;
+  private final VersionWriter writes;
   private final Keyspace keyspace;
   private final RowEncoding encoding = new RowEncoding(this);
   private volatile PutListener listener = PutListener.NONE;
@@ -71,7 +74,7 @@ public final class Replica {
     this.claims = new Claims(() -> new Claims.Age(hybridClock.next(), store.actor()));
     this.lost = new RowRecovery(this, store, hybridClock);
     this.merges = new Merges(this, store, clock, recent);
-    this.writes = new LocalWrites(this, versioning);
+    this.writes = new VersionWriter(this, versioning);
     this.keyspace = new LocalKeyspace(this);
   }
 
@@ -81,7 +84,7 @@ public final class Replica {
   }
 
   /** Applies the writes that this node coordinates. */
-  public LocalWrites writes() {
+  public VersionWriter writes() {
     return writes;
   }
 

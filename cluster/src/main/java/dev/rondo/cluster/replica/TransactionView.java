@@ -1,15 +1,16 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.CommitStep;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.MarkedException;
-import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.RefusedException;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
@@ -32,7 +33,7 @@ final class TransactionView implements Transaction.View {
   private final Replica replica;
   private final RowTransaction.Attempt attempt;
   private final @Nullable ChangedKeys changed;
-  private final Authority authority;
+  private final WritePermit permit;
   private final List<StoreTransaction.Held> holds = new ArrayList<>(0);
 
   private final Versioning versioning;
@@ -57,12 +58,12 @@ final class TransactionView implements Transaction.View {
       Versioning versioning,
       RowTransaction.Attempt attempt,
       long nowMillis,
-      Authority authority,
+      WritePermit permit,
       @Nullable ChangedKeys changed,
       Transaction<?> work) {
 
     this.waitsForClaims = !work.kind().onlyReads() && !(work instanceof CommitStep);
-    this.waitsForMarks = authority.hasLease() && !(work instanceof CommitStep);
+    this.waitsForMarks = permit.hasLease() && !(work instanceof CommitStep);
     this.claim = work.claim();
     this.replica = replica;
     this.versioning = versioning;
@@ -70,13 +71,12 @@ final class TransactionView implements Transaction.View {
     this.rows = attempt.rows();
     this.nowMillis = nowMillis;
     this.changed = changed;
-    this.authority = authority;
+    this.permit = permit;
   }
 
   /** Does the work, and abandons it at its end if it has met an obstacle. */
   <R extends @Nullable Object> R run(Transaction<R> work) {
-    OtherAttempt other =
-        replica.writes().toCheck(work.otherAttempt(), nowMillis, authority.since());
+    RetryGuard other = replica.writes().toCheck(work.retryGuard(), nowMillis, permit.since());
     return other != null ? repeat(work, other) : runOnce(work);
   }
 
@@ -94,11 +94,11 @@ final class TransactionView implements Transaction.View {
       }
       refusal = refused;
     }
-    OtherAttempt other = work.otherAttempt();
+    RetryGuard other = work.retryGuard();
     boolean isRepetition = other != null && !other.isLater();
     try {
       for (Key key : used) {
-        VersionedUpdate<Boolean> writeBack = versioned(key, LocalWrites.UNCHANGED);
+        VersionedUpdate<Boolean> writeBack = versioned(key, VersionWriter.UNCHANGED);
         attempt.write(key, isRepetition ? writeBack.asRepetition() : writeBack);
         all.add(key, writeBack);
       }
@@ -112,13 +112,13 @@ final class TransactionView implements Transaction.View {
   private <R extends @Nullable Object> VersionedUpdate<R> versioned(Key key, Update<R> update) {
     return replica
         .writes()
-        .versioned(versioning, key, update, nowMillis, attempt.isObserved(), authority, null);
+        .versioned(versioning, key, update, nowMillis, attempt.isObserved(), permit, null);
   }
 
   /** Does the work again, and abandons it at its end if that could undo what others wrote. */
-  private <R extends @Nullable Object> R repeat(Transaction<R> work, OtherAttempt otherAttempt) {
+  private <R extends @Nullable Object> R repeat(Transaction<R> work, RetryGuard retryGuard) {
     RepeatedTransaction repetition =
-        new RepeatedTransaction(key -> replica.writes().forKey(otherAttempt, key), rows::read);
+        new RepeatedTransaction(key -> replica.writes().forKey(retryGuard, key), rows::read);
     repeated = repetition;
     R result = runOnce(work);
     repetition.check(nowMillis);

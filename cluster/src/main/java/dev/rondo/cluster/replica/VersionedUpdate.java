@@ -1,13 +1,16 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.MarkedException;
-import dev.rondo.cluster.keyspace.OtherAttempt;
 import dev.rondo.cluster.keyspace.RefusedException;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.ConcurrentEffect;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
@@ -42,8 +45,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private final boolean isOnlyCopy;
   private final Key key;
-  private final Authority authority;
-  private final @Nullable OtherAttempt otherAttempt;
+  private final WritePermit permit;
+  private final @Nullable RetryGuard retryGuard;
 
   private List<KeyEvent> events = List.of();
   private int expiredFields;
@@ -51,9 +54,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   /**
    * @param observed whether {@link #publish} will be called
    * @param isOnlyCopy whether no other node has versions that the new one must follow
-   * @param authority decides which hybrid times the new version may have, and when a row is written
+   * @param permit decides which hybrid times the new version may have, and when a row is written
    *     back
-   * @param otherAttempt see {@link Update#otherAttempt}
+   * @param retryGuard see {@link Update#retryGuard}
    */
   VersionedUpdate(
       Versioning versioning,
@@ -62,22 +65,22 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
       long nowMillis,
       boolean observed,
       boolean isOnlyCopy,
-      Authority authority,
-      @Nullable OtherAttempt otherAttempt) {
+      WritePermit permit,
+      @Nullable RetryGuard retryGuard) {
     super(nowMillis, observed);
     this.versioning = versioning;
     this.key = key;
     this.update = update;
 
     this.isOnlyCopy = isOnlyCopy;
-    this.authority = authority;
-    this.otherAttempt = otherAttempt;
-    this.isRepetition = otherAttempt != null && !otherAttempt.isLater();
+    this.permit = permit;
+    this.retryGuard = retryGuard;
+    this.isRepetition = retryGuard != null && !retryGuard.isLater();
   }
 
   @Override
   public boolean needsElements() {
-    return update.needsElements() || otherAttempt != null;
+    return update.needsElements() || retryGuard != null;
   }
 
   @Override
@@ -87,7 +90,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   @Override
   public boolean needsVersion() {
-    return update.needsVersion() || !isOnlyCopy || otherAttempt != null;
+    return update.needsVersion() || !isOnlyCopy || retryGuard != null;
   }
 
   @Override
@@ -152,7 +155,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   /** The head does not show which other fields have expired, and that is an event. */
   @Override
   boolean mayUseHead() {
-    return !update.fields().isEmpty() && otherAttempt == null && !observed;
+    return !update.fields().isEmpty() && retryGuard == null && !observed;
   }
 
   @Override
@@ -209,8 +212,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
 
   private void checkOtherAttempt(
       @Nullable Entry stored, @Nullable Entry current, @Nullable Entry written) {
-    if (otherAttempt != null) {
-      otherAttempt.check(stored, current, written, nowMillis);
+    if (retryGuard != null) {
+      retryGuard.check(stored, current, written, nowMillis);
     }
   }
 
@@ -275,8 +278,8 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
    * entry becomes a tombstone.
    */
   private Outcome<T> keep(@Nullable Entry stored, T result) {
-    boolean needsWriteBack = authority.needsWriteBack(key, Entry.clockOf(stored));
-    if (stored == null && isRepetition && authority.isLeased()) {
+    boolean needsWriteBack = permit.needsWriteBack(key, Entry.clockOf(stored));
+    if (stored == null && isRepetition && permit.isLeased()) {
       // the first attempt may be a failed write, which must not take effect after this reply
       writesBack = true;
       return Outcome.put(result, tombstone(StoredRow.ABSENT.entry()));
@@ -313,7 +316,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private Entry tombstone(Entry stored) {
-    VectorClock seen = authority.seen(stored.clock(), true);
+    VectorClock seen = permit.seen(stored.clock(), true);
     VectorClock next = versioning.advance(seen, timeAfter(stored), nowMillis);
     return new Entry(
         DataType.STRING, next, stored.expireAtMillis(), stored.expiryHybridTime(), Elements.NONE);
@@ -429,7 +432,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   private VectorClock seenByEdit(@Nullable Entry stored) {
-    return authority.seen(Entry.clockOf(stored), false);
+    return permit.seen(Entry.clockOf(stored), false);
   }
 
   private Dot dotOf(VectorClock clock, long hybridTime) {
@@ -454,10 +457,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     long after = seen == null ? 0 : Math.max(seen.latestHybridTime(), seen.clock().latest());
     // a lease must hold at the present time
     long time =
-        authority == Authority.WITHOUT_LEASE
+        permit == WritePermit.WITHOUT_LEASE
             ? versioning.clock().nextAfter(after, nowMillis)
             : versioning.clock().nextAfter(after);
-    if (!authority.allows(time)) {
+    if (!permit.allows(time)) {
       throw new LeaseEndedException();
     }
     return time;

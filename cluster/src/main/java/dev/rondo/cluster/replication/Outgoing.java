@@ -11,5 +11,5 @@ public interface Outgoing {
   void answered(NodeId node, Written result);
 
   /** One for each record, in their order, to receive results that differ. */
-  List<? extends Outgoing> apart();
+  List<? extends Outgoing> split();
 }

@@ -19,7 +19,7 @@ final class OutgoingBatch implements Requests.Outcome {
   private final ClusterState state;
   private final Requests requests;
   private final ReplicaClient client;
-  private final ReplicaStream stream;
+  private final ReplicaQueue stream;
   private final NodeId node;
   private final List<Outgoing> groups = new ArrayList<>();
   private final RecordRun records;
@@ -31,7 +31,7 @@ final class OutgoingBatch implements Requests.Outcome {
       ClusterState state,
       Requests requests,
       ReplicaClient client,
-      ReplicaStream stream,
+      ReplicaQueue stream,
       Outgoing first) {
     this.state = state;
     this.requests = requests;
@@ -60,7 +60,7 @@ final class OutgoingBatch implements Requests.Outcome {
       failed(Requests.Failure.UNSENT); // the suspicion has ended only the requests that were open
     } else if (travelsApart()) {
       stream.ended(this, false, requests.deadlineIn(0));
-      groups.forEach(group -> group.apart().forEach(this::sendAlone));
+      groups.forEach(group -> group.split().forEach(this::sendAlone));
     } else {
       boolean isEncoded = before != null && before.bytes.length > 0 && before.groups.equals(groups);
       bytes = isEncoded ? Objects.requireNonNull(before).bytes : BatchCodec.encode(records.items());
@@ -97,7 +97,7 @@ final class OutgoingBatch implements Requests.Outcome {
       if (areOk(statuses, from, to)) {
         group.answered(node, Written.YES);
       } else {
-        for (Outgoing write : group.apart()) {
+        for (Outgoing write : group.split()) {
           answer(write, statuses[from++]);
         }
       }

@@ -4,7 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.RangeSource;
 import dev.rondo.cluster.replica.Replica;
@@ -133,7 +133,7 @@ public final class RemoteCopy implements RangeSource {
         ConnectionClass.BULK,
         requests.deadlineIn(timeoutMillis),
         id -> new Message.ReadRanges(id, snapshot, key, ranges),
-        new Expected<>(Message.RangesReply.class, done, () -> state.isLive(node), () -> {}));
+        new ReplyCallback<>(Message.RangesReply.class, done, () -> state.isLive(node), () -> {}));
   }
 
   private ClusterException unavailable(String reason) {

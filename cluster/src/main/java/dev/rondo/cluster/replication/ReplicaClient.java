@@ -4,7 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Expected;
+import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.IncomingRow;
@@ -42,8 +42,8 @@ public final class ReplicaClient {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
-  private final SharedWrites shared;
-  private final SharedWrites fetches;
+  private final CoalescedResends shared;
+  private final CoalescedResends fetches;
   private final MissedChanges missed;
 
   public ReplicaClient(ClusterState state, Replica local, Requests requests) {
@@ -51,8 +51,8 @@ public final class ReplicaClient {
     this.state = state;
     this.local = local;
     this.requests = requests;
-    this.shared = new SharedWrites(requests);
-    this.fetches = new SharedWrites(requests);
+    this.shared = new CoalescedResends(requests);
+    this.fetches = new CoalescedResends(requests);
   }
 
   public Replica local() {
@@ -122,7 +122,7 @@ public final class ReplicaClient {
         ConnectionClass.DATA,
         deadlineNanos,
         id -> new Message.Read(id, state.epoch(), key, kind),
-        new Expected<>(Message.ReadReply.class, decoding, () -> false, slow));
+        new ReplyCallback<>(Message.ReadReply.class, decoding, () -> false, slow));
   }
 
   /** Reads the entry that the holder of the slot's lease would show to its own clients. */
@@ -134,7 +134,7 @@ public final class ReplicaClient {
         ConnectionClass.DATA,
         deadlineNanos,
         id -> new Message.ReadConfirmed(id, state.epoch(), key, kind),
-        new Expected<>(
+        new ReplyCallback<>(
             Message.ReadReply.class, Completions.attempt(done, reply -> decode(reply, kind))));
   }
 
@@ -142,7 +142,7 @@ public final class ReplicaClient {
     if (reply.status() == Status.UNREADABLE) {
       throw new UnreadableException();
     }
-    Expected.requireOk(reply.status());
+    ReplyCallback.requireOk(reply.status());
     return Optional.ofNullable(reply.row())
         .map(
             row ->
@@ -271,7 +271,7 @@ public final class ReplicaClient {
         ConnectionClass.DATA,
         deadlineNanos,
         id -> new Message.ReadChanges(id, state.epoch(), key, version),
-        new Expected<>(
+        new ReplyCallback<>(
             Message.ReadReply.class,
             Completions.then(
                 done,

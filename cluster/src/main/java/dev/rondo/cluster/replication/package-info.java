@@ -1,11 +1,11 @@
 /**
  * The protocol between the replicas of a key. A coordinator sends the {@link
  * dev.rondo.cluster.replication.WriteRecord}s of its writes in batches, on {@link
- * dev.rondo.cluster.replication.ReplicaStreams}; {@link
- * dev.rondo.cluster.replication.ReplicaClient} reads and writes one copy. {@link
- * dev.rondo.cluster.replication.WriteService} and {@link dev.rondo.cluster.replication.ReadService}
- * answer them. A replica that misses earlier changes gets these, the whole entry, or the ranges
- * that differ ({@link dev.rondo.cluster.replication.RangeService}).
+ * dev.rondo.cluster.replication.ReplicaQueues}; {@link dev.rondo.cluster.replication.ReplicaClient}
+ * reads and writes one copy. {@link dev.rondo.cluster.replication.WriteService} and {@link
+ * dev.rondo.cluster.replication.ReadService} answer them. A replica that misses earlier changes
+ * gets these, the whole entry, or the ranges that differ ({@link
+ * dev.rondo.cluster.replication.RangeService}).
  *
  * <p>In this module it may use {@code peer}, {@code replica}, {@code transport} and {@code
  * upgrade}.

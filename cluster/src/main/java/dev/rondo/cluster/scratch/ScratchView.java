@@ -4,7 +4,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.KeyEventListener;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.UsedKey;
@@ -108,7 +108,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   }
 
   /** Another attempt of the work may have run; to be called before the work begins. */
-  public void repeats(OtherAttempt other) {
+  public void repeats(RetryGuard other) {
     repeated = new RepeatedTransaction(key -> versions.writes().forKey(other, key), this::compared);
   }
 

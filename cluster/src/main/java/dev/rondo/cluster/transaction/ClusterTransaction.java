@@ -6,7 +6,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.replica.Replica;
@@ -176,8 +176,8 @@ final class ClusterTransaction implements OpenTransaction {
             host,
             attempt.nowMillis);
     attempt.view = view;
-    OtherAttempt other =
-        local.writes().toCheck(plan.work().otherAttempt(), attempt.nowMillis, heldSince());
+    RetryGuard other =
+        local.writes().toCheck(plan.work().retryGuard(), attempt.nowMillis, heldSince());
     if (other != null) {
       view.repeats(other);
     }

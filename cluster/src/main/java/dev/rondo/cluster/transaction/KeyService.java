@@ -4,7 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
-import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Claims;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -120,7 +120,7 @@ final class KeyService {
     private void snapshot(List<Key> keys, Completion<Boolean> done) {
       node.coordinated()
           .transact(
-              Writes.Request.of(keys, read.claimant().level(), deadlineNanos),
+              WriteAdmission.Request.of(keys, read.claimant().level(), deadlineNanos),
               null,
               hasLease ->
                   Transaction.of(
@@ -252,7 +252,7 @@ final class KeyService {
     write(
         write.claimant(),
         write.keys(),
-        Writes.Mode.SLOPPY,
+        WriteAdmission.Mode.SLOPPY,
         client,
         hasLease -> hasLease && write.lacksLease() ? view -> HolderReply.CONFLICT : work,
         done);
@@ -270,7 +270,7 @@ final class KeyService {
     write(
         write.claimant(),
         List.of(used),
-        write.isTarget() ? Writes.Mode.STRICT : Writes.Mode.SLOPPY,
+        write.isTarget() ? WriteAdmission.Mode.STRICT : WriteAdmission.Mode.SLOPPY,
         Client.NONE,
         hasLease ->
             view -> {
@@ -289,7 +289,7 @@ final class KeyService {
   void write(
       Claimant claimant,
       List<UsedKey> used,
-      Writes.Mode mode,
+      WriteAdmission.Mode mode,
       Client client,
       CoordinatedWrites.Work<HolderReply> work,
       Completion<HolderReply> done) {
@@ -298,7 +298,7 @@ final class KeyService {
     Runnable release = () -> holdings.release(claimant, keys);
     node.coordinated()
         .transact(
-            Writes.Request.of(keys, claimant.level(), deadlineNanos).in(mode),
+            WriteAdmission.Request.of(keys, claimant.level(), deadlineNanos).in(mode),
             client.turn(),
             hasLease ->
                 work.choose(hasLease)

@@ -2,7 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Level;
@@ -126,11 +126,11 @@ final class LedgerService {
     }
     node.coordinated()
         .update(
-            new Writes.Request(
+            new WriteAdmission.Request(
                 List.of(Ledger.keyOf(slot)),
                 null,
                 level,
-                Writes.Mode.LEASED,
+                WriteAdmission.Mode.LEASED,
                 node.deadline(0, bytes)),
             (current, nowMillis) -> {
               ElementEdits edits = new ElementEdits();

@@ -4,7 +4,7 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
-import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.CommitStep;
 import dev.rondo.cluster.keyspace.Transaction;
@@ -62,7 +62,7 @@ final class MarkService {
   }
 
   private void set(HolderRequest.SetMarks asked, List<UsedKey> group, Completion<Boolean> done) {
-    Writes.Request request = requestOf(asked.claimant(), group, asked.keys().size());
+    WriteAdmission.Request request = requestOf(asked.claimant(), group, asked.keys().size());
     if (node.state().leaseName() == 0 || node.writes().hasToWait(request)) {
       done.failure(ClusterException.unavailable("a slot's lease was not granted in time"));
       return;
@@ -154,9 +154,9 @@ final class MarkService {
     return new UsedKey(used.key(), used.version(), used.validUntilMillis(), effects);
   }
 
-  private Writes.Request requestOf(Claimant claimant, List<UsedKey> group, int allKeys) {
+  private WriteAdmission.Request requestOf(Claimant claimant, List<UsedKey> group, int allKeys) {
     long deadlineNanos = node.deadline(allKeys, Parts.bytesOf(group));
-    return Writes.Request.of(Parts.keysOf(group), claimant.level(), deadlineNanos)
-        .in(Writes.Mode.LEASED);
+    return WriteAdmission.Request.of(Parts.keysOf(group), claimant.level(), deadlineNanos)
+        .in(WriteAdmission.Mode.LEASED);
   }
 }

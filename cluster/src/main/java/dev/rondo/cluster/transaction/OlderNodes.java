@@ -2,7 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
-import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
@@ -71,7 +71,7 @@ final class OlderNodes {
                 keys.write(
                     m.claimant(),
                     target,
-                    Writes.Mode.STRICT,
+                    WriteAdmission.Mode.STRICT,
                     Client.NONE,
                     hasLease -> work,
                     done)));

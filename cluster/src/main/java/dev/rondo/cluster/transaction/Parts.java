@@ -3,7 +3,7 @@ package dev.rondo.cluster.transaction;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
-import dev.rondo.cluster.coordinator.Writes;
+import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
@@ -31,7 +31,7 @@ public record Parts(
     ReplicaAvailability availability,
     SlotLeases leases,
     Reads reads,
-    Writes writes,
+    WriteAdmission writes,
     CoordinatedWrites coordinated,
     CloneDelivery clones) {
   /** The pause after a failure; holders change within half a second. */

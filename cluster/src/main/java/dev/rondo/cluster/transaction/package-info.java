@@ -12,8 +12,8 @@
  * <p>{@link dev.rondo.cluster.transaction.Transactions} connects them.
  *
  * <p>In this module it may use {@code clone}, {@code coordinator}, {@code forward}, {@code
- * keyspace}, {@code peer}, {@code quorum}, {@code read}, {@code replica}, {@code scratch} and
- * {@code transport}.
+ * keyspace}, {@code peer}, {@code quorum}, {@code read}, {@code replica}, {@code ring}, {@code
+ * scratch}, {@code transport} and {@code vectorclock}.
  */
 @NullMarked
 package dev.rondo.cluster.transaction;

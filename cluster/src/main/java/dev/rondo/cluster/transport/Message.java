@@ -719,7 +719,7 @@ public sealed interface Message {
                     in.number(), in.status(), in.counter(), in.counter(), in.counter(), in.tail()));
   }
 
-  // Anti-entropy: see dev.rondo.cluster.repair. Requests without a reply of their own get a
+  // Anti-entropy: see dev.rondo.cluster.antientropy. Requests without a reply of their own get a
   // WriteReply.
 
   /**
@@ -777,7 +777,7 @@ public sealed interface Message {
    *
    * @param nextCursor where to continue; 0 at the end
    * @param settledUpTo see {@link dev.rondo.storage.store.MerkleStore#settledUpTo(int)}
-   * @param rows as {@code dev.rondo.cluster.repair.RowList} writes them; empty unless OK
+   * @param rows as {@code dev.rondo.cluster.antientropy.RowList} writes them; empty unless OK
    */
   record VersionsReply(long id, Status status, long nextCursor, long settledUpTo, byte[] rows)
       implements Reply {

@@ -12,7 +12,7 @@ public final class MixedCluster {
   private MixedCluster() {}
 
   /**
-   * Whether a delta supersedes a failed write that a row has, as in {@link MixedClusterAuthority}.
+   * Whether a delta supersedes a failed write that a row has, as in {@link MixedClusterPermit}.
    * Only the whole entry shows what to remove then.
    */
   public static boolean supersedes(EntryDelta delta, VectorClock stored) {

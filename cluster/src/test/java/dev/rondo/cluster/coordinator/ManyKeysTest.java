@@ -93,7 +93,7 @@ class ManyKeysTest {
     CompletableFuture<Boolean> ran = new CompletableFuture<>();
     new CoordinatorTakeover(peers, peers.replica, peers.requests, SlotLeases.NONE, client(), reader)
         .run(
-            Writes.Request.of(KEYS, Level.Named.QUORUM, 0),
+            WriteAdmission.Request.of(KEYS, Level.Named.QUORUM, 0),
             null,
             () -> ran.complete(true),
             Completions.<Boolean>of(ran::complete, ran::completeExceptionally));

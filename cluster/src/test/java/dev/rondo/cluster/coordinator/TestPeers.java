@@ -1,23 +1,23 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.node.ReplicatedKeyspace;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.RequestSettings;
-import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.cluster.replication.WriteService;
+import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.cluster.simulation.ImmediateIterations;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;

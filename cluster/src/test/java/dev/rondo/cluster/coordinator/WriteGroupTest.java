@@ -86,7 +86,7 @@ final class WriteGroupTest {
     replication.replicate(
         new AppliedWrite<String>(
             AppliedWrite.Part.all(record),
-            Writes.Request.of(List.of(key), level, peers.requests.deadlineIn(leftMillis)),
+            WriteAdmission.Request.of(List.of(key), level, peers.requests.deadlineIn(leftMillis)),
             new SlotLeases.Lease(1, 2),
             level.isMajorityOf(3),
             UnconfirmedKeys.UNTRACKED,

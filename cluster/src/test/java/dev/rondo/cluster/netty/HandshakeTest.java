@@ -11,11 +11,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.netty.Admission.Demand;
 import dev.rondo.cluster.netty.Handshake.Agreed;
 import dev.rondo.cluster.netty.Handshake.Answer;
 import dev.rondo.cluster.netty.Handshake.Refused;
 import dev.rondo.cluster.netty.Handshake.Step;
+import dev.rondo.cluster.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.netty.Refusal.Reason;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -206,7 +206,7 @@ final class HandshakeTest {
   }
 
   /** Demands the same of every node, and trusts no older seed. */
-  private record Demanding(Demand demand, List<ClusterSecret> passwords) implements Admission {
+  private record Demanding(Demand demand, List<ClusterSecret> passwords) implements PeerAdmission {
     @Override
     public Demand demandOf(NodeId node) {
       return demand;

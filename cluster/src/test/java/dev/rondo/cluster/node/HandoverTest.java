@@ -6,6 +6,7 @@ import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.request.ReplicatedKeyspace;
 import dev.rondo.storage.Completion;
 import java.nio.file.Path;
 import java.util.ArrayList;

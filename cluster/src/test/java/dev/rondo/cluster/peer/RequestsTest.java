@@ -114,7 +114,7 @@ class RequestsTest {
         ConnectionClass.GOSSIP,
         requests.deadlineIn(100),
         Message.Clock::new,
-        new Expected<>(Message.Reply.class, reply -> {}, () -> {}));
+        new ReplyCallback<>(Message.Reply.class, reply -> {}, () -> {}));
 
     assertThat(needsTicks).isFalse();
     assertThat(needsAnotherTick()).isFalse();

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.vectorclock.ClockPruning;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * One key on many replicas that change it through {@link VersionedUpdate}, over days of pretended
+ * One key on many replicas that change it through {@code VersionedUpdate}, over days of pretended
  * time, with clocks that are shortened; beside it the same history with clocks that never are.
  */
 class ClockPruningTest {

@@ -3,9 +3,10 @@ package dev.rondo.cluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
@@ -94,7 +95,7 @@ class DeltaMergeTest {
                     true,
                     DataType.HASH,
                     new ElementEdits().put(bytes(field), HashFields.encode(bytes(value)))));
-    return await(done -> replica.writes().apply(KEY, update, Authority.WITHOUT_LEASE, done));
+    return await(done -> replica.writes().apply(KEY, update, WritePermit.WITHOUT_LEASE, done));
   }
 
   private static Entry read(Replica replica) {

@@ -6,6 +6,8 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.coordinator.TestPeers;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;

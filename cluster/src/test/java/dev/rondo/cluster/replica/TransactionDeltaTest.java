@@ -2,8 +2,9 @@ package dev.rondo.cluster.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.DataType;
@@ -46,7 +47,7 @@ class TransactionDeltaTest {
               }
               return true;
             },
-            Authority.WITHOUT_LEASE,
+            WritePermit.WITHOUT_LEASE,
             new Completion<>() {
               @Override
               public void success(AppliedTransaction<Boolean> applied) {

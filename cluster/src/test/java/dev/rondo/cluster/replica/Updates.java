@@ -1,7 +1,8 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.key.Key;
 
 /** Updates of one key, without a store. */
@@ -13,6 +14,6 @@ final class Updates {
   /** An update without a lease, whose events are not published. */
   static <T> VersionedUpdate<T> weak(Versioning versioning, Update<T> update, long nowMillis) {
     return new VersionedUpdate<>(
-        versioning, KEY, update, nowMillis, false, false, Authority.WITHOUT_LEASE, null);
+        versioning, KEY, update, nowMillis, false, false, WritePermit.WITHOUT_LEASE, null);
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -217,8 +219,8 @@ class VersionedUpdateTest {
             NOW,
             false,
             false,
-            Authority.WITHOUT_LEASE,
-            new OtherAttempt(since, false))
+            WritePermit.WITHOUT_LEASE,
+            new RetryGuard(since, false))
         .apply(stored);
   }
 
@@ -240,7 +242,7 @@ class VersionedUpdateTest {
   @Test
   void delayedCommandIsRefusedOnlyIfItsRepetitionMayHaveRun() {
     long sent = versioning.clock().next();
-    OtherAttempt later = new OtherAttempt(sent, true);
+    RetryGuard later = new RetryGuard(sent, true);
     assertThat(later.mayHaveRun(NOW + 40, sent + 1)).isFalse();
     assertThat(later.mayHaveRun(NOW + 60, sent + 1)).isTrue();
     assertThat(later.mayHaveRun(NOW + 60, sent - 1)).isFalse();
@@ -252,12 +254,19 @@ class VersionedUpdateTest {
     Entry unreadable = StoredRow.UNREADABLE.entry();
     VersionedUpdate<Boolean> alone =
         new VersionedUpdate<>(
-            versioning, Updates.KEY, set, NOW, false, true, Authority.WITHOUT_LEASE, null);
+            versioning, Updates.KEY, set, NOW, false, true, WritePermit.WITHOUT_LEASE, null);
     assertThat(alone.needsVersion()).isFalse();
     assertThat(alone.apply(unreadable).action()).isEqualTo(Mutation.Action.PUT);
     assertThat(
             new VersionedUpdate<>(
-                    versioning, Updates.KEY, set, NOW, false, false, Authority.WITHOUT_LEASE, null)
+                    versioning,
+                    Updates.KEY,
+                    set,
+                    NOW,
+                    false,
+                    false,
+                    WritePermit.WITHOUT_LEASE,
+                    null)
                 .needsVersion())
         .isTrue();
     Update<Boolean> append = (current, now) -> Change.putString(true, bytes("v"));
@@ -269,7 +278,7 @@ class VersionedUpdateTest {
                     NOW,
                     false,
                     true,
-                    Authority.WITHOUT_LEASE,
+                    WritePermit.WITHOUT_LEASE,
                     null)
                 .needsVersion())
         .isTrue();

@@ -1,7 +1,10 @@
 package dev.rondo.cluster.replica;
 
-import dev.rondo.cluster.keyspace.Authority;
 import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.ClockPruning;
+import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.vectorclock.Versioning;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
@@ -14,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** Makes versions as a coordinator does, without a store, for the tests of other packages. */
 public final class Versions {
   /** A holder whose term has just begun, so that it writes every row back. */
-  private static final Authority NEW_TERM =
-      new Authority() {
+  private static final WritePermit NEW_TERM =
+      new WritePermit() {
         @Override
         public boolean allows(long hybridTime) {
           return true;
@@ -53,7 +56,7 @@ public final class Versions {
             nowMillis,
             false,
             false,
-            ReservedActors.isLease(actor) ? NEW_TERM : Authority.WITHOUT_LEASE,
+            ReservedActors.isLease(actor) ? NEW_TERM : WritePermit.WITHOUT_LEASE,
             null)
         .apply(row)
         .entry();

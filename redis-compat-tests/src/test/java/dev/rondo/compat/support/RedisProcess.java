@@ -100,7 +100,7 @@ public final class RedisProcess extends ServerProcess {
   }
 
   @Override
-  boolean worthAnotherAttempt(String output) {
+  boolean worthAnretryGuard(String output) {
     return output.contains("Address already in use");
   }
 

@@ -252,7 +252,7 @@ public final class RondoProcess extends ServerProcess {
   }
 
   @Override
-  boolean worthAnotherAttempt(String output) {
+  boolean worthAnretryGuard(String output) {
     return false;
   }
 }

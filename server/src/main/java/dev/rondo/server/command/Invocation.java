@@ -4,7 +4,7 @@ import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.LargeValues;
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteOrder;
@@ -18,10 +18,10 @@ import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.command.waiting.Attempt;
-import dev.rondo.server.consistency.ConsistencyChoice;
-import dev.rondo.server.session.Session;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.command.waiting.AttemptResult;
+import dev.rondo.server.edge.consistency.ConsistencyChoice;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -48,7 +48,7 @@ public final class Invocation {
   private final Consistency consistency;
   private final ReplyTarget target;
   private final long startedNanos;
-  private final @Nullable OtherAttempt otherAttempt;
+  private final @Nullable RetryGuard retryGuard;
 
   /** Its place among its client's writes; null for a read, and inside EXEC. */
   private final WriteOrder.@Nullable Turn turn;
@@ -70,7 +70,7 @@ public final class Invocation {
     this.consistency = consistency;
     this.target = target;
     this.startedNanos = session.stopwatch().start(dispatcher.nanoClock());
-    this.otherAttempt = session.otherAttempt();
+    this.retryGuard = session.retryGuard();
     this.turn = mayWait() && spec().takesTurn() ? session.nextTurn() : null;
   }
 
@@ -394,7 +394,7 @@ public final class Invocation {
       Reply nothing) {
     attemptAgain(
         keys,
-        view -> work.run(view).map(Attempt::found).orElseGet(Attempt::nothing),
+        view -> work.run(view).map(AttemptResult::found).orElseGet(AttemptResult::nothing),
         reply,
         nothing);
   }
@@ -402,7 +402,7 @@ public final class Invocation {
   /** As {@link #attempt}, but the work may set the arguments of the next attempt. */
   public <T> void attemptAgain(
       List<Key> keys,
-      Transaction<Attempt<T>> work,
+      Transaction<AttemptResult<T>> work,
       BiConsumer<T, ReplyWriter> reply,
       Reply nothing) {
     keyspace.transact(
@@ -411,7 +411,7 @@ public final class Invocation {
         by(work),
         new Completion<>() {
           @Override
-          public void success(Attempt<T> attempt) {
+          public void success(AttemptResult<T> attempt) {
             endTurn();
             T found = attempt.found();
             byte[][] again = attempt.again();
@@ -434,14 +434,14 @@ public final class Invocation {
   }
 
   private <T extends @Nullable Object> Update<T> by(Update<T> update) {
-    return Update.by(session.caching().origin(), otherAttempt, turn, update);
+    return Update.by(session.caching().origin(), retryGuard, turn, update);
   }
 
   /** The command's flags say of what kind its work is, unless the work does. */
   private <T extends @Nullable Object> Transaction<T> by(Transaction<T> work) {
     Transaction.Kind kind =
         work.kind() == Transaction.Kind.WRITES ? spec().kindOfWork() : work.kind();
-    return Transaction.of(kind, work).by(session.caching().origin(), otherAttempt, turn);
+    return Transaction.of(kind, work).by(session.caching().origin(), retryGuard, turn);
   }
 
   /**

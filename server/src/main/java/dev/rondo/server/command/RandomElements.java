@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.random.RandomGenerator;
 
 /**

@@ -17,9 +17,10 @@
  * (declarations), {@code dispatch} (checks), {@code access} (permissions), {@code replies} and
  * {@code waiting} (blocking commands).
  *
- * <p>In this module it may use {@code acl}, {@code backup}, {@code config}, {@code consistency},
- * {@code functions}, {@code health}, {@code json}, {@code load}, {@code lua}, {@code metrics},
- * {@code rdb}, {@code script}, {@code session}, {@code shared}, {@code text} and {@code tracking}.
+ * <p>In this module it may use {@code acl}, {@code backup}, {@code capacity}, {@code catalog},
+ * {@code config}, {@code consistency}, {@code doctor}, {@code functions}, {@code json}, {@code
+ * lua}, {@code metrics}, {@code rdb}, {@code script}, {@code session}, {@code syntax} and {@code
+ * tracking}.
  */
 @NullMarked
 package dev.rondo.server.command;

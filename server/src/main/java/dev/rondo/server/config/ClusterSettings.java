@@ -8,12 +8,12 @@ import static dev.rondo.server.config.ValueTypes.memory;
 import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.yesNo;
 
+import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.quorum.RequestSettings;
-import dev.rondo.cluster.repair.RepairSettings;
-import dev.rondo.cluster.replica.ClockPruning;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.vectorclock.ClockPruning;
 import java.util.List;
 
 /** The settings of a cluster and of this node in it. */

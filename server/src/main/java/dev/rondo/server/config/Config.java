@@ -1,6 +1,6 @@
 package dev.rondo.server.config;
 
-import dev.rondo.server.text.GlobPattern;
+import dev.rondo.server.redis.syntax.GlobPattern;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

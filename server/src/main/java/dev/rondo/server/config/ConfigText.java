@@ -2,7 +2,7 @@ package dev.rondo.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.text.TextFile;
+import dev.rondo.server.redis.syntax.TextFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;

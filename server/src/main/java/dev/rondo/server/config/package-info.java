@@ -9,7 +9,7 @@
  *
  * <p>The package reads and writes only config files. It does not use sessions or commands.
  *
- * <p>In this module it may use {@code consistency}, {@code eviction} and {@code text}.
+ * <p>In this module it may use {@code consistency}, {@code eviction} and {@code syntax}.
  */
 @NullMarked
 package dev.rondo.server.config;

@@ -1,19 +1,22 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.admin.console.Console;
+import dev.rondo.server.admin.console.ConsoleAccess;
+import dev.rondo.server.admin.console.Pages;
+import dev.rondo.server.admin.doctor.HealthMeters;
+import dev.rondo.server.admin.metrics.AdminServer;
+import dev.rondo.server.admin.metrics.NodeMetrics;
+import dev.rondo.server.admin.metrics.StoredDataMeters;
+import dev.rondo.server.admin.metrics.TlsMeters;
+import dev.rondo.server.admin.status.CommandMetrics;
+import dev.rondo.server.admin.status.Probes;
+import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.Version;
-import dev.rondo.server.console.Access;
-import dev.rondo.server.console.Console;
-import dev.rondo.server.console.Pages;
-import dev.rondo.server.health.HealthMeters;
-import dev.rondo.server.metrics.AdminServer;
-import dev.rondo.server.metrics.NodeMetrics;
-import dev.rondo.server.metrics.StoredDataMeters;
-import dev.rondo.server.metrics.TlsMeters;
-import dev.rondo.server.tls.Tls;
+import dev.rondo.server.edge.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -64,8 +67,9 @@ final class AdminPages {
             doctor.doctor()::layout,
             base.loops().executors());
     UsersConfig users = parts.clients().users();
-    Access access =
-        new Access(config, users.users(), users.log(), commands, base.clock(), new SecureRandom());
+    ConsoleAccess access =
+        new ConsoleAccess(
+            config, users.users(), users.log(), commands, base.clock(), new SecureRandom());
     Console console =
         new Console(
             access,
@@ -106,7 +110,13 @@ final class AdminPages {
     if (tls != null) {
       TlsMeters.bind(meters.registry(), tls::report);
     }
-    parts.capacity().bind(parts.bigKeys(), parts.others(), meters.registry());
+    parts
+        .capacity()
+        .bind(
+            parts.bigKeys(),
+            parts.others()::liveNodes,
+            parts.others().keyspace().replicas(),
+            meters.registry());
     return meters;
   }
 }

@@ -1,18 +1,19 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.membership.Member;
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.membership.MembershipConfig;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.MembershipConfig;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.quorum.RequestSettings;
-import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.edge.net.NodeAddresses;
 import dev.rondo.server.routing.RoutingSettings;
 import java.util.List;
 

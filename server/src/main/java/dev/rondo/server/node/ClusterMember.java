@@ -3,31 +3,35 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.netty.Admission;
+import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.netty.ClusterSecret;
 import dev.rondo.cluster.netty.Encryption;
 import dev.rondo.cluster.netty.Identity;
+import dev.rondo.cluster.netty.PeerAdmission;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.node.RingAdmin;
-import dev.rondo.cluster.node.WarmUp;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Plan;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.server.acl.SharedUsers;
-import dev.rondo.server.acl.Sharing;
-import dev.rondo.server.backup.Manifest;
-import dev.rondo.server.blocking.AwaitedKeys;
-import dev.rondo.server.blocking.BlockedClients;
+import dev.rondo.server.admin.backup.Manifest;
+import dev.rondo.server.admin.logbook.EventList;
+import dev.rondo.server.admin.logbook.Logbook;
+import dev.rondo.server.admin.metrics.ClusterMeters;
+import dev.rondo.server.admin.metrics.RepairMeters;
+import dev.rondo.server.admin.status.ClusterView;
+import dev.rondo.server.admin.status.ClusterWarnings;
+import dev.rondo.server.admin.status.MemberClusterView;
+import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.cluster.ClusterReport;
@@ -40,28 +44,33 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.events.ClusterExpiryPublisher;
-import dev.rondo.server.events.KeyspaceNotifications;
-import dev.rondo.server.logbook.EventList;
-import dev.rondo.server.logbook.Logbook;
-import dev.rondo.server.metrics.ClusterMeters;
-import dev.rondo.server.metrics.RepairMeters;
-import dev.rondo.server.net.ClusterBus;
+import dev.rondo.server.edge.acl.PasswordAdmission;
+import dev.rondo.server.edge.acl.SharedUsers;
+import dev.rondo.server.edge.acl.Sharing;
+import dev.rondo.server.edge.net.ClusterBus;
+import dev.rondo.server.edge.net.NodeAddresses;
+import dev.rondo.server.edge.sentinel.Candidacy;
+import dev.rondo.server.edge.sentinel.Candidate;
+import dev.rondo.server.edge.tls.Tls;
+import dev.rondo.server.feature.blocking.AwaitedKeys;
+import dev.rondo.server.feature.blocking.BlockedClients;
+import dev.rondo.server.feature.events.ClusterExpiryPublisher;
+import dev.rondo.server.feature.events.KeyspaceNotifications;
+import dev.rondo.server.feature.tracking.TrackedKeys;
 import dev.rondo.server.routing.CatalogExchange;
 import dev.rondo.server.routing.ClusterBroadcast;
-import dev.rondo.server.routing.ClusterKeyspace;
 import dev.rondo.server.routing.ClusterRouting;
+import dev.rondo.server.routing.ClusterWideSettings;
 import dev.rondo.server.routing.EventBroadcast;
+import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
 import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
-import dev.rondo.server.sentinel.Candidacy;
-import dev.rondo.server.sentinel.Candidate;
-import dev.rondo.server.shared.Exchange;
-import dev.rondo.server.tls.Tls;
-import dev.rondo.server.tracking.TrackedKeys;
+import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.process.ThreadScheduler;
+import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -107,7 +116,7 @@ final class ClusterMember implements OtherNodes {
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
   private final SlotMoves slotMoves;
-  private final MemberStanding standing;
+  private final MemberClusterView clusterView;
   private volatile @Nullable ForwardService forwards;
 
   /**
@@ -132,7 +141,7 @@ final class ClusterMember implements OtherNodes {
     ClusterState state = node.state();
     Forwarder forwarder = node.forwarder();
     this.peers = new Peers(state, forwarder, scheduler, System::nanoTime, routing);
-    this.keyspace = new ClusterKeyspace(peers, node.keyspace(), replica);
+    this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica);
     this.settings = new ClusterWideSettings(config, node, peers, replica, scheduler);
     this.libraries = CatalogExchange.ofLibraries(peers, base.background(), base.data().libraries());
     this.sharedUsers =
@@ -157,8 +166,8 @@ final class ClusterMember implements OtherNodes {
         new RemoteTracking(
             peers, config.get(ClusterSettings.REPLICAS), tracked, tracked::forgetAll);
     this.slotMoves = new SlotMoves(clients.sessions(), this::report);
-    this.standing =
-        new MemberStanding(
+    this.clusterView =
+        new MemberClusterView(
             node, config, base.store().hints(), new EventList(book), clock, System::nanoTime);
     tracked.others(remoteTracking::begin);
     clients.pause().awaitStart(true);
@@ -178,7 +187,7 @@ final class ClusterMember implements OtherNodes {
             new ClusterSecret(secret),
             secret.isEmpty()
                 ? new PasswordAdmission(clients.users().users().defaultAccount(), this::isMember)
-                : Admission.BY_SECRET),
+                : PeerAdmission.BY_SECRET),
         tls == null ? Encryption.NONE : tls.betweenNodes());
   }
 
@@ -278,8 +287,8 @@ final class ClusterMember implements OtherNodes {
   }
 
   @Override
-  public Standing standing() {
-    return standing;
+  public ClusterView clusterView() {
+    return clusterView;
   }
 
   @Override
@@ -473,7 +482,7 @@ final class ClusterMember implements OtherNodes {
     var unused = scheduler.schedule(TICK_MILLIS, this::tick);
     expiryTurns.tick(notifications::ended);
     settings.tick();
-    standing.tick();
+    clusterView.tick();
     remoteTracking.tick();
     Objects.requireNonNull(forwards).tick();
     Topology topology = node.topology();

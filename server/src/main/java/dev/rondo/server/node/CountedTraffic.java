@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.metrics.ServerStatistics;
-import dev.rondo.server.net.Traffic;
+import dev.rondo.server.admin.metrics.ServerStatistics;
+import dev.rondo.server.edge.net.Traffic;
 
 /** Reports network bytes and connections to the statistics. */
 record CountedTraffic(ServerStatistics statistics) implements Traffic {

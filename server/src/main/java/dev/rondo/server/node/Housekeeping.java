@@ -1,8 +1,8 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.session.ClientPause;
-import dev.rondo.server.session.Session;
-import dev.rondo.server.session.Sessions;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.Sessions;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.StateFile;
+import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.ServerStatistics;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -8,12 +10,11 @@ import dev.rondo.server.config.EvictionSettings;
 import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.eviction.EvictionRule;
-import dev.rondo.server.eviction.Limits;
-import dev.rondo.server.eviction.MaxMemory;
-import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.metrics.ServerStatistics;
-import dev.rondo.server.session.ClientPause;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.feature.eviction.EvictionRule;
+import dev.rondo.server.feature.eviction.Limits;
+import dev.rondo.server.feature.eviction.MaxMemory;
+import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

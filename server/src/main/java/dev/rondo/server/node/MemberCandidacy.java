@@ -1,15 +1,16 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.membership.Member;
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.membership.MembershipView;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
-import dev.rondo.server.sentinel.Candidacy;
-import dev.rondo.server.sentinel.Masters;
+import dev.rondo.server.edge.sentinel.Candidacy;
+import dev.rondo.server.edge.sentinel.Masters;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -21,13 +22,13 @@ import java.util.function.Supplier;
 record MemberCandidacy(Node node, Supplier<Service> service, Config config, boolean isEncrypted)
     implements Candidacy {
   @Override
-  public Standing standing() {
+  public Fitness fitness() {
     MembershipView view = node.members();
     Ring ring = node.ring();
     if (ring == null || isInMinority(view, ring) || !service.get().writes()) {
-      return Standing.CUT_OFF;
+      return Fitness.CUT_OFF;
     }
-    return view.self().state() == MemberState.UP ? Standing.READY : Standing.SERVING;
+    return view.self().state() == MemberState.UP ? Fitness.READY : Fitness.SERVING;
   }
 
   /** A minority of a large cluster can write some slots, but the majority can write more. */

@@ -5,8 +5,8 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.OutputBufferLimits;
 import dev.rondo.server.config.OutputBufferLimits.ClientClass;
-import dev.rondo.server.net.PushLimit;
-import dev.rondo.server.session.Session;
+import dev.rondo.server.edge.net.PushLimit;
+import dev.rondo.server.edge.session.Session;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 

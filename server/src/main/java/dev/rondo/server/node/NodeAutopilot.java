@@ -1,17 +1,18 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.node.RingAdmin;
-import dev.rondo.server.autopilot.MissingPods;
-import dev.rondo.server.autopilot.Pods;
-import dev.rondo.server.autopilot.Replacements;
-import dev.rondo.server.autopilot.StatefulSet;
-import dev.rondo.server.autopilot.StopRequest;
+import dev.rondo.cluster.ringchange.RingAdmin;
+import dev.rondo.server.admin.autopilot.MissingPods;
+import dev.rondo.server.admin.autopilot.Pods;
+import dev.rondo.server.admin.autopilot.Replacements;
+import dev.rondo.server.admin.autopilot.StatefulSet;
+import dev.rondo.server.admin.autopilot.StopRequest;
+import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
 import dev.rondo.server.config.MonitoringSettings;
-import dev.rondo.server.health.Layout;
-import dev.rondo.server.health.Survey;
+import dev.rondo.server.support.process.Threads;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HashSet;
@@ -61,7 +62,7 @@ final class NodeAutopilot {
 
   void start() {
     parts.base().resources().add(parts.logbook(), NodeLogbook::save);
-    parts.base().resources().add(thread, NodeBase::await);
+    parts.base().resources().add(thread, Threads::await);
     Consumer<Layout> tick = parts.logbook()::tick;
     RingAdmin admin = parts.others().admin();
     if (admin != null) {

@@ -1,22 +1,24 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.server.admin.metrics.ProcessProbe;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
-import dev.rondo.server.metrics.ProcessProbe;
-import dev.rondo.server.net.EventLoops;
-import dev.rondo.server.tls.Tls;
+import dev.rondo.server.edge.net.ClientLimit;
+import dev.rondo.server.edge.net.EventLoops;
+import dev.rondo.server.edge.tls.Tls;
+import dev.rondo.server.support.process.Resources;
+import dev.rondo.server.support.process.Threads;
 import dev.rondo.storage.engine.DiskStore;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,29 +73,11 @@ record NodeBase(
             ExecutorService::shutdown),
         resources.add(
             Executors.newSingleThreadExecutor(task -> new Thread(task, "rondo-large-values")),
-            NodeBase::stop),
+            Threads::stop),
         resources.add(
             new EventLoops(new NetworkConfig(config).eventLoops(), data.store()),
             EventLoops::close),
         resources);
-  }
-
-  /** Interrupts work that uses the store, and waits for its end. */
-  static void stop(ExecutorService thread) {
-    thread.shutdownNow();
-    await(thread);
-  }
-
-  /** Waits for the end of such work. */
-  static void await(ExecutorService thread) {
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(1, TimeUnit.MINUTES)) {
-        LOG.error("a thread still uses the store");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   DiskStore store() {

@@ -1,14 +1,18 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.replica.ClockPruning;
-import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.TopologyCodec;
+import dev.rondo.cluster.vectorclock.ClockPruning;
+import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.functions.Libraries;
+import dev.rondo.server.feature.expiry.ExpiredKeys;
+import dev.rondo.server.feature.functions.Libraries;
+import dev.rondo.server.support.process.Resources;
+import dev.rondo.server.support.process.UnpackedLibraries;
+import dev.rondo.server.support.process.WholeFile;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.expiry.ExpiryRules;

@@ -2,14 +2,18 @@ package dev.rondo.server.node;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.server.admin.doctor.Doctor;
+import dev.rondo.server.admin.doctor.Histories;
+import dev.rondo.server.admin.doctor.Inquiry;
+import dev.rondo.server.admin.doctor.Topic;
+import dev.rondo.server.admin.doctor.Verdict;
+import dev.rondo.server.admin.status.ClusterView;
+import dev.rondo.server.admin.status.LoadHistory;
+import dev.rondo.server.admin.status.NodeActivity;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.health.Doctor;
-import dev.rondo.server.health.Histories;
-import dev.rondo.server.health.Inquiry;
-import dev.rondo.server.health.Topic;
-import dev.rondo.server.health.Verdict;
-import dev.rondo.server.json.JsonReader;
+import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.server.support.process.Threads;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -30,7 +34,7 @@ final class NodeDoctor implements Inquiry {
   private static final int MAX_WAITING_QUESTIONS = 1024;
 
   private final NodeId self;
-  private final Standing standing;
+  private final ClusterView clusterView;
   private final LoadHistory history;
   private final NodeFacts facts;
   private final NodeActivity activity;
@@ -57,13 +61,21 @@ final class NodeDoctor implements Inquiry {
       BooleanSupplier isStopping) {
     NodeBase base = parts.base();
     this.self = new NodeId(base.store().actor());
-    this.standing = parts.others().standing();
+    this.clusterView = parts.others().clusterView();
     this.history = new LoadHistory(parts.metrics(), base.store(), parts.capacity(), base.clock());
     this.facts = new NodeFacts(parts, history, isStopping);
-    this.activity = new NodeActivity(parts, commands);
+    this.activity =
+        new NodeActivity(
+            base.config(),
+            base.clock(),
+            base.store(),
+            parts.metrics(),
+            parts.bigKeys(),
+            parts.clients().sessions(),
+            commands);
     this.doctor =
-        new Doctor(() -> standing.layout(address), facts, this, base.clock(), System::nanoTime);
-    base.resources().add(thread, NodeBase::stop);
+        new Doctor(() -> clusterView.layout(address), facts, this, base.clock(), System::nanoTime);
+    base.resources().add(thread, Threads::stop);
   }
 
   Doctor doctor() {
@@ -115,7 +127,7 @@ final class NodeDoctor implements Inquiry {
     } else {
       CompletableFuture<String> json = new CompletableFuture<>();
       List<String> words = Stream.concat(Stream.of(topic.name()), arguments.stream()).toList();
-      standing.ask(node, words, Completions.of(json::complete, json::completeExceptionally));
+      clusterView.ask(node, words, Completions.of(json::complete, json::completeExceptionally));
       answer = json.thenApplyAsync(text -> JsonReader.read(text, type), thread);
     }
     return answer

@@ -2,6 +2,11 @@ package dev.rondo.server.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.admin.doctor.Facts;
+import dev.rondo.server.admin.doctor.History;
+import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.status.ClusterView;
+import dev.rondo.server.admin.status.LoadHistory;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
@@ -9,12 +14,9 @@ import dev.rondo.server.config.Settings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.config.Version;
-import dev.rondo.server.eviction.MaxMemory;
-import dev.rondo.server.health.Facts;
-import dev.rondo.server.health.History;
-import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.tls.Tls;
-import dev.rondo.server.tls.TlsReport;
+import dev.rondo.server.edge.tls.Tls;
+import dev.rondo.server.edge.tls.TlsReport;
+import dev.rondo.server.feature.eviction.MaxMemory;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.ArrayList;
@@ -71,28 +73,28 @@ final class NodeFacts implements Supplier<Facts> {
 
   @Override
   public Facts get() {
-    Standing standing = parts.others().standing();
+    ClusterView clusterView = parts.others().clusterView();
     return new Facts(
         Version.TEXT,
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos),
-        standing.isCaughtUp() && !isStopping.getAsBoolean(),
+        clusterView.isCaughtUp() && !isStopping.getAsBoolean(),
         IntStream.range(0, config.get(StorageSettings.DATABASES))
             .mapToLong(parts.base().replica().keyspace()::size)
             .sum(),
         parts.clients().sessions().count(),
         disk(),
         memory(),
-        standing.hints(),
-        standing.repair(),
-        standing.move(),
+        clusterView.hints(),
+        clusterView.repair(),
+        clusterView.move(),
         certificateExpiresMillis(),
         parts.snapshots().lastBackup().millis(),
         ClusterSettings.isCluster(config)
             && config.get(ClusterSettings.SECRET).isEmpty()
             && config.get(TlsSettings.CLUSTER) != TlsSettings.BetweenNodes.YES,
         unlessZero(StorageSettings.minReplicas(config)),
-        standing.recovery(),
-        standing.openTransaction(),
+        clusterView.recovery(),
+        clusterView.openTransaction(),
         parts
             .metrics()
             .spreadScripts()

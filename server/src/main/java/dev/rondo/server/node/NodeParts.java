@@ -1,8 +1,13 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.node.WarmUp;
+import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.server.admin.capacity.BigKeys;
+import dev.rondo.server.admin.logbook.Logbook;
+import dev.rondo.server.admin.metrics.CountedEvents;
+import dev.rondo.server.admin.status.CommandMetrics;
+import dev.rondo.server.admin.status.NodeCapacity;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.connection.ClientLine;
 import dev.rondo.server.command.dispatch.Audit;
@@ -13,9 +18,8 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.events.KeyspaceNotifications;
-import dev.rondo.server.load.BigKeys;
-import dev.rondo.server.logbook.Logbook;
+import dev.rondo.server.feature.events.KeyspaceNotifications;
+import dev.rondo.server.feature.expiry.ExpiredFields;
 import dev.rondo.server.routing.ScriptLines;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules.ExpiryListener;
@@ -71,7 +75,8 @@ record NodeParts(
         PutListener.both(bigKeys, PutListener.both(clients.blocked(), clients.tracked()));
     base.replica().listener(others.withRemoteClients(local));
     base.replica().events(new CountedEvents(notifications, metrics.server()));
-    ExpiredFields fields = new ExpiredFields(base.store(), others, clients.pause());
+    ExpiredFields fields =
+        new ExpiredFields(base.store(), others.keyspace(), others::coordinates, clients.pause());
     ExpiryListener listener =
         new ExpiryListener() {
           @Override

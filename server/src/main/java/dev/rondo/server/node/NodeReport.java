@@ -1,16 +1,18 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.server.admin.metrics.KeySampler;
+import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.NodeIdentity;
+import dev.rondo.server.admin.metrics.ProcessProbe;
+import dev.rondo.server.admin.metrics.ServerStatistics;
 import dev.rondo.server.command.admin.Checkpoints;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.metrics.ProcessProbe;
-import dev.rondo.server.metrics.ServerStatistics;
-import dev.rondo.server.net.Listener;
-import dev.rondo.server.tls.Tls;
+import dev.rondo.server.edge.net.Listener;
+import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.storage.store.Store;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -67,7 +69,7 @@ final class NodeReport {
   NodeFigures figures() {
     Tls tls = parts.base().tls();
     return new NodeFigures(
-        Identity.of(
+        NodeIdentity.of(
             config,
             address.get(),
             new NetworkConfig(config).eventLoops(),

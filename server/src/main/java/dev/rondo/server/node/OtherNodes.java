@@ -1,24 +1,26 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.clock.ClusterClock;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.node.RingAdmin;
-import dev.rondo.cluster.node.WarmUp;
+import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.replica.PutListener;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ringchange.RingAdmin;
 import dev.rondo.cluster.scratch.OpenTransaction;
-import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.server.acl.Sharing;
-import dev.rondo.server.backup.Manifest;
+import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.server.admin.backup.Manifest;
+import dev.rondo.server.admin.logbook.Logbook;
+import dev.rondo.server.admin.status.ClusterView;
+import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.pubsub.Broadcast;
-import dev.rondo.server.events.KeyspaceNotifications;
-import dev.rondo.server.logbook.Logbook;
-import dev.rondo.server.sentinel.Candidacy;
-import dev.rondo.server.shared.Exchange;
+import dev.rondo.server.edge.acl.Sharing;
+import dev.rondo.server.edge.drain.Drain;
+import dev.rondo.server.edge.sentinel.Candidacy;
+import dev.rondo.server.feature.events.KeyspaceNotifications;
+import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Everything in which a member of a cluster ({@link ClusterMember}) differs from a node without one
  * ({@link SingleNode}). Thread-safe.
  */
-interface OtherNodes {
+interface OtherNodes extends Drain.Successors {
   /**
    * Returns the implementation that the settings ask for.
    *
@@ -75,7 +77,7 @@ interface OtherNodes {
   Service service();
 
   /** This node's place among the others, for the doctor. */
-  Standing standing();
+  ClusterView clusterView();
 
   /** The number of reachable nodes, including this one. */
   int liveNodes();
@@ -135,17 +137,6 @@ interface OtherNodes {
    * @param port where it accepts these clients
    */
   Candidacy candidacy(int port);
-
-  /**
-   * Notifies the other nodes of a planned stop; this node serves on.
-   *
-   * @param noticeMillis how long the call waits if there is such a node, so that others notice
-   * @return whether another node can take its clients
-   */
-  boolean announceStop(long noticeMillis);
-
-  /** The node that takes a client when this one stops; null if there is none. */
-  @Nullable NodeAddress successorFor(String clientHost, boolean isEncrypted);
 
   /** Passes this node's work to the others before a planned stop, and waits for that. */
   void handOver();

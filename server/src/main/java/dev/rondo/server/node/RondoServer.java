@@ -1,11 +1,17 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.node.WarmUp;
+import dev.rondo.cluster.lifecycle.WarmUp;
 import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.admin.dumpfile.DumpLoader;
+import dev.rondo.server.admin.dumpfile.RedisFiles;
+import dev.rondo.server.admin.warmup.Rehearsal;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.edge.drain.Drain;
+import dev.rondo.server.support.process.LentMemory;
+import dev.rondo.server.support.process.Resources;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -68,7 +74,11 @@ public final class RondoServer {
   private void open(Config config, InstantSource clock, RedisFiles redisFiles, boolean isCold)
       throws IOException {
     NodeBase base = NodeBase.open(config, clock, resources);
-    NodeParts parts = NodeParts.open(base, isCold ? Rehearsal.of(base) : WarmUp.NONE);
+    WarmUp warmUp =
+        isCold
+            ? Rehearsal.of(config, base.memory(), resources, scratch -> start(scratch)::shutdown)
+            : WarmUp.NONE;
+    NodeParts parts = NodeParts.open(base, warmUp);
     Clients clients = parts.clients();
     NodeReport report = new NodeReport(parts, this::address);
     CompletableFuture<CommandTable> commands = new CompletableFuture<>(); // DOCTOR is one of them
@@ -80,7 +90,9 @@ public final class RondoServer {
     CommandTable table =
         new CommandCatalog(parts, report::figures, doctor, this::shutdownSoon).table();
     commands.complete(table);
-    redisFiles.load(parts.base(), table);
+    redisFiles.load(
+        base.store(),
+        () -> new DumpLoader(config, base.clock(), base.store(), base.replica().keyspace(), table));
     Dispatcher dispatcher = parts.dispatcher(table);
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =
@@ -104,7 +116,12 @@ public final class RondoServer {
     resources.add(ports, ClientPorts::finish);
     SentinelPort.start(parts, ports, address);
     resources.add(
-        new Drain(config, parts.others(), ports, clients.sessions(), parts.base().clock()),
+        new Drain(
+            config,
+            parts.others(),
+            ports::awaitNoClients,
+            clients.sessions(),
+            parts.base().clock()),
         Drain::run);
     parts.others().whenRefused(this::refuse);
   }

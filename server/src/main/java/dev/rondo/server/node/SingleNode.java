@@ -7,20 +7,22 @@ import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.scratch.LocalTransaction;
 import dev.rondo.cluster.scratch.OpenTransaction;
 import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.server.acl.Sharing;
-import dev.rondo.server.backup.Manifest;
+import dev.rondo.server.admin.backup.Manifest;
+import dev.rondo.server.admin.status.ClusterView;
+import dev.rondo.server.admin.status.Service;
 import dev.rondo.server.command.admin.SharedSettings;
 import dev.rondo.server.command.cluster.ClusterControl;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
-import dev.rondo.server.events.ExpiryPublisher;
-import dev.rondo.server.events.KeyspaceNotifications;
-import dev.rondo.server.events.RemoteSubscribers;
-import dev.rondo.server.sentinel.Candidacy;
-import dev.rondo.server.sentinel.Candidate;
-import dev.rondo.server.shared.Exchange;
+import dev.rondo.server.edge.acl.Sharing;
+import dev.rondo.server.edge.sentinel.Candidacy;
+import dev.rondo.server.edge.sentinel.Candidate;
+import dev.rondo.server.feature.events.ExpiryPublisher;
+import dev.rondo.server.feature.events.KeyspaceNotifications;
+import dev.rondo.server.feature.events.RemoteSubscribers;
+import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.storage.key.Key;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
@@ -78,8 +80,8 @@ final class SingleNode implements OtherNodes {
   }
 
   @Override
-  public Standing standing() {
-    return new Standing.Alone(new NodeId(base.store().actor()));
+  public ClusterView clusterView() {
+    return new ClusterView.Alone(new NodeId(base.store().actor()));
   }
 
   @Override

@@ -1,12 +1,14 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.backup.BackupWriter;
-import dev.rondo.server.backup.NodeBackups;
+import dev.rondo.server.admin.backup.BackupWriter;
+import dev.rondo.server.admin.backup.LastBackup;
+import dev.rondo.server.admin.backup.NodeBackups;
 import dev.rondo.server.command.admin.Checkpoints;
 import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.functions.Libraries;
-import dev.rondo.server.functions.Library;
-import dev.rondo.server.rdb.FunctionPayload;
+import dev.rondo.server.feature.functions.Libraries;
+import dev.rondo.server.feature.functions.Library;
+import dev.rondo.server.redis.rdb.FunctionPayload;
+import dev.rondo.server.support.process.WholeFile;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 

@@ -1,15 +1,15 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.sentinel.Candidacy;
-import dev.rondo.server.sentinel.Candidate;
-import dev.rondo.server.sentinel.Masters;
+import dev.rondo.server.edge.sentinel.Candidacy;
+import dev.rondo.server.edge.sentinel.Candidate;
+import dev.rondo.server.edge.sentinel.Masters;
 import java.util.List;
 
 /** A node without a cluster: the master of all clients. */
 record SoleCandidacy(Candidate self) implements Candidacy {
   @Override
-  public Standing standing() {
-    return Standing.READY;
+  public Fitness fitness() {
+    return Fitness.READY;
   }
 
   @Override

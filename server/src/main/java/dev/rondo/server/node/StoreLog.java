@@ -1,6 +1,6 @@
 package dev.rondo.server.node;
 
-import dev.rondo.server.command.keys.LogSync;
+import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.storage.store.Store;
 
 /** The store's log as WAITAOF sees it. */

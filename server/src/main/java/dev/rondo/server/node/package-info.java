@@ -6,10 +6,11 @@
  * <p>Only {@code Main} uses this one.
  *
  * <p>In this module it may use {@code acl}, {@code autopilot}, {@code backup}, {@code blocking},
- * {@code client}, {@code command}, {@code config}, {@code consistency}, {@code console}, {@code
- * events}, {@code eviction}, {@code functions}, {@code health}, {@code json}, {@code load}, {@code
- * logbook}, {@code lua}, {@code metrics}, {@code net}, {@code rdb}, {@code routing}, {@code
- * script}, {@code sentinel}, {@code session}, {@code shared}, {@code tls} and {@code tracking}.
+ * {@code capacity}, {@code catalog}, {@code command}, {@code config}, {@code consistency}, {@code
+ * console}, {@code doctor}, {@code drain}, {@code dumpfile}, {@code events}, {@code eviction},
+ * {@code expiry}, {@code functions}, {@code json}, {@code logbook}, {@code lua}, {@code metrics},
+ * {@code net}, {@code process}, {@code rdb}, {@code routing}, {@code script}, {@code sentinel},
+ * {@code session}, {@code status}, {@code tls}, {@code tracking} and {@code warmup}.
  */
 @NullMarked
 package dev.rondo.server.node;

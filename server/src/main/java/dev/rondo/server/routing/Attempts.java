@@ -4,7 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.server.command.Bytes;
@@ -14,7 +14,7 @@ import dev.rondo.server.command.replies.FailureKind;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.replies.StreamTarget;
-import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.edge.session.ClientConnection;
 import dev.rondo.storage.Completion;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,7 @@ final class Attempts implements ReplyTarget {
     } else if (!mayHaveRun) {
       call.runHere(this);
     } else {
-      call.session.with(new OtherAttempt(beforeFirstAttempt(), false), () -> call.runHere(this));
+      call.session.with(new RetryGuard(beforeFirstAttempt(), false), () -> call.runHere(this));
     }
   }
 
@@ -101,7 +101,7 @@ final class Attempts implements ReplyTarget {
   }
 
   private long beforeFirstAttempt() {
-    return OtherAttempt.timeBefore(forwardedAt, 0);
+    return RetryGuard.timeBefore(forwardedAt, 0);
   }
 
   /** An attempt has ended without a reply. */

@@ -2,8 +2,8 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.server.shared.Exchange;
-import dev.rondo.server.shared.SharedCatalog;
+import dev.rondo.server.support.catalog.Exchange;
+import dev.rondo.server.support.catalog.SharedCatalog;
 import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.concurrent.Executor;

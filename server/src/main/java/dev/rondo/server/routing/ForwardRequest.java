@@ -7,14 +7,14 @@ import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.acl.ForeignAccounts;
-import dev.rondo.server.blocking.WaitTarget;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.events.KeyNotification;
+import dev.rondo.server.edge.acl.ForeignAccounts;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.SubscriptionKind;
+import dev.rondo.server.edge.session.WatchedKeys;
+import dev.rondo.server.feature.blocking.WaitTarget;
+import dev.rondo.server.feature.events.KeyNotification;
 import dev.rondo.server.routing.ForwardRequest.Caller;
-import dev.rondo.server.session.Session;
-import dev.rondo.server.session.SubscriptionKind;
-import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 import java.util.List;
@@ -290,7 +290,7 @@ sealed interface ForwardRequest {
 
   /**
    * Whether a key that the node has a copy of holds something; answered with a number, see {@link
-   * dev.rondo.server.blocking.AwaitedKeys}.
+   * dev.rondo.server.feature.blocking.AwaitedKeys}.
    *
    * @param seen the answer to the previous poll; 0 when there was none
    */

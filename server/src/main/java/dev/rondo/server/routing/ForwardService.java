@@ -5,7 +5,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.MalformedForwardException;
 import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.OtherAttempt;
+import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Handlers.Handler;
@@ -13,9 +13,6 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;
-import dev.rondo.server.acl.Account;
-import dev.rondo.server.acl.ForeignAccounts;
-import dev.rondo.server.blocking.AwaitedKeys;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.ErrorReplies;
@@ -27,7 +24,13 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
-import dev.rondo.server.consistency.ConsistencyChoice;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.server.edge.acl.ForeignAccounts;
+import dev.rondo.server.edge.consistency.ConsistencyChoice;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.Subscriptions;
+import dev.rondo.server.feature.blocking.AwaitedKeys;
 import dev.rondo.server.routing.ForwardRequest.Await;
 import dev.rondo.server.routing.ForwardRequest.Caller;
 import dev.rondo.server.routing.ForwardRequest.Changed;
@@ -48,9 +51,6 @@ import dev.rondo.server.routing.ForwardRequest.Time;
 import dev.rondo.server.routing.ForwardRequest.Transaction;
 import dev.rondo.server.routing.ForwardRequest.Users;
 import dev.rondo.server.routing.ForwardRequest.Watch;
-import dev.rondo.server.session.ClientPause;
-import dev.rondo.server.session.Session;
-import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
@@ -286,7 +286,7 @@ public final class ForwardService implements ForwardHandler {
   private void command(Arrival at, ForwardRequest.Command command, Completion<byte[]> done) {
     Command own = coordinating.table().command(command.arguments());
     CommandSpec spec = own.spec();
-    if (!isHandedOn(spec)) {
+    if (!mayBeForwarded(spec)) {
       throw new MalformedForwardException("this command cannot be forwarded");
     }
     Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
@@ -306,7 +306,7 @@ public final class ForwardService implements ForwardHandler {
   private void longRead(Arrival at, LongRead read, Completion<byte[]> done) {
     ForwardRequest.Command command = read.command();
     Command own = coordinating.table().command(command.arguments());
-    if (!isHandedOn(own.spec()) || !own.is(CommandFlag.READONLY)) {
+    if (!mayBeForwarded(own.spec()) || !own.is(CommandFlag.READONLY)) {
       throw new MalformedForwardException("this command is no read");
     }
     Session session = session(at, command.caller());
@@ -320,7 +320,7 @@ public final class ForwardService implements ForwardHandler {
         done);
   }
 
-  private static boolean isHandedOn(CommandSpec spec) {
+  private static boolean mayBeForwarded(CommandSpec spec) {
     return spec.is(CommandFlag.FOR_DOCTOR)
         || (Router.mayRunElsewhere(spec) && !spec.is(CommandFlag.ONE_NODE_ONLY));
   }
@@ -541,11 +541,11 @@ public final class ForwardService implements ForwardHandler {
     // whatever the clocks differ by, another attempt can see that this one came after that time
     replica.observe(caller.since());
     if (caller.isRepeated()) {
-      session.otherAttempt(new OtherAttempt(caller.since(), false));
+      session.retryGuard(new RetryGuard(caller.since(), false));
     } else if (isRepeatable) {
-      long sent = OtherAttempt.timeBefore(replica.nextHybridTime(), lateMillis);
+      long sent = RetryGuard.timeBefore(replica.nextHybridTime(), lateMillis);
       long since = caller.since() == 0 ? sent : Math.min(sent, caller.since());
-      session.otherAttempt(new OtherAttempt(since, true));
+      session.retryGuard(new RetryGuard(since, true));
     }
   }
 

@@ -9,8 +9,8 @@
  *
  * <p>The package has no sockets, threads or clocks of its own.
  *
- * <p>In this module it may use {@code acl}, {@code blocking}, {@code command}, {@code consistency},
- * {@code events}, {@code session}, {@code shared} and {@code text}.
+ * <p>In this module it may use {@code acl}, {@code blocking}, {@code catalog}, {@code command},
+ * {@code config}, {@code consistency}, {@code events} and {@code session}.
  */
 @NullMarked
 package dev.rondo.server.routing;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.keys.KeyCommands;
-import dev.rondo.server.command.keys.LogSync;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;

@@ -3,12 +3,12 @@ package dev.rondo.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.rdb.BadPayloadException;
-import dev.rondo.server.rdb.Crc64;
-import dev.rondo.server.rdb.DumpFile;
-import dev.rondo.server.rdb.FunctionPayload;
-import dev.rondo.server.rdb.RdbPayload;
-import dev.rondo.server.rdb.UnsupportedRdbTypeException;
+import dev.rondo.server.redis.rdb.BadPayloadException;
+import dev.rondo.server.redis.rdb.Crc64;
+import dev.rondo.server.redis.rdb.DumpFile;
+import dev.rondo.server.redis.rdb.FunctionPayload;
+import dev.rondo.server.redis.rdb.RdbPayload;
+import dev.rondo.server.redis.rdb.UnsupportedRdbTypeException;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.nio.ByteBuffer;

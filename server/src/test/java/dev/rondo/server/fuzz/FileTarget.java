@@ -2,13 +2,13 @@ package dev.rondo.server.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.backup.Manifest;
+import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.commit.LogCodec;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.files.Inventory;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.log.LogFrame;
 import dev.rondo.storage.log.LogReader;
 import dev.rondo.storage.store.HintCodec;
 import java.io.IOException;
@@ -99,7 +99,7 @@ final class FileTarget implements FuzzTarget {
 
   private static byte[] withChecksumFirst(byte[] bytes) {
     return ByteBuffer.allocate(Integer.BYTES + bytes.length)
-        .putInt(Frame.checksum(bytes, 0, bytes.length))
+        .putInt(LogFrame.checksum(bytes, 0, bytes.length))
         .put(bytes)
         .array();
   }
@@ -113,9 +113,9 @@ final class FileTarget implements FuzzTarget {
             "rondo-backup 1\nname n\ncluster c\nnode 01\nepoch 2\nreplicas 3\nring 01 02\ntaken 4\n"
                 + "file 5 6 %s db/CURRENT".formatted("ab".repeat(32))));
     ByteBuffer log = ByteBuffer.allocate(100).put("RLOG\1".getBytes(UTF_8)).putLong(0).putLong(0);
-    int frame = log.putInt(Frame.checksum(log.array(), 0, log.position())).position();
+    int frame = log.putInt(LogFrame.checksum(log.array(), 0, log.position())).position();
     log.put("RLFR".getBytes(UTF_8)).putInt(1).putLong(0).put((byte) 5);
-    log.putInt(Frame.checksum(log.array(), frame, log.position() - frame));
+    log.putInt(LogFrame.checksum(log.array(), frame, log.position() - frame));
     seeds.add(Inputs.of(LOG_FILE, log.array()));
     return seeds;
   }

@@ -23,14 +23,14 @@ final class MessageTarget implements FuzzTarget {
               "WriteRecord.decode", ILLEGAL, bytes -> WriteRecord.decode(ByteBuffer.wrap(bytes))),
           Decoder.of("cluster.netty.Hello.decode", ILLEGAL),
           Decoder.of("cluster.lease.SlotRuns.decode", ILLEGAL),
-          Decoder.of("cluster.membership.PacketCodec.decode", "MalformedPacketException"),
+          Decoder.of("cluster.gossip.PacketCodec.decode", "MalformedPacketException"),
           Decoder.of("cluster.ring.RingCodec.decode", ILLEGAL),
           Decoder.of("cluster.ring.TopologyCodec.decode", ILLEGAL),
           Decoder.of("cluster.transaction.HolderCodec.decode", MALFORMED),
           Decoder.of("cluster.transaction.HolderCodec.decodeReply", MALFORMED + "|" + CORRUPT),
           Decoder.of(
               "cluster.transaction.LedgerEntry.decode", MALFORMED + "|" + CORRUPT + "|" + ILLEGAL),
-          Decoder.of("cluster.repair.RowList.decode", CORRUPT),
+          Decoder.of("cluster.antientropy.RowList.decode", CORRUPT),
           Decoder.of("cluster.replication.CloneOffer.decode", CORRUPT),
           Decoder.of("storage.entry.EntryCodec.decodeRowOrOffer", CORRUPT),
           Decoder.of("storage.entry.EntryDeltaCodec.decode", CORRUPT),
@@ -47,9 +47,9 @@ final class MessageTarget implements FuzzTarget {
               "server.routing.ForwardReplyCodec.decodePage",
               MALFORMED,
               bytes -> new Object[] {0, bytes}),
-          Decoder.of("server.acl.UserCatalogCodec.decode", ILLEGAL),
-          Decoder.of("server.functions.CatalogCodec.decode", ILLEGAL),
-          Decoder.of("server.logbook.Logbook.decode", ILLEGAL + "|NumberFormatException"));
+          Decoder.of("server.edge.acl.UserCatalogCodec.decode", ILLEGAL),
+          Decoder.of("server.feature.functions.CatalogCodec.decode", ILLEGAL),
+          Decoder.of("server.admin.logbook.Logbook.decode", ILLEGAL + "|NumberFormatException"));
 
   /** The length of the head in one byte, the head, and the tail. */
   private static void message(byte[] bytes) {

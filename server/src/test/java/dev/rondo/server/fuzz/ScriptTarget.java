@@ -4,9 +4,9 @@ import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.lua.LimitedScripts;
-import dev.rondo.server.lua.LuaData;
-import dev.rondo.server.lua.LuaOutcome;
+import dev.rondo.server.redis.lua.LimitedScripts;
+import dev.rondo.server.redis.lua.LuaData;
+import dev.rondo.server.redis.lua.LuaOutcome;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;

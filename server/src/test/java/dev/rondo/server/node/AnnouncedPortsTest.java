@@ -3,6 +3,7 @@ package dev.rondo.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.server.admin.status.ClusterWarnings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

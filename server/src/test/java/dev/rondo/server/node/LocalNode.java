@@ -2,8 +2,8 @@ package dev.rondo.server.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.server.cli.RondoCli;
 import dev.rondo.server.config.ConfigSources;
+import dev.rondo.server.tools.cli.RondoCli;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** A whole node in the process of the test, with a machine's clock that the test can set. */
-final class LocalNode implements AutoCloseable {
+public final class LocalNode implements AutoCloseable {
   private static final int FIRST_PORT = 7_500;
   private static final int PORTS = 2_400;
   private static final int BUS_OFFSET = 10_000;
   private static final Set<Integer> TAKEN = ConcurrentHashMap.newKeySet();
 
-  final int port = freePort();
+  public final int port = freePort();
   final int adminPort = freePort();
   private final Path directory;
   private List<String> options = List.of();
@@ -45,7 +45,7 @@ final class LocalNode implements AutoCloseable {
   /** What a command of the command line printed, and its exit status. */
   record Ran(int status, String out, String err) {}
 
-  LocalNode(Path parent) {
+  public LocalNode(Path parent) {
     directory = parent.resolve(Integer.toString(port));
   }
 
@@ -66,7 +66,7 @@ final class LocalNode implements AutoCloseable {
     }
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + port;
   }
 
@@ -81,7 +81,7 @@ final class LocalNode implements AutoCloseable {
   }
 
   /** Starts the node, or starts it again, with these options besides. */
-  LocalNode start(String... once) throws IOException {
+  public LocalNode start(String... once) throws IOException {
     close();
     List<String> flags =
         new ArrayList<>(
@@ -131,11 +131,11 @@ final class LocalNode implements AutoCloseable {
   }
 
   /** Sends inline commands over one connection, and returns all replies. */
-  String send(String... commands) throws IOException {
+  public String send(String... commands) throws IOException {
     return send(Stream.of(commands));
   }
 
-  String send(Stream<String> commands) throws IOException {
+  public String send(Stream<String> commands) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         BufferedReader in =
             new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))) {
@@ -169,7 +169,7 @@ final class LocalNode implements AutoCloseable {
     stop();
   }
 
-  void stop() {
+  public void stop() {
     if (server != null) {
       server.shutdown();
       server = null;

@@ -3,13 +3,13 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.resp.InlineArguments;
-import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.edge.session.Session;
 import dev.rondo.server.routing.FrontEnds.Fault;
 import dev.rondo.server.routing.FrontEnds.Forwarded;
 import dev.rondo.server.routing.FrontEnds.Node;
-import dev.rondo.server.session.ClientPause;
-import dev.rondo.server.session.Session;
 import dev.rondo.storage.entry.Entry;
 import java.nio.file.Path;
 import java.util.Collections;

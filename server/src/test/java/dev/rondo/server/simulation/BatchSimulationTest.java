@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.replication.ReplicaStreams;
+import dev.rondo.cluster.replication.ReplicaQueues;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.transport.Message;
@@ -177,7 +177,7 @@ final class BatchSimulationTest {
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
           assertThat(run(cluster, "SET %s old")).containsOnly("OK");
-          simulation.runFor(Duration.ofMillis(10)); // beyond the margin for clocks in OtherAttempt
+          simulation.runFor(Duration.ofMillis(10)); // beyond the margin for clocks in RetryGuard
 
           List<Answer> answers = send(cluster, "SET %s new");
           simulation.runFor(Duration.ofMillis(simulation.seed() % 4));
@@ -257,7 +257,7 @@ final class BatchSimulationTest {
         Seeds.count(2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
-          ReplicaStreams streams = cluster.member(1).node().keyspace().streams();
+          ReplicaQueues streams = cluster.member(1).node().keyspace().streams();
           List<String> acknowledged = new ArrayList<>();
           for (int step = 0; acknowledged.size() < KEYS || !streams.defersAny(); step++) {
             assertThat(step).as("steps until records are deferred").isLessThan(1000);

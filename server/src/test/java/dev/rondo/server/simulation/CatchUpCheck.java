@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.membership.MemberState;
+import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;

@@ -1,12 +1,12 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.clock.ClockComparison;
 import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Linearizability;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;

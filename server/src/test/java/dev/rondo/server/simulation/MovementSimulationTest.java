@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.node.PlanRefusedException;
 import dev.rondo.cluster.ring.Plan.Phase;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.transport.Message;

@@ -2,9 +2,9 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.node.ForgetResult;
+import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ringchange.ForgetResult;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;

@@ -1,16 +1,16 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.antientropy.RepairSettings;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.MembershipConfig;
+import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.membership.MembershipConfig;
-import dev.rondo.cluster.membership.MembershipView;
 import dev.rondo.cluster.node.NodeSettings;
-import dev.rondo.cluster.node.PlanRefusedException;
 import dev.rondo.cluster.quorum.RequestSettings;
-import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ringchange.PlanRefusedException;
 import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;

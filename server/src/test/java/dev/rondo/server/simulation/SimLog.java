@@ -1,8 +1,8 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.storage.bytes.ByteCursor;
-import dev.rondo.storage.log.Frame;
 import dev.rondo.storage.log.Log;
+import dev.rondo.storage.log.LogFrame;
 import dev.rondo.storage.log.LogReader;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -41,15 +41,15 @@ final class SimLog implements Log, Log.Source {
   }
 
   @Override
-  public void append(Frame frame) {
+  public void append(LogFrame frame) {
     byte[] contents = frame.contents();
     framesByPosition.put(end, contents);
     end += contents.length;
   }
 
   @Override
-  public void append(Consumer<Frame> contents) {
-    Frame frame = new Frame();
+  public void append(Consumer<LogFrame> contents) {
+    LogFrame frame = new LogFrame();
     frame.clear();
     contents.accept(frame);
     append(frame);

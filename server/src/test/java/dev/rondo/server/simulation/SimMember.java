@@ -1,17 +1,16 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.clock.ClusterClock;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.membership.Member;
-import dev.rondo.cluster.membership.MemberState;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.node.NodeSettings;
-import dev.rondo.cluster.replica.Deletions;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Contact;
 import dev.rondo.cluster.transport.Inbox;
@@ -20,6 +19,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.OpenParts;
 import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.RangeLimits;

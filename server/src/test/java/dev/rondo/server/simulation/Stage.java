@@ -1,8 +1,8 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.antientropy.RepairSettings;
 import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.repair.RepairSettings;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;

@@ -1,11 +1,11 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.clock.ClockComparison;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Command;
 import dev.rondo.cluster.linearizability.Linearizability;
 import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.time.ClockComparison;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.log.LogFrame;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
   }
 
   private static int checksum(byte[] bytes, int end) {
-    return Frame.checksum(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
+    return LogFrame.checksum(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
   }
 
   /** The body, for {@link BodyCodec}. */

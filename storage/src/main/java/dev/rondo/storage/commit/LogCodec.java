@@ -17,7 +17,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.StringSplice;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.log.LogFrame;
 import dev.rondo.storage.store.HintCodec;
 import java.nio.BufferUnderflowException;
 import java.util.BitSet;
@@ -81,7 +81,7 @@ public final class LogCodec {
   }
 
   /** Writes an operation into a frame, unless the log need not know of it. */
-  static void encode(BatchOperation operation, Frame into) {
+  static void encode(BatchOperation operation, LogFrame into) {
     if (operation instanceof RowChange change) {
       if (change.isLogged()) {
         encodeLogged(change, into);
@@ -93,7 +93,7 @@ public final class LogCodec {
     }
   }
 
-  private static void encodeLogged(RowChange change, Frame into) {
+  private static void encodeLogged(RowChange change, LogFrame into) {
     Key key = change.key();
     switch (change.kind()) {
       case PUT -> {
@@ -127,7 +127,7 @@ public final class LogCodec {
     into.putInt(change.value().length).put(change.value());
   }
 
-  private static void encodePatch(RowChange change, Frame into) {
+  private static void encodePatch(RowChange change, LogFrame into) {
     EntryDeltaCodec.encode(change.delta(), record(PATCH, change.key(), change.deltaBytes(), into));
     UnloadedElements after = (UnloadedElements) change.after().entry().unloaded().elements();
     long beforeNever = Entry.NO_EXPIRY - after.fieldsEndMillis();
@@ -138,7 +138,7 @@ public final class LogCodec {
     Varint.write(after.weightBytes(), out);
   }
 
-  private static void encode(Key key, StringSplice splice, Frame into) {
+  private static void encode(Key key, StringSplice splice, LogFrame into) {
     byte[] base = EntryCodec.encodeVersion(splice.base());
     record(SPLICE, key, base.length, into).put(base);
     byte[] middle = EntryCodec.encodeStored(StoredRow.of(splice.middle()));
@@ -149,14 +149,14 @@ public final class LogCodec {
         .put(middle);
   }
 
-  private static void encode(TreeMove move, Frame into) {
+  private static void encode(TreeMove move, LogFrame into) {
     EntryDeltaCodec.encode(
         move.version(), record(MOVE, move.target(), EntryDeltaCodec.sizeOf(move.version()), into));
     withLength((byte) move.source().database(), move.source().bytes(), into);
     into.room(2 * Long.BYTES).putLong(move.number()).putLong(move.createdMillis());
   }
 
-  private static ByteCursor record(byte kind, Key key, int size, Frame into) {
+  private static ByteCursor record(byte kind, Key key, int size, LogFrame into) {
     ByteCursor out = into.room(Math.addExact(sizeOfKey(key) + Integer.BYTES, size));
     encodeKey(kind, key, out);
     return out.putInt(size);
@@ -173,7 +173,7 @@ public final class LogCodec {
   }
 
   /** Writes a database's counts as they are after what is in the frame. */
-  static void encode(RowCounts.Of counts, Frame into) {
+  static void encode(RowCounts.Of counts, LogFrame into) {
     into.room(2 + 4 * Long.BYTES)
         .put(COUNTS)
         .put((byte) counts.id())
@@ -183,7 +183,7 @@ public final class LogCodec {
         .putLong(counts.bytes());
   }
 
-  private static void encode(BatchOperation.OfMeta operation, Frame into) {
+  private static void encode(BatchOperation.OfMeta operation, LogFrame into) {
     if (operation instanceof BatchOperation.MapDatabases mapped) {
       withLength(MAP_DATABASES, mapped.map().encode(), into);
     } else if (operation instanceof BatchOperation.SettleSlots settled) {
@@ -207,7 +207,7 @@ public final class LogCodec {
     }
   }
 
-  private static void withLength(byte kind, byte[] bytes, Frame into) {
+  private static void withLength(byte kind, byte[] bytes, LogFrame into) {
     into.room(1 + Integer.BYTES + bytes.length).put(kind).putInt(bytes.length).put(bytes);
   }
 

@@ -3,8 +3,8 @@ package dev.rondo.storage.commit;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.counts.RowCounts;
-import dev.rondo.storage.log.Frame;
 import dev.rondo.storage.log.Log;
+import dev.rondo.storage.log.LogFrame;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -18,7 +18,7 @@ public final class LogSink implements BatchSink {
 
   private final Log log;
   private final BodyLog bodies;
-  private final Frame frame = new Frame();
+  private final LogFrame frame = new LogFrame();
 
   public LogSink(Log log, BodyLog bodies) {
     this.bodies = bodies;
@@ -41,7 +41,7 @@ public final class LogSink implements BatchSink {
   }
 
   private void append(OpenBatch.Taken batch, int from, int to, List<RowCounts.Of> counts) {
-    Consumer<Frame> contents =
+    Consumer<LogFrame> contents =
         into -> {
           batch.records().encode(from, to, into);
           counts.forEach(each -> LogCodec.encode(each, into));

@@ -10,7 +10,7 @@ import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.counts.SlotCounts;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.log.LogFrame;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -36,7 +36,7 @@ public final class OpenBatch {
   /** Larger records are encoded at the commit, and only the last one of each row in a batch. */
   private static final long LARGE_BYTES = 4 << 10;
 
-  private static final ThreadLocal<Frame> SCRATCH = ThreadLocal.withInitial(Frame::new);
+  private static final ThreadLocal<LogFrame> SCRATCH = ThreadLocal.withInitial(LogFrame::new);
 
   /**
    * What one commit writes.
@@ -100,7 +100,7 @@ public final class OpenBatch {
    */
   public void append(BatchOperation operation) {
     long weight = operation.weightBytes(); // encodes a short row or a head
-    Frame encoded = encodedOrNull(operation, weight);
+    LogFrame encoded = encodedOrNull(operation, weight);
     synchronized (lock) {
       checkAccepts();
       add(operation, weight, encoded);
@@ -130,20 +130,20 @@ public final class OpenBatch {
    * The record of a small change without a value, until this thread's next call; see {@link
    * Records}.
    */
-  private static @Nullable Frame encodedOrNull(BatchOperation operation, long weight) {
+  private static @Nullable LogFrame encodedOrNull(BatchOperation operation, long weight) {
     if (!(operation instanceof RowChange change)
         || change.hasValue()
         || weight >= LARGE_BYTES
         || change.after().entry().elements() instanceof TreeElements) {
       return null;
     }
-    Frame record = SCRATCH.get();
+    LogFrame record = SCRATCH.get();
     record.clear();
     LogCodec.encode(change, record);
     return record;
   }
 
-  private void add(BatchOperation operation, long weight, @Nullable Frame encoded) {
+  private void add(BatchOperation operation, long weight, @Nullable LogFrame encoded) {
     if (operation instanceof RowChange change) {
       if (counts.add(change)) {
         counted.set(change.key().database());

@@ -3,7 +3,7 @@ package dev.rondo.storage.commit;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.RowChange;
-import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.log.LogFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -61,7 +61,7 @@ public final class Records {
   }
 
   /** Adds the record in a frame. */
-  void add(Frame encoded) {
+  void add(LogFrame encoded) {
     encoded.copyContents(runWithRoom(encoded.contentBytes()).bytes);
   }
 
@@ -100,7 +100,7 @@ public final class Records {
   }
 
   /** Encodes the parts from one to another, which is not included. */
-  void encode(int from, int to, Frame into) {
+  void encode(int from, int to, LogFrame into) {
     for (Run run : runs.subList(from, to)) {
       int length = run.bytes.position();
       into.room(length).put(run.bytes.array(), 0, length);

@@ -131,18 +131,18 @@ public final class CommitLog implements Log {
   }
 
   @Override
-  public void append(Frame frame) {
+  public void append(LogFrame frame) {
     int size = frame.sizeBytes();
     byte[] bytes = frame.complete(forcedUpTo());
     append(size, file -> file.append(bytes, 0, size));
   }
 
   @Override
-  public void append(Consumer<Frame> contents) {
+  public void append(Consumer<LogFrame> contents) {
     PartedFrame counted = new PartedFrame((bytes, length) -> {});
     contents.accept(counted);
     long size = counted.end();
-    long contentBytes = size - Frame.HEADER_BYTES - Frame.CHECKSUM_BYTES;
+    long contentBytes = size - LogFrame.HEADER_BYTES - LogFrame.CHECKSUM_BYTES;
     long forcedBefore = forcedUpTo();
     append(
         size,
@@ -272,7 +272,7 @@ public final class CommitLog implements Log {
   static byte[] header(long position, long forced) {
     ByteBuffer header = ByteBuffer.allocate(FILE_HEADER_BYTES);
     header.putInt(MAGIC).put(VERSION).putLong(position).putLong(forced);
-    header.putInt(Frame.checksum(header.array(), 0, header.position()));
+    header.putInt(LogFrame.checksum(header.array(), 0, header.position()));
     return header.array();
   }
 

@@ -14,14 +14,14 @@ public interface Log extends AutoCloseable {
   }
 
   /** Appends a frame, all of it or nothing. After a failure, later frames may succeed. */
-  void append(Frame frame);
+  void append(LogFrame frame);
 
   /**
    * As the other method, for a frame that may be too large for the memory.
    *
    * @param contents builds the contents, always the same ones; called several times
    */
-  void append(Consumer<Frame> contents);
+  void append(Consumer<LogFrame> contents);
 
   /** Fails as appending would, and leaves nothing behind. */
   void probe();

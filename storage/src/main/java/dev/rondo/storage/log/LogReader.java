@@ -122,18 +122,18 @@ public final class LogReader {
         return 0;
       }
       long good = CommitLog.FILE_HEADER_BYTES;
-      while (size - good >= Frame.HEADER_BYTES + Frame.CHECKSUM_BYTES) {
-        byte[] header = in.readNBytes(Frame.HEADER_BYTES);
+      while (size - good >= LogFrame.HEADER_BYTES + LogFrame.CHECKSUM_BYTES) {
+        byte[] header = in.readNBytes(LogFrame.HEADER_BYTES);
         int length = ByteBuffer.wrap(header).getInt(4);
-        if (ByteBuffer.wrap(header).getInt() != Frame.MARKER
+        if (ByteBuffer.wrap(header).getInt() != LogFrame.MARKER
             || length < 0
-            || length > size - good - Frame.HEADER_BYTES - Frame.CHECKSUM_BYTES) {
+            || length > size - good - LogFrame.HEADER_BYTES - LogFrame.CHECKSUM_BYTES) {
           return good;
         }
-        byte[] frame = new byte[Frame.HEADER_BYTES + length];
+        byte[] frame = new byte[LogFrame.HEADER_BYTES + length];
         System.arraycopy(header, 0, frame, 0, header.length);
         in.readFully(frame, header.length, length);
-        if (in.readInt() != Frame.checksum(frame, 0, frame.length)) {
+        if (in.readInt() != LogFrame.checksum(frame, 0, frame.length)) {
           return good;
         }
         ByteCursor contents = ByteCursor.wrap(frame, header.length, length);
@@ -144,7 +144,7 @@ public final class LogReader {
           return good;
         }
         receiver.frame(contents);
-        good += frame.length + Frame.CHECKSUM_BYTES;
+        good += frame.length + LogFrame.CHECKSUM_BYTES;
       }
       return good;
     }
@@ -157,7 +157,7 @@ public final class LogReader {
     byte version = header.get();
     long begin = header.getLong();
     header.getLong();
-    boolean isWhole = header.getInt() == Frame.checksum(bytes, 0, bytes.length - 4);
+    boolean isWhole = header.getInt() == LogFrame.checksum(bytes, 0, bytes.length - 4);
     if (isWhole && magic == CommitLog.MAGIC && version != CommitLog.VERSION) {
       throw StoreException.corrupt(
           "the log is of version " + version + ", this program knows version " + CommitLog.VERSION);
@@ -185,13 +185,13 @@ public final class LogReader {
     long size = channel.size();
     for (long begin = from; begin < size; begin += BUFFER_BYTES) {
       // parts overlap by a frame's header, which may stand on their border
-      long length = Math.min(size - begin, BUFFER_BYTES + Frame.HEADER_BYTES);
+      long length = Math.min(size - begin, BUFFER_BYTES + LogFrame.HEADER_BYTES);
       ByteBuffer part = read(channel, begin, (int) length);
       if (begin == 0) {
         forced = Math.max(forced, forcedInFileHeader(part));
       }
-      for (int at = 0; at + Frame.HEADER_BYTES <= part.limit(); at++) {
-        if (part.getInt(at) == Frame.MARKER && isFrame(channel, begin + at)) {
+      for (int at = 0; at + LogFrame.HEADER_BYTES <= part.limit(); at++) {
+        if (part.getInt(at) == LogFrame.MARKER && isFrame(channel, begin + at)) {
           forced = Math.max(forced, part.getLong(at + 8));
         }
       }
@@ -210,24 +210,25 @@ public final class LogReader {
     int size = CommitLog.FILE_HEADER_BYTES;
     boolean isWhole =
         part.remaining() >= size
-            && part.getInt(size - 4) == Frame.checksum(part.array(), part.arrayOffset(), size - 4);
+            && part.getInt(size - 4)
+                == LogFrame.checksum(part.array(), part.arrayOffset(), size - 4);
     return isWhole && part.getInt(0) == CommitLog.MAGIC ? part.getLong(4 + 1 + 8) : 0;
   }
 
   private static boolean isFrame(FileChannel channel, long at) throws IOException {
-    ByteBuffer header = read(channel, at, Frame.HEADER_BYTES);
-    if (header.remaining() < Frame.HEADER_BYTES) {
+    ByteBuffer header = read(channel, at, LogFrame.HEADER_BYTES);
+    if (header.remaining() < LogFrame.HEADER_BYTES) {
       return false;
     }
     int length = header.getInt(4);
-    long left = channel.size() - at - Frame.HEADER_BYTES - Frame.CHECKSUM_BYTES;
+    long left = channel.size() - at - LogFrame.HEADER_BYTES - LogFrame.CHECKSUM_BYTES;
     if (length < 0 || length > left) {
       return false;
     }
-    int end = Frame.HEADER_BYTES + length;
-    ByteBuffer frame = read(channel, at, end + Frame.CHECKSUM_BYTES);
-    return frame.remaining() == end + Frame.CHECKSUM_BYTES
-        && frame.getInt(end) == Frame.checksum(frame.array(), frame.arrayOffset(), end);
+    int end = LogFrame.HEADER_BYTES + length;
+    ByteBuffer frame = read(channel, at, end + LogFrame.CHECKSUM_BYTES);
+    return frame.remaining() == end + LogFrame.CHECKSUM_BYTES
+        && frame.getInt(end) == LogFrame.checksum(frame.array(), frame.arrayOffset(), end);
   }
 
   private void damaged(long position, String what) {

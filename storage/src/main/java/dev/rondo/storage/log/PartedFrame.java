@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  * it is. Its length stands at its beginning, so its contents are built twice: first only to count
  * them.
  */
-final class PartedFrame extends Frame {
+final class PartedFrame extends LogFrame {
   private static final int MAX_PART_BYTES = 1 << 20;
 
   /** Gets the parts. */

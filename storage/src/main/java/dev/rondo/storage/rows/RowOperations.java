@@ -160,7 +160,7 @@ public final class RowOperations {
   public <T extends @Nullable Object> @Nullable Outcome<T> mutateInMemory(
       Key key, Mutation<T> mutation, boolean borrows) {
     try {
-      return mutate(key, mutation, null, Disk.HARDLY, borrows);
+      return mutate(key, mutation, null, Disk.FOR_FEW_PAGES, borrows);
     } catch (ContentsNeeded again) {
       return null;
     }
@@ -202,7 +202,7 @@ public final class RowOperations {
       Loaded loaded = lookup.load(databases.physical(key), mutation.needsElements());
       Outcome<T> outcome = null;
       if (usesPages(loaded.row(), mutation.needsElements())) {
-        outcome = mutate(key, mutation, loaded, Disk.HARDLY, false);
+        outcome = mutate(key, mutation, loaded, Disk.FOR_FEW_PAGES, false);
         if (outcome == null) {
           readPages(loaded, mutation);
         }
@@ -235,7 +235,7 @@ public final class RowOperations {
   /** Why the disk may be read while a lock is held. */
   private enum Disk {
     /** Never on an event loop; on other threads for a few pages. */
-    HARDLY,
+    FOR_FEW_PAGES,
     /** For pages of a large collection that have just been removed from the cache. */
     FOR_PAGES,
     FOR_ALL
@@ -261,7 +261,7 @@ public final class RowOperations {
         throw StoreException.unreadable(key);
       }
       Outcome<T> outcome =
-          usesPages && disk == Disk.HARDLY
+          usesPages && disk == Disk.FOR_FEW_PAGES
               ? pages.applyWithin(
                   physical,
                   before,
@@ -363,7 +363,7 @@ public final class RowOperations {
         }
         base.put(physical, row);
       }
-      Transaction transaction = new Transaction(new Named(base), databases.current(), false);
+      StagedRows transaction = new StagedRows(new Named(base), databases.current(), false);
       T result = work.run(transaction);
       publisher.publish(stripes, transaction.operations());
       return new Result<>(result);
@@ -375,7 +375,7 @@ public final class RowOperations {
   public <T extends @Nullable Object> T transactExclusively(StoreTransaction<T> work) {
     locks.lockExclusively();
     try {
-      Transaction transaction = new Transaction(new Anywhere(), databases.current(), true);
+      StagedRows transaction = new StagedRows(new Anywhere(), databases.current(), true);
       T result = work.run(transaction);
       publisher.publish(StripedLocks.allStripes(), transaction.operations());
       return result;
@@ -423,7 +423,7 @@ public final class RowOperations {
   }
 
   /** A transaction's view of everything; all stripes are locked. */
-  private class Anywhere implements Transaction.Base {
+  private class Anywhere implements StagedRows.Base {
     @Override
     public StoredRow row(Key physical) {
       return lookup.load(physical, true).row();

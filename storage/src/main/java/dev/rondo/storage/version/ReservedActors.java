@@ -1,6 +1,5 @@
 package dev.rondo.storage.version;
 
-
 /**
  * The names in vector clocks that are no node's id; {@code cluster/WRITES.md} has their rules. Each
  * has 30 fixed bits, 31 of a name, and 3 of its kind.

@@ -22,7 +22,7 @@ import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.StringSplice;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.log.Frame;
+import dev.rondo.storage.log.LogFrame;
 import dev.rondo.storage.table.DraftMarks;
 import dev.rondo.storage.tree.PageSource;
 import dev.rondo.storage.version.Dot;
@@ -51,7 +51,7 @@ class LogCodecTest {
 
   /** The records of an operation, and what they are read as. */
   private static String written(BatchOperation operation) {
-    Frame frame = new Frame();
+    LogFrame frame = new LogFrame();
     frame.clear();
     LogCodec.encode(operation, frame);
     ByteCursor bytes = frame.room(0).duplicate().flip().position(16);
@@ -353,7 +353,7 @@ class LogCodecTest {
 
   @Test
   void countsOfADatabase() {
-    Frame frame = new Frame();
+    LogFrame frame = new LogFrame();
     frame.clear();
     LogCodec.encode(new RowCounts.Of(200, 3, 2, 1, 9), frame);
     assertThat(HexFormat.of().formatHex(frame.room(0).array(), 16, 50))

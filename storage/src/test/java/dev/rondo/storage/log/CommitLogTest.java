@@ -49,7 +49,7 @@ class CommitLogTest {
   }
 
   private static void append(CommitLog log, String text) {
-    Frame frame = new Frame();
+    LogFrame frame = new LogFrame();
     frame.clear();
     frame.room(text.length()).put(text.getBytes(StandardCharsets.US_ASCII));
     log.append(frame);

@@ -1,7 +1,6 @@
 package dev.rondo.server.command.admin;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.acl.Categories;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeyRange;
@@ -11,6 +10,7 @@ import dev.rondo.server.command.table.KeySpec.KeyCount;
 import dev.rondo.server.command.table.KeySpec.Keyword;
 import dev.rondo.server.command.table.KeySpec.Range;
 import dev.rondo.server.command.table.KeySpec.Unknown;
+import dev.rondo.server.edge.acl.Categories;
 import java.util.List;
 
 /** A declaration as COMMAND INFO shows it: ten elements (Redis command page COMMAND). */

@@ -1,7 +1,6 @@
 package dev.rondo.server.command.admin;
 
 import dev.rondo.cluster.Completions;
-import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
@@ -12,6 +11,7 @@ import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.edge.acl.Account;
 import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.Map;

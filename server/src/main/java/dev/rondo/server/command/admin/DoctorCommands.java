@@ -8,14 +8,14 @@ import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
+import dev.rondo.server.admin.doctor.Topic;
+import dev.rondo.server.admin.doctor.Verdict;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
-import dev.rondo.server.health.Topic;
-import dev.rondo.server.health.Verdict;
-import dev.rondo.server.json.Json;
+import dev.rondo.server.support.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

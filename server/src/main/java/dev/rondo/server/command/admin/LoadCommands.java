@@ -6,12 +6,12 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.admin.capacity.BigKeys;
+import dev.rondo.server.admin.capacity.LoadMeter;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.load.BigKeys;
-import dev.rondo.server.load.LoadMeter;
-import dev.rondo.server.text.Arguments;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 

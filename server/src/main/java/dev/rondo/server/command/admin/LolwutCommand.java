@@ -6,7 +6,7 @@ import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Numbers;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;

@@ -5,14 +5,14 @@ import static dev.rondo.server.command.table.CommandFlag.READONLY;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
+import dev.rondo.server.admin.metrics.NodeFigures;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.command.table.KeySpec;
-import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.admin;
 
-import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.metrics.ProcessFigures;
+import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.ProcessFigures;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.rondo.server.command.admin;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.metrics.NodeFigures.Database;
-import dev.rondo.server.metrics.ProcessFigures;
+import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.NodeFigures.Database;
+import dev.rondo.server.admin.metrics.ProcessFigures;
 import dev.rondo.storage.store.StoreStatistics;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -9,7 +9,7 @@ import static dev.rondo.server.command.table.CommandGroup.SERVER;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.session.Monitors;
+import dev.rondo.server.edge.session.Monitors;
 import java.util.List;
 
 /** MONITOR. */

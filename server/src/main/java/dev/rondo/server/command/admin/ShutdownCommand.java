@@ -11,7 +11,7 @@ import static dev.rondo.server.command.table.CommandGroup.SERVER;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.List;
 import java.util.Set;
 

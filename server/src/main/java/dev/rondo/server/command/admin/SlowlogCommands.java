@@ -6,13 +6,13 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.admin.metrics.SlowLog;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
-import dev.rondo.server.metrics.SlowLog;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Numbers;
 import java.util.List;
 
 /** Declares SLOWLOG. */

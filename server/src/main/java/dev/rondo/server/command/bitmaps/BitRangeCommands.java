@@ -2,10 +2,9 @@ package dev.rondo.server.command.bitmaps;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.text.Arguments;
-import dev.rondo.server.text.BitOps;
-import dev.rondo.server.text.BitOps.Unit;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.command.bitmaps.BitOps.Unit;
+import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.redis.syntax.Numbers;
 
 /**
  * Counting and finding bits: BITCOUNT, BITPOS. Both look at the key before they read the range, so

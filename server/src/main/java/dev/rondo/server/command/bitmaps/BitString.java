@@ -1,9 +1,8 @@
 package dev.rondo.server.command.bitmaps;
 
+import dev.rondo.server.command.bitmaps.BitOps.Unit;
 import dev.rondo.server.command.strings.Strings;
-import dev.rondo.server.text.BitOps;
-import dev.rondo.server.text.BitOps.Unit;
-import dev.rondo.server.text.Ranges;
+import dev.rondo.server.redis.syntax.Ranges;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 

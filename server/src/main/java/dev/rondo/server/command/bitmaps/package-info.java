@@ -2,8 +2,8 @@
  * Commands that use a string as an array of bits or small integers (Redis command group "bitmap").
  *
  * <p>{@link dev.rondo.server.command.bitmaps.BitmapCommands} declares them. The algorithms are in
- * {@code dev.rondo.server.text}. The package uses {@code command.strings}, because a bitmap is a
- * string.
+ * {@code dev.rondo.server.redis.syntax}. The package uses {@code command.strings}, because a bitmap
+ * is a string.
  */
 @NullMarked
 package dev.rondo.server.command.bitmaps;

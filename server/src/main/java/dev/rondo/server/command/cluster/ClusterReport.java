@@ -1,10 +1,10 @@
 package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.membership.Member;
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.membership.MembershipView;
-import dev.rondo.cluster.membership.MembershipView.Status;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.gossip.MembershipView.Status;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.ring.Ring.SlotRange;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.membership.MembershipView.Status;
+import dev.rondo.cluster.gossip.MembershipView.Status;
 import dev.rondo.cluster.ring.Ring.SlotRange;
 
 /** The text of CLUSTER INFO (Redis command page CLUSTER INFO). */

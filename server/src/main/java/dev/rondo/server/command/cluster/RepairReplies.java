@@ -1,9 +1,9 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.repair.RepairStatus;
+import dev.rondo.cluster.antientropy.RepairStatus;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.Reply;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,11 +1,11 @@
 package dev.rondo.server.command.connection;
 
-import dev.rondo.server.acl.Account;
-import dev.rondo.server.acl.User;
-import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.server.edge.acl.User;
+import dev.rondo.server.edge.acl.Users;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -12,7 +12,7 @@ import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.command.table.KeySpec.Keyword;
 import dev.rondo.server.command.table.KeySpec.Range;
 import dev.rondo.server.command.table.KeyUse;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

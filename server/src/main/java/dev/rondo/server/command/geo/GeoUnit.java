@@ -1,7 +1,7 @@
 package dev.rondo.server.command.geo;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 
 /** Units of length. */
 enum GeoUnit {

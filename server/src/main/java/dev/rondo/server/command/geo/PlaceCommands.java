@@ -6,7 +6,7 @@ import dev.rondo.server.command.sortedsets.ScoredMember;
 import dev.rondo.server.command.sortedsets.SortedSet;
 import dev.rondo.server.command.sortedsets.ZaddOptions;
 import dev.rondo.server.command.sortedsets.ZaddUpdate;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;

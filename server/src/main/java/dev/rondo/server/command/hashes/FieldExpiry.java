@@ -2,8 +2,8 @@ package dev.rondo.server.command.hashes;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.text.Arguments;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.Entry;
 import java.util.List;
 

@@ -11,7 +11,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,17 +1,17 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Numbers;
 
 /** Parses database index arguments. */
 public final class DatabaseIndex {
   /** No database. */
-  static final int NONE = -1;
+  public static final int NONE = -1;
 
   private DatabaseIndex() {}
 
   /** The database an argument names, {@link #NONE} when it names none. */
-  static int find(byte[] argument, int databases) {
+  public static int find(byte[] argument, int databases) {
     long index = Numbers.isLong(argument) ? Numbers.parseLong(argument) : NONE;
     return index >= 0 && index < databases ? (int) index : NONE;
   }
@@ -21,7 +21,7 @@ public final class DatabaseIndex {
    *
    * @param databases how many there are
    * @throws CommandException when there is no such database
-   * @throws dev.rondo.server.text.InvalidValueException when it is not an integer
+   * @throws dev.rondo.server.redis.syntax.InvalidValueException when it is not an integer
    */
   public static int parse(byte[] argument, int databases) {
     long index = Numbers.parseLong(argument);

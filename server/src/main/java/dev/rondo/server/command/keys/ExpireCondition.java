@@ -1,7 +1,7 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
 import java.util.Set;
 

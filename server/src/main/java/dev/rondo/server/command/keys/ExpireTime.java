@@ -9,14 +9,14 @@ import dev.rondo.storage.entry.Entry;
  * @param unitMillis the unit, in milliseconds
  * @param absolute whether the time is relative to 1970 instead of now
  */
-record ExpireTime(long unitMillis, boolean absolute) {
+public record ExpireTime(long unitMillis, boolean absolute) {
   static final ExpireTime SECONDS_FROM_NOW = new ExpireTime(1000, false);
   static final ExpireTime MILLIS_FROM_NOW = new ExpireTime(1, false);
   static final ExpireTime SECONDS_SINCE_1970 = new ExpireTime(1000, true);
   static final ExpireTime MILLIS_SINCE_1970 = new ExpireTime(1, true);
 
   /** The latest possible expiry, in milliseconds since 1970: the next number means no expiry. */
-  static final long LATEST_MILLIS = Entry.NO_EXPIRY - 1;
+  public static final long LATEST_MILLIS = Entry.NO_EXPIRY - 1;
 
   /**
    * The expiry time, in milliseconds since 1970; may be long past, or before 1970.

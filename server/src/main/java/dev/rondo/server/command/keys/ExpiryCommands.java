@@ -11,7 +11,7 @@ import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.Entry;
 import java.time.InstantSource;
 import java.util.List;

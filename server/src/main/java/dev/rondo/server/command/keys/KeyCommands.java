@@ -1,6 +1,12 @@
 package dev.rondo.server.command.keys;
 
 import dev.rondo.server.command.Background;
+import dev.rondo.server.command.copy.CopyCommands;
+import dev.rondo.server.command.dump.DumpCommands;
+import dev.rondo.server.command.durability.LogSync;
+import dev.rondo.server.command.durability.Timer;
+import dev.rondo.server.command.durability.WaitCommands;
+import dev.rondo.server.command.scan.ScanCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import java.time.InstantSource;
 import java.util.List;
@@ -8,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Declares all commands of this package. */
+/** Declares the commands on keys of any type. */
 public final class KeyCommands {
   private final List<CommandSpec> rows;
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.lists;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Arguments;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.redis.syntax.Numbers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

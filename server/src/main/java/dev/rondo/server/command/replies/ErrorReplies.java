@@ -4,7 +4,7 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.resp.ReplyMemoryException;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.table.CommandSpec;
-import dev.rondo.server.text.InvalidValueException;
+import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.storage.StoreException;
 import java.util.Locale;
 import org.slf4j.Logger;

@@ -7,19 +7,19 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.Reply;
-import dev.rondo.server.functions.Edit;
-import dev.rondo.server.functions.Libraries;
-import dev.rondo.server.functions.Library;
-import dev.rondo.server.functions.LibrarySource;
-import dev.rondo.server.rdb.BadPayloadException;
-import dev.rondo.server.rdb.FunctionPayload;
-import dev.rondo.server.script.Script;
-import dev.rondo.server.script.ScriptThread;
-import dev.rondo.server.script.ScriptThreads;
-import dev.rondo.server.script.ScriptTransactions;
-import dev.rondo.server.shared.Exchange;
-import dev.rondo.server.text.Arguments;
-import dev.rondo.server.text.GlobPattern;
+import dev.rondo.server.feature.functions.CatalogEdit;
+import dev.rondo.server.feature.functions.Libraries;
+import dev.rondo.server.feature.functions.Library;
+import dev.rondo.server.feature.functions.LibrarySource;
+import dev.rondo.server.feature.script.Script;
+import dev.rondo.server.feature.script.ScriptThread;
+import dev.rondo.server.feature.script.ScriptThreads;
+import dev.rondo.server.feature.script.ScriptTransactions;
+import dev.rondo.server.redis.rdb.BadPayloadException;
+import dev.rondo.server.redis.rdb.FunctionPayload;
+import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.redis.syntax.GlobPattern;
+import dev.rondo.server.support.catalog.Exchange;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,7 +53,7 @@ final class FunctionCommands {
 
   /** Prepares an edit on a script thread, loading libraries as needed. */
   private interface EditFactory {
-    Edit edit();
+    CatalogEdit edit();
   }
 
   void load(Invocation call) {
@@ -73,7 +73,7 @@ final class FunctionCommands {
           if (!inPlace) {
             seen.requireNew(source);
           }
-          return Edit.load(load(source), inPlace);
+          return CatalogEdit.load(load(source), inPlace);
         },
         out -> out.bulk(source.name()));
   }
@@ -88,7 +88,7 @@ final class FunctionCommands {
 
   void delete(Invocation call) {
     String name = call.text(2);
-    change(call, () -> Edit.delete(name), ReplyWriter::ok);
+    change(call, () -> CatalogEdit.delete(name), ReplyWriter::ok);
   }
 
   void flush(Invocation call) {
@@ -99,19 +99,20 @@ final class FunctionCommands {
     if (in.hasNext() && !in.take("SYNC") && !in.take("ASYNC")) {
       throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
     }
-    change(call, Edit::flush, ReplyWriter::ok);
+    change(call, CatalogEdit::flush, ReplyWriter::ok);
   }
 
   void restore(Invocation call) {
     if (call.argumentCount() > 4) {
       throw unknown(call);
     }
-    Edit.Policy policy = policy(call);
+    CatalogEdit.Policy policy = policy(call);
     List<byte[]> texts = texts(call.argument(2));
     change(
         call,
         () ->
-            Edit.restore(texts.stream().map(text -> load(LibrarySource.of(text))).toList(), policy),
+            CatalogEdit.restore(
+                texts.stream().map(text -> load(LibrarySource.of(text))).toList(), policy),
         ReplyWriter::ok);
   }
 
@@ -123,9 +124,10 @@ final class FunctionCommands {
     }
   }
 
-  private static Edit.Policy policy(Invocation call) {
+  private static CatalogEdit.Policy policy(Invocation call) {
     Arguments in = new Arguments(call.arguments(), 3);
-    Edit.Policy policy = in.hasNext() ? in.take(Edit.Policy.values()) : Edit.Policy.APPEND;
+    CatalogEdit.Policy policy =
+        in.hasNext() ? in.take(CatalogEdit.Policy.values()) : CatalogEdit.Policy.APPEND;
     if (policy == null) {
       throw new CommandException(
           "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
@@ -146,7 +148,7 @@ final class FunctionCommands {
       call.reply(reply);
       return;
     }
-    Transaction<Edit> work = view -> factory.edit();
+    Transaction<CatalogEdit> work = view -> factory.edit();
     transactions.transact(
         call.keyspace(),
         List.of(),

@@ -1,9 +1,9 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.server.lua.LuaOutcome;
-import dev.rondo.server.lua.LuaState;
-import dev.rondo.server.lua.ScriptHost;
-import dev.rondo.server.script.Script;
+import dev.rondo.server.feature.script.Script;
+import dev.rondo.server.redis.lua.LuaOutcome;
+import dev.rondo.server.redis.lua.LuaState;
+import dev.rondo.server.redis.lua.ScriptHost;
 import java.util.List;
 import java.util.Set;
 

@@ -1,11 +1,11 @@
 package dev.rondo.server.command.scripting;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.lua.CopyBudget;
-import dev.rondo.server.lua.LuaData;
-import dev.rondo.server.lua.LuaData.Field;
-import dev.rondo.server.lua.LuaData.Table;
-import dev.rondo.server.lua.LuaFailure;
+import dev.rondo.server.redis.lua.CopyBudget;
+import dev.rondo.server.redis.lua.LuaData;
+import dev.rondo.server.redis.lua.LuaData.Field;
+import dev.rondo.server.redis.lua.LuaData.Table;
+import dev.rondo.server.redis.lua.LuaFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

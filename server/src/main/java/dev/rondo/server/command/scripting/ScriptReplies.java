@@ -5,9 +5,9 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.replies.ReplyTarget;
-import dev.rondo.server.lua.CopyBudget;
-import dev.rondo.server.lua.LuaData;
-import dev.rondo.server.lua.LuaFailure;
+import dev.rondo.server.redis.lua.CopyBudget;
+import dev.rondo.server.redis.lua.LuaData;
+import dev.rondo.server.redis.lua.LuaFailure;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

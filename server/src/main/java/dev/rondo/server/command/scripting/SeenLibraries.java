@@ -1,14 +1,14 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.server.functions.Catalog;
-import dev.rondo.server.functions.Draft;
-import dev.rondo.server.functions.Edit;
-import dev.rondo.server.functions.Libraries;
-import dev.rondo.server.functions.LibrarySource;
-import dev.rondo.server.script.Execution;
-import dev.rondo.server.script.ScriptThread;
-import dev.rondo.server.script.ScriptThreads;
-import dev.rondo.server.shared.Exchange;
+import dev.rondo.server.feature.functions.Catalog;
+import dev.rondo.server.feature.functions.CatalogDraft;
+import dev.rondo.server.feature.functions.CatalogEdit;
+import dev.rondo.server.feature.functions.Libraries;
+import dev.rondo.server.feature.functions.LibrarySource;
+import dev.rondo.server.feature.script.Execution;
+import dev.rondo.server.feature.script.ScriptThread;
+import dev.rondo.server.feature.script.ScriptThreads;
+import dev.rondo.server.support.catalog.Exchange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ final class SeenLibraries {
   }
 
   Catalog catalog() {
-    Draft draft = draft();
+    CatalogDraft draft = draft();
     return draft == null ? libraries.catalog() : draft.catalog();
   }
 
@@ -37,7 +37,7 @@ final class SeenLibraries {
    * @throws CommandException when there is one of that name
    */
   void requireNew(LibrarySource source) {
-    Draft draft = draft();
+    CatalogDraft draft = draft();
     if (draft == null) {
       libraries.requireNew(source);
     } else {
@@ -46,23 +46,23 @@ final class SeenLibraries {
   }
 
   /** The library changes of this thread's transaction; null if there are none. */
-  private @Nullable Draft draft() {
+  private @Nullable CatalogDraft draft() {
     ScriptThread scriptThread = scriptThreads.current();
     Execution execution = scriptThread == null ? null : scriptThread.execution();
-    return execution == null ? null : execution.attached(Draft.class);
+    return execution == null ? null : execution.attached(CatalogDraft.class);
   }
 
   /**
    * Makes a change inside EXEC. The transaction may be retried, so other clients see the change
    * only after it ends.
    */
-  void change(Edit edit) {
+  void change(CatalogEdit edit) {
     Execution execution = FunctionCalls.execution(scriptThreads);
-    execution.attached(Draft.class, () -> draft(execution)).make(edit);
+    execution.attached(CatalogDraft.class, () -> draft(execution)).make(edit);
   }
 
-  private Draft draft(Execution execution) {
-    Draft draft = libraries.draft();
+  private CatalogDraft draft(Execution execution) {
+    CatalogDraft draft = libraries.draft();
     execution.afterCommit(() -> exchange.show(libraries.take(draft), () -> {}), 0);
     return draft;
   }

@@ -19,7 +19,7 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.command.table.KeySpec.Unknown;
 import dev.rondo.server.command.table.KeyUse;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.sort;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.sortedsets.CombineOptions.Kind;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;

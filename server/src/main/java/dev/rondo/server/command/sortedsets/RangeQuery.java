@@ -1,7 +1,7 @@
 package dev.rondo.server.command.sortedsets;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 
 /**
  * The parsed arguments of a command of the ZRANGE family.

@@ -39,13 +39,13 @@ public final class SortedSetCommands {
   private static final String PER_COMBINATION =
       "O(N*log(N)) with N members in all sorted sets together";
 
-  private final MemberCommands members;
+  private final ScoreCommands members;
 
   /**
    * @param random draws members; used on any thread
    */
   public SortedSetCommands(RandomGenerator random) {
-    this.members = new MemberCommands(random);
+    this.members = new ScoreCommands(random);
   }
 
   /** The declarations of these commands. */
@@ -66,20 +66,20 @@ public final class SortedSetCommands {
 
   private static List<CommandSpec> scores() {
     return List.of(
-        row("zadd", -4, MemberCommands::zadd)
+        row("zadd", -4, ScoreCommands::zadd)
             .flags(WRITE, DENYOOM, FAST)
             .keys(UPDATE)
             .repeatableWhen(args -> !Bytes.containsWord(args, 2, "NX", "XX", "INCR"))
             .since("1.2.0")
             .complexity(PER_WRITE)
             .summary("Adds members to a sorted set, or gives them other scores."),
-        row("zincrby", 4, MemberCommands::zincrby)
+        row("zincrby", 4, ScoreCommands::zincrby)
             .flags(WRITE, DENYOOM, FAST)
             .keys(KeySpec.one("RW", "access", "update"))
             .since("1.2.0")
             .complexity(PER_WRITE)
             .summary("Adds a number to the score of a member."),
-        row("zrem", -3, MemberCommands::zrem)
+        row("zrem", -3, ScoreCommands::zrem)
             .flags(WRITE, FAST)
             .keys(DELETE)
             .repeatable()
@@ -90,30 +90,30 @@ public final class SortedSetCommands {
 
   private List<CommandSpec> lookUps() {
     return List.of(
-        row("zcard", 2, MemberCommands::zcard)
+        row("zcard", 2, ScoreCommands::zcard)
             .flags(READONLY, FAST)
             .keys(INSPECT)
             .since("1.2.0")
             .summary("Counts the members of a sorted set."),
-        row("zscore", 3, MemberCommands::zscore)
+        row("zscore", 3, ScoreCommands::zscore)
             .flags(READONLY, FAST)
             .keys(READ)
             .since("1.2.0")
             .complexity(PER_LOOKUP)
             .summary("Returns the score of a member."),
-        row("zmscore", -3, MemberCommands::zmscore)
+        row("zmscore", -3, ScoreCommands::zmscore)
             .flags(READONLY, FAST)
             .keys(READ)
             .since("6.2.0")
             .complexity("O(M*log(N)) for M of N members")
             .summary("Returns the scores of several members."),
-        row("zrank", -3, MemberCommands.rank(false))
+        row("zrank", -3, ScoreCommands.rank(false))
             .flags(READONLY, FAST)
             .keys(READ)
             .since("2.0.0")
             .complexity(PER_LOOKUP)
             .summary("Returns a member's rank, from the lowest score."),
-        row("zrevrank", -3, MemberCommands.rank(true))
+        row("zrevrank", -3, ScoreCommands.rank(true))
             .flags(READONLY, FAST)
             .keys(READ)
             .since("2.0.0")
@@ -126,7 +126,7 @@ public final class SortedSetCommands {
             .since("6.2.0")
             .complexity("O(N) with N members")
             .summary("Returns members drawn at random."),
-        row("zscan", -3, MemberCommands::zscan)
+        row("zscan", -3, ScoreCommands::zscan)
             .flags(READONLY)
             .keys(READ)
             .tips("nondeterministic_output")

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.sortedsets;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Numbers;
-import dev.rondo.server.text.Ranges;
+import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.server.redis.syntax.Ranges;
 import java.util.Arrays;
 
 /** A contiguous range of a sorted set, as a command specifies it. */
@@ -21,7 +21,7 @@ sealed interface SortedSetRange {
     /**
      * Parses the bounds.
      *
-     * @throws dev.rondo.server.text.InvalidValueException when one is not an integer
+     * @throws dev.rondo.server.redis.syntax.InvalidValueException when one is not an integer
      */
     static ByRank parse(byte[] start, byte[] end, boolean reverse) {
       return new ByRank(Numbers.parseLong(start), Numbers.parseLong(end), reverse);

@@ -7,7 +7,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Consumer;
 import dev.rondo.server.command.streams.GroupView.Pending;
 import dev.rondo.server.command.table.HelpReply;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamFigures;

@@ -8,7 +8,7 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.streams.GroupView.Pending;
-import dev.rondo.server.command.waiting.Attempt;
+import dev.rondo.server.command.waiting.AttemptResult;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.stream.StreamDelivery;
@@ -48,7 +48,7 @@ final class ReadCommands {
   }
 
   private static void run(
-      Invocation call, ReadOptions options, Transaction<Attempt<List<Found>>> work) {
+      Invocation call, ReadOptions options, Transaction<AttemptResult<List<Found>>> work) {
     List<Key> keys =
         IntStream.range(0, options.streams())
             .mapToObj(stream -> call.key(options.firstKey() + stream))
@@ -73,7 +73,7 @@ final class ReadCommands {
     }
   }
 
-  private static Attempt<List<Found>> read(
+  private static AttemptResult<List<Found>> read(
       Invocation call, ReadOptions options, Transaction.View view) {
     byte[][] again = call.arguments().clone();
     List<Found> all = new ArrayList<>();
@@ -101,7 +101,7 @@ final class ReadCommands {
         all.add(new Found(call.argument(options.firstKey() + i), ReadEntry.of(entries), false));
       }
     }
-    return all.isEmpty() ? Attempt.nothing(again) : Attempt.found(all);
+    return all.isEmpty() ? AttemptResult.nothing(again) : AttemptResult.found(all);
   }
 
   /** One attempt of XREADGROUP. */
@@ -119,7 +119,7 @@ final class ReadCommands {
       this.view = view;
     }
 
-    Attempt<List<Found>> run() {
+    AttemptResult<List<Found>> run() {
       List<StreamId> after = new ArrayList<>();
       for (int i = 0; i < options.streams(); i++) {
         groupOf(i, view.read(key(i)));
@@ -143,7 +143,7 @@ final class ReadCommands {
                             entries,
                             options.claims() && !isHistory)));
       }
-      return all.isEmpty() ? Attempt.nothing() : Attempt.found(all);
+      return all.isEmpty() ? AttemptResult.nothing() : AttemptResult.found(all);
     }
 
     private Key key(int stream) {

@@ -3,7 +3,7 @@ package dev.rondo.server.command.streams;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.waiting.Waiting;
-import dev.rondo.server.text.InvalidValueException;
+import dev.rondo.server.redis.syntax.InvalidValueException;
 import dev.rondo.storage.entry.DataType;
 import java.util.HashSet;
 import java.util.Set;

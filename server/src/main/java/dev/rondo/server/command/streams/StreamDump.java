@@ -3,7 +3,7 @@ package dev.rondo.server.command.streams;
 import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.command.streams.GroupView.Consumer;
 import dev.rondo.server.command.streams.GroupView.Pending;
-import dev.rondo.server.rdb.RestoredValue.StreamValue;
+import dev.rondo.server.redis.rdb.RestoredValue.StreamValue;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamDelivery;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.streams;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.stream.StreamId;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

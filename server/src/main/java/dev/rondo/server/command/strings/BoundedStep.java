@@ -5,8 +5,8 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
-import dev.rondo.server.text.LongDouble;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.LongDouble;
+import dev.rondo.server.redis.syntax.Numbers;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 

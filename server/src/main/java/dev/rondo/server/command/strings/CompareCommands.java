@@ -5,7 +5,7 @@ import dev.rondo.cluster.keyspace.KeyEvent;
 import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;

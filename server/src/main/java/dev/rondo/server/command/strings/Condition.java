@@ -2,8 +2,7 @@ package dev.rondo.server.command.strings;
 
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Arguments;
-import dev.rondo.server.text.Xxh3;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
 import java.util.Arrays;
 import java.util.HexFormat;

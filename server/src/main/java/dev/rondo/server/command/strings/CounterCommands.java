@@ -5,7 +5,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.strings;
 
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.text.Arguments;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ final class Expiry {
    *
    * @param command the name an error mentions
    * @throws CommandException when the number is zero, negative, or gives a time beyond 64 bits
-   * @throws dev.rondo.server.text.InvalidValueException when it is not an integer
+   * @throws dev.rondo.server.redis.syntax.InvalidValueException when it is not an integer
    */
   long atMillis(long nowMillis, String command) {
     long count = Numbers.parseLong(number);

@@ -6,7 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.strings.BoundedStep.Outcome;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

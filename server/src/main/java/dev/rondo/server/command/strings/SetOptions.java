@@ -2,7 +2,7 @@ package dev.rondo.server.command.strings;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.text.Arguments;
+import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 

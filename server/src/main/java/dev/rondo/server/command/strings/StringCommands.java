@@ -21,7 +21,7 @@ public final class StringCommands {
   private static final KeySpec READ_AND_UPDATE = KeySpec.one("RW", "access", "update");
   private static final KeySpec REPLACE = KeySpec.one("OW", "update");
 
-  private final RangeCommands ranges;
+  private final SubstringCommands ranges;
   private final LcsCommand lcs;
 
   /**
@@ -29,7 +29,7 @@ public final class StringCommands {
    */
   public StringCommands(LongSupplier protoMaxBulkLen) {
     ValueLimit limit = new ValueLimit(protoMaxBulkLen);
-    this.ranges = new RangeCommands(limit);
+    this.ranges = new SubstringCommands(limit);
     this.lcs = new LcsCommand(limit);
   }
 
@@ -215,7 +215,7 @@ public final class StringCommands {
             .since("2.2.0")
             .complexity("O(N) for a new value of N bytes")
             .summary("Overwrites a part of a string."),
-        row("strlen", 2, RangeCommands::strlen)
+        row("strlen", 2, SubstringCommands::strlen)
             .flags(READONLY, FAST)
             .keys(KeySpec.one("RO"))
             .since("2.2.0")
@@ -226,7 +226,7 @@ public final class StringCommands {
   }
 
   private static CommandSpec substring(String name) {
-    return row(name, 4, RangeCommands::getrange)
+    return row(name, 4, SubstringCommands::getrange)
         .flags(READONLY)
         .keys(READ)
         .complexity("O(N) for an answer of N bytes");

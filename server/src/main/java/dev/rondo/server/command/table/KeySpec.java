@@ -1,7 +1,7 @@
 package dev.rondo.server.command.table;
 
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.Numbers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,7 +5,6 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.Transaction;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
@@ -16,8 +15,9 @@ import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
-import dev.rondo.server.session.Session;
-import dev.rondo.server.session.WatchedKeys;
+import dev.rondo.server.edge.acl.AccessLog.Context;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
@@ -211,7 +211,7 @@ public final class QueuedTransaction {
     Transaction<Optional<Replies>> work =
         Transaction.of(
                 mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run::work)
-            .by(session.caching().origin(), session.otherAttempt(), null);
+            .by(session.caching().origin(), session.retryGuard(), null);
     boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE);
     TransactionRunner runner =
         runsScripts() || (usesAllKeys && !keyspace.canLockAll())

@@ -2,7 +2,6 @@ package dev.rondo.server.command.waiting;
 
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.access.AccessControl;
@@ -11,7 +10,8 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
-import dev.rondo.server.session.Session;
+import dev.rondo.server.edge.acl.AccessLog.Context;
+import dev.rondo.server.edge.session.Session;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.rondo.server.command.waiting;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.text.LongDouble;
-import dev.rondo.server.text.Numbers;
+import dev.rondo.server.redis.syntax.LongDouble;
+import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.key.Key;
 import java.math.BigInteger;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.rondo.server.command.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
@@ -18,7 +17,8 @@ import dev.rondo.server.command.streams.StreamCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
-import dev.rondo.server.tracking.TrackedKeys;
+import dev.rondo.server.edge.acl.Sharing;
+import dev.rondo.server.feature.tracking.TrackedKeys;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package dev.rondo.server.command.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.backup.BackupWriter;
-import dev.rondo.server.backup.Manifest.Origin;
-import dev.rondo.server.backup.NodeBackups;
-import dev.rondo.server.backup.SavedParts;
+import dev.rondo.server.admin.backup.BackupWriter;
+import dev.rondo.server.admin.backup.Manifest.Origin;
+import dev.rondo.server.admin.backup.NodeBackups;
+import dev.rondo.server.admin.backup.SavedParts;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.entry.DataType;

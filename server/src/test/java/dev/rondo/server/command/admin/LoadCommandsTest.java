@@ -3,9 +3,9 @@ package dev.rondo.server.command.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.server.admin.capacity.BigKeys;
+import dev.rondo.server.admin.capacity.LoadMeter;
 import dev.rondo.server.command.CommandHarness;
-import dev.rondo.server.load.BigKeys;
-import dev.rondo.server.load.LoadMeter;
 import dev.rondo.storage.key.Key;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.rondo.server.command.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.server.metrics.NodeFigures;
-import dev.rondo.server.metrics.ProcessFigures;
+import dev.rondo.server.admin.metrics.NodeFigures;
+import dev.rondo.server.admin.metrics.ProcessFigures;
 import dev.rondo.storage.store.StoreStatistics;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.membership.Member;
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.membership.MembershipView.Status;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.MembershipView.Status;
 import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;

@@ -5,13 +5,13 @@ import static dev.rondo.server.command.cluster.ClusterFixture.THREE;
 import static dev.rondo.server.command.cluster.ClusterFixture.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.membership.MemberState;
-import dev.rondo.cluster.membership.MembershipView.Status;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.MembershipView.Status;
 import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
-import dev.rondo.server.session.Handoff;
+import dev.rondo.server.edge.session.Handoff;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,7 @@ package dev.rondo.server.command.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.scan.ScanCursor;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.util.ArrayList;

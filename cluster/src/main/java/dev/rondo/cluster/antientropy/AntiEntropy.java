@@ -1,0 +1,367 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.store.Store;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the anti-entropy of one node: compares its slots in passes, one range at a time. A pass is
+ * spread over its interval. If it was requested, or hints were dropped, it runs as fast as the
+ * bandwidth allows. It pauses while the node has many requests of clients. Thread-safe.
+ */
+public final class AntiEntropy {
+  private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** While more requests than this are open to other nodes, repair pauses... */
+  private static final int BUSY_REQUESTS = 2000;
+
+  /** ... for so many ticks at most before each range. */
+  private static final int MAX_BUSY_TURNS = 40;
+
+  /** How often dropped hints start a pass, at most. */
+  private static final long BEHIND_MILLIS = 60_000;
+
+  /** How many ranges a recovery compares at once. */
+  private static final int RECOVERY_WIDTH = 16;
+
+  private final ClusterState state;
+  private final HintStore hints;
+  private final Requests requests;
+  private final Scheduler scheduler;
+  private final LongSupplier nanoClock;
+  private final RepairSettings settings;
+  private final Replica local;
+  private final BooleanSupplier isMoving;
+  private final Bandwidth bandwidth;
+  private final RepairParts parts;
+  private final RepairClient recoveryClient;
+  private final Promises promises;
+  private final Purge purge;
+  private final RepairService service;
+  private final RepairCounts total = new RepairCounts();
+  private final AtomicLongArray comparedMillis = new AtomicLongArray(Slots.COUNT);
+
+  /** The present pass; guarded by this, as are all fields below. */
+  private @Nullable Pass pass;
+
+  private List<SlotRange> lastPlan = List.of();
+  private boolean asked;
+  private boolean roundUnderWay;
+  private int busyTurns;
+  private long nextPassNanos;
+  private long lastBehindNanos;
+  private long passes;
+  private long lastPassMillis;
+  private int lastIncomplete;
+
+  /** One comparison of all slots. */
+  private static final class Pass {
+    final List<SlotRange> plan;
+    final long epoch;
+    final boolean urgent;
+    final long beganNanos;
+
+    /**
+     * Nodes that miss writes, and how many hints for them had been dropped when this pass began.
+     */
+    final Map<NodeId, Long> behind;
+
+    final int slots;
+    int next;
+    int slotsDone;
+    int incomplete;
+
+    Pass(
+        List<SlotRange> plan,
+        long epoch,
+        boolean urgent,
+        long beganNanos,
+        Map<NodeId, Long> behind) {
+      this.plan = plan;
+      this.epoch = epoch;
+      this.urgent = urgent;
+      this.beganNanos = beganNanos;
+      this.behind = behind;
+      this.slots = plan.stream().mapToInt(SlotRange::slots).sum();
+    }
+  }
+
+  /**
+   * @param members all members of the ring
+   * @param isMoving whether slots move: meanwhile nothing is compared or promised
+   * @param marked receives the keys with a mark that purging finds
+   */
+  public AntiEntropy(
+      ClusterState state,
+      Store store,
+      HintStore hints,
+      Replica local,
+      Requests requests,
+      Scheduler scheduler,
+      LongSupplier nanoClock,
+      RepairSettings settings,
+      Supplier<List<NodeId>> members,
+      BooleanSupplier isMoving,
+      Consumer<Key> marked) {
+    this.state = state;
+    this.hints = hints;
+    this.requests = requests;
+    this.scheduler = scheduler;
+    this.nanoClock = nanoClock;
+    this.settings = settings;
+    this.local = local;
+    this.isMoving = isMoving;
+    this.bandwidth = new Bandwidth(settings.bytesPerSecond(), nanoClock, scheduler);
+    RepairClient client =
+        new RepairClient(state, local, requests, bandwidth, settings.timeoutMillis(), false);
+    Bandwidth unlimited = new Bandwidth(() -> Long.MAX_VALUE, nanoClock, scheduler);
+    this.recoveryClient =
+        new RepairClient(state, local, requests, unlimited, settings.timeoutMillis(), true);
+    this.parts =
+        new RepairParts(store, local, new LeafPages(store), client, scheduler, settings, null);
+    this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis(), marked);
+    this.promises =
+        new Promises(
+            state, local, hints, requests, client, members, isMoving, settings.settleAgeMillis());
+    this.service = new RepairService(state, store, client, promises, purge);
+    this.nextPassNanos = nanoClock.getAsLong() + settings.firstPassMillis() * NANOS_PER_MILLI;
+    this.lastBehindNanos = nanoClock.getAsLong() - BEHIND_MILLIS * NANOS_PER_MILLI;
+    // events that were settled before a restart must stay in the past, whatever the clock shows now
+    local.observe(store.settledUpTo());
+  }
+
+  /** Adds the handlers of the messages about repair. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    service.addHandlers(table);
+  }
+
+  /** Starts a pass over everything now, and cancels the present one. */
+  public void begin() {
+    synchronized (this) {
+      asked = true;
+      pass = null;
+    }
+    tick();
+  }
+
+  /**
+   * Merges another node's copies of some slots into this node's, for a recovery: at full speed, and
+   * without changing the other node's.
+   *
+   * @param done receives the slots that were merged completely
+   */
+  public void pull(NodeId peer, BitSet slots, PullRule rule, Consumer<BitSet> done) {
+    RepairParts pulling =
+        new RepairParts(
+            parts.store(), local, parts.pages(), recoveryClient, scheduler, settings, rule);
+    List<RangeRound> rounds =
+        SlotRange.of(slots, peer, state).stream()
+            .map(range -> new RangeRound(pulling, purge, range, 0))
+            .toList();
+    Runnable report =
+        () -> {
+          BitSet merged = new BitSet();
+          for (RangeRound round : rounds) {
+            merged.set(
+                round.range().first(), round.range().last() + 1, round.tally().failures() == 0);
+          }
+          done.accept(merged);
+        };
+    Loop.forEach(
+        rounds,
+        RECOVERY_WIDTH,
+        (round, ended) -> round.run(() -> ended.success(true)),
+        Completions.always(report));
+  }
+
+  /** Does the next steps that are possible; called regularly. */
+  public void tick() {
+    if (isMoving.getAsBoolean() || state.isRecovering()) {
+      return;
+    }
+    SlotRange range;
+    Pass current;
+    synchronized (this) {
+      current = currentPass(nanoClock.getAsLong());
+      if (roundUnderWay || current == null || !isDue(current) || waitsForClients()) {
+        return;
+      }
+      range = current.plan.get(current.next).withoutDead(state);
+      roundUnderWay = true;
+    }
+    round(current, range);
+  }
+
+  private @Nullable Pass currentPass(long now) {
+    if (pass != null && pass.epoch == state.epoch()) {
+      return pass;
+    }
+    boolean interrupted = pass != null;
+    pass = null;
+    Map<NodeId, Long> behind = behind();
+    boolean presses = !behind.isEmpty() && now - lastBehindNanos >= BEHIND_MILLIS * NANOS_PER_MILLI;
+    if (!asked && !presses && !interrupted && now - nextPassNanos < 0) {
+      return null;
+    }
+    List<SlotRange> plan = SlotRange.plan(state, behind.keySet());
+    if (presses) {
+      lastBehindNanos = now;
+    }
+    Pass begun = new Pass(plan, state.epoch(), asked || presses, now, behind);
+    if (plan.isEmpty()) {
+      finish(begun);
+      return null;
+    }
+    pass = begun;
+    lastPlan = plan;
+    return begun;
+  }
+
+  private Map<NodeId, Long> behind() {
+    Map<NodeId, Long> behind = new HashMap<>();
+    for (NodeId node : promises.members()) {
+      if (hints.overflown(node.actor())) {
+        behind.put(node, hints.dropped(node.actor()));
+      }
+    }
+    return behind;
+  }
+
+  private boolean isDue(Pass current) {
+    long dueNanos = settings.passMillis() * NANOS_PER_MILLI / current.plan.size() * current.next;
+    return current.urgent || nanoClock.getAsLong() - current.beganNanos >= dueNanos;
+  }
+
+  private boolean waitsForClients() {
+    if (requests.inFlight() > BUSY_REQUESTS && busyTurns < MAX_BUSY_TURNS) {
+      busyTurns++;
+      return true;
+    }
+    busyTurns = 0;
+    return false;
+  }
+
+  private void round(Pass current, SlotRange range) {
+    promises.obtain(
+        promisedUpTo -> {
+          RangeRound round = new RangeRound(parts, purge, range, promisedUpTo);
+          round.run(() -> ended(current, round));
+        });
+  }
+
+  private void ended(Pass of, RangeRound round) {
+    RepairCounts found = round.tally();
+    SlotRange range = round.range();
+    total.add(found);
+    if (found.differences() > 0) {
+      LOG.info(
+          "slots {} to {}: {} keys differed, {} were repaired",
+          range.first(),
+          range.last(),
+          found.differences(),
+          found.repairedKeys());
+    }
+    boolean complete = range.isComplete() && found.failures() == 0;
+    if (complete) {
+      long now = local.nowMillis();
+      for (int slot = range.first(); slot <= range.last(); slot++) {
+        comparedMillis.set(slot, now);
+      }
+    }
+    boolean goesOn;
+    synchronized (this) {
+      roundUnderWay = false;
+      of.next++;
+      of.slotsDone += range.slots();
+      of.incomplete += complete ? 0 : range.slots();
+      if (of == pass && of.next == of.plan.size()) {
+        finish(of);
+      }
+      goesOn = asked || (pass != null && isDue(pass));
+    }
+    if (goesOn) {
+      // as a task of its own, so that the stack does not grow
+      var unused = scheduler.schedule(1, this::tick);
+    }
+  }
+
+  private void finish(Pass ended) {
+    pass = null;
+    asked = false;
+    passes++;
+    lastPassMillis = local.nowMillis();
+    lastIncomplete = ended.incomplete;
+    nextPassNanos =
+        Math.max(nanoClock.getAsLong(), ended.beganNanos + settings.passMillis() * NANOS_PER_MILLI);
+    if (ended.incomplete == 0) {
+      ended.behind.forEach((node, dropped) -> hints.repaired(node.actor(), dropped));
+    }
+  }
+
+  /** The present pass, and the totals since the start. */
+  public synchronized RepairStatus status() {
+    Pass now = pass;
+    long nanos = now == null ? 0 : nanoClock.getAsLong() - now.beganNanos;
+    return new RepairStatus(
+        asked || (now != null && now.urgent),
+        now != null,
+        now == null ? 0 : now.slotsDone,
+        now == null ? 0 : now.slots,
+        now == null ? 0 : remainingMillis(now, nanos / NANOS_PER_MILLI),
+        passes,
+        lastPassMillis,
+        now == null ? lastIncomplete : now.incomplete,
+        total.differences(),
+        total.repairedKeys(),
+        total.failures(),
+        bandwidth.spentBytes(),
+        purge.purged(),
+        ranges());
+  }
+
+  private long remainingMillis(Pass now, long elapsedMillis) {
+    if (!now.urgent) {
+      return Math.max(0, settings.passMillis() - elapsedMillis);
+    }
+    return now.slotsDone == 0
+        ? settings.passMillis()
+        : elapsedMillis * (now.slots - now.slotsDone) / now.slotsDone;
+  }
+
+  private List<RepairStatus.Range> ranges() {
+    List<RepairStatus.Range> ranges = new ArrayList<>(lastPlan.size());
+    for (SlotRange range : lastPlan) {
+      long oldest = Long.MAX_VALUE;
+      for (int slot = range.first(); slot <= range.last(); slot++) {
+        oldest = Math.min(oldest, comparedMillis.get(slot));
+      }
+      ranges.add(new RepairStatus.Range(range.first(), range.last(), oldest));
+    }
+    return ranges;
+  }
+}

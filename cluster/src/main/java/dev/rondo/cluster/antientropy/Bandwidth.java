@@ -1,0 +1,78 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Scheduler;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the bandwidth of repair with a token bucket: traffic is subtracted afterwards, and new
+ * requests wait until the balance is positive. The bucket holds at most one second's allowance.
+ * Thread-safe.
+ */
+final class Bandwidth {
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** The longest wait before the limit is checked again. */
+  private static final long RECHECK_MILLIS = 1000;
+
+  private final LongSupplier bytesPerSecond;
+  private final LongSupplier nanoClock;
+  private final Scheduler scheduler;
+  private double bytes;
+  private long lastRefillNanos;
+  private long spentBytes;
+
+  Bandwidth(LongSupplier bytesPerSecond, LongSupplier nanoClock, Scheduler scheduler) {
+    this.bytesPerSecond = bytesPerSecond;
+    this.nanoClock = nanoClock;
+    this.scheduler = scheduler;
+    this.lastRefillNanos = nanoClock.getAsLong();
+  }
+
+  /** Counts bytes that were sent or received. */
+  synchronized void spend(long moved) {
+    fill();
+    bytes -= moved;
+    spentBytes += moved;
+  }
+
+  /** The number of bytes since the start. */
+  synchronized long spentBytes() {
+    return spentBytes;
+  }
+
+  private void fill() {
+    long now = nanoClock.getAsLong();
+    long rate = bytesPerSecond.getAsLong();
+    double more = (double) (now - lastRefillNanos) * rate / NANOS_PER_SECOND;
+    bytes = Math.min((double) rate, bytes + more);
+    lastRefillNanos = now;
+  }
+
+  /** How long to wait before the next request; 0 for not at all. */
+  private synchronized long waitMillis() {
+    fill();
+    long rate = bytesPerSecond.getAsLong();
+    if (rate <= 0) {
+      return RECHECK_MILLIS;
+    }
+    return bytes >= 0 ? 0 : 1 + (long) (-bytes * NANOS_PER_SECOND / rate / NANOS_PER_MILLI);
+  }
+
+  /** Runs a task, now or when the limit allows it. */
+  void whenFree(Runnable task) {
+    whenFree(task, () -> false);
+  }
+
+  /** As the other method, but does not wait once the task is urgent. */
+  void whenFree(Runnable task, BooleanSupplier isUrgent) {
+    long wait = waitMillis();
+    if (wait == 0 || isUrgent.getAsBoolean()) {
+      task.run();
+    } else {
+      var unused =
+          scheduler.schedule(Math.min(wait, RECHECK_MILLIS), () -> whenFree(task, isUrgent));
+    }
+  }
+}

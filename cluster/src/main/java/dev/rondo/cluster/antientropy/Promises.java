@@ -1,0 +1,128 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.version.HybridClock;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Collects the promises of all members of the ring: that none of them will give a write a number up
+ * to a certain event, and that no entry with such a number is under way or kept as a hint. Then the
+ * replicas have all writes up to that event. Thread-safe.
+ *
+ * <p>A node can promise if it is caught up, has no hints, has no old write under way, and its clock
+ * is later. A promise is valid for the ring in which it was given.
+ */
+final class Promises {
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final int HYBRID_BITS = 16;
+
+  private final ClusterState state;
+  private final Replica local;
+  private final HintStore hints;
+  private final Requests requests;
+  private final RepairClient client;
+  private final Supplier<List<NodeId>> members;
+  private final BooleanSupplier isMoving;
+
+  /**
+   * How old events are when they are settled, and how long a promise is used before the next one.
+   */
+  private final long settleAgeMillis;
+
+  private long promisedUpTo;
+  private long promisedEpoch;
+  private long promisedNanos;
+
+  /**
+   * @param members all members of the ring
+   * @param isMoving whether this node still looks for rows to transfer
+   */
+  Promises(
+      ClusterState state,
+      Replica local,
+      HintStore hints,
+      Requests requests,
+      RepairClient client,
+      Supplier<List<NodeId>> members,
+      BooleanSupplier isMoving,
+      long settleAgeMillis) {
+    this.state = state;
+    this.local = local;
+    this.hints = hints;
+    this.requests = requests;
+    this.client = client;
+    this.members = members;
+    this.isMoving = isMoving;
+    this.settleAgeMillis = settleAgeMillis;
+  }
+
+  /** All members of the ring. */
+  List<NodeId> members() {
+    return members.get();
+  }
+
+  /** Gives this node's promise, if it can. */
+  boolean give(long upTo) {
+    boolean can =
+        state.isCaughtUp(state.self())
+            && HybridClock.millisOf(upTo) < local.nowMillis()
+            && hints.targets().isEmpty()
+            && !isMoving.getAsBoolean()
+            && !requests.hasWriteOlderThan(settleAgeMillis / 2);
+    if (can) {
+      local.observe(upTo);
+    }
+    return can;
+  }
+
+  /**
+   * Asks all members for their promises.
+   *
+   * @param done receives the event up to which all have promised; 0 when one did not
+   */
+  void obtain(LongConsumer done) {
+    long epoch = state.epoch();
+    long now = requests.deadlineIn(0);
+    long known = known(epoch, now);
+    if (known != 0) {
+      done.accept(known);
+      return;
+    }
+    long upTo = (local.nowMillis() - settleAgeMillis) << HYBRID_BITS;
+    List<NodeId> others =
+        members.get().stream().filter(node -> !node.equals(state.self())).toList();
+    if (!others.stream().allMatch(state::isLive) || !give(upTo)) {
+      done.accept(0);
+      return;
+    }
+    Loop.forEach(
+        others,
+        1,
+        (node, given) -> client.promise(node, upTo, given),
+        Completions.of(
+            all -> done.accept(state.epoch() == epoch ? remember(upTo, epoch, now) : 0),
+            cause -> done.accept(0)));
+  }
+
+  private synchronized long known(long epoch, long nowNanos) {
+    boolean holds =
+        promisedEpoch == epoch && nowNanos - promisedNanos < settleAgeMillis * NANOS_PER_MILLI;
+    return holds ? promisedUpTo : 0;
+  }
+
+  private synchronized long remember(long upTo, long epoch, long nowNanos) {
+    promisedUpTo = upTo;
+    promisedEpoch = epoch;
+    promisedNanos = nowNanos;
+    return upTo;
+  }
+}

@@ -1,0 +1,209 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.Store;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Purges tombstones that are no longer needed from this node's disk: of settled slots those that
+ * have seen nothing later. Each replica does so independently; a comparison that finds a tombstone
+ * on one side only knows the reason. One page of a slot at a time. Thread-safe.
+ */
+final class Purge {
+  private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
+  private static final int PAGE_ROWS = 512;
+  private static final int MAX_SLOTS = 64;
+
+  private final Store store;
+  private final Scheduler scheduler;
+  private final LongSupplier wallMillis;
+  private final long expiryMarginMillis;
+  private final Consumer<Key> marked;
+  private final BitSet waiting = new BitSet();
+  private final LongAdder purged = new LongAdder();
+  private boolean underWay;
+
+  /** Where the search for the next slot begins. */
+  private int position;
+
+  /**
+   * @param wallMillis the time since 1970
+   * @param expiryMarginMillis how long the tombstone of an expired key is kept in addition, because
+   *     the key may not have expired by another node's clock
+   * @param marked receives the keys whose tombstones stay because they have a mark
+   */
+  Purge(
+      Store store,
+      Scheduler scheduler,
+      LongSupplier wallMillis,
+      long expiryMarginMillis,
+      Consumer<Key> marked) {
+    this.marked = marked;
+    this.store = store;
+    this.scheduler = scheduler;
+    this.wallMillis = wallMillis;
+    this.expiryMarginMillis = expiryMarginMillis;
+  }
+
+  /** The number of purged tombstones since the start. */
+  long purged() {
+    return purged.sum();
+  }
+
+  /** Slots are settled: stores that, and purges their tombstones soon. */
+  void settled(BitSet slots, long upTo) {
+    store.settle(slots, upTo);
+    boolean begins;
+    synchronized (this) {
+      waiting.or(slots);
+      begins = !underWay;
+      underWay = true;
+    }
+    if (begins) {
+      nextSoon();
+    }
+  }
+
+  /** As a task of its own, so that the caller does not wait. */
+  private void nextSoon() {
+    var unused = scheduler.schedule(1, this::next);
+  }
+
+  private void next() {
+    int first;
+    int last;
+    synchronized (this) {
+      // continues after the last slot, so that slots which are settled often do not block others
+      first = waiting.nextSetBit(position);
+      first = first < 0 ? waiting.nextSetBit(0) : first;
+      underWay = first >= 0;
+      if (!underWay) {
+        return;
+      }
+      last = Math.min(waiting.nextClearBit(first), first + MAX_SLOTS) - 1;
+      waiting.clear(first, last + 1);
+      position = last + 1;
+    }
+    int from = first;
+    store.leaves(first, last, orElse(this::nextSoon, leaves -> slots(from, leaves)));
+  }
+
+  private void slots(int first, List<SlotLeaves> leaves) {
+    List<Integer> withTombstones = new ArrayList<>();
+    for (int i = 0; i < leaves.size(); i++) {
+      if (leaves.get(i).tombstones() > 0) {
+        withTombstones.add(first + i);
+      }
+    }
+    Loop.forEach(withTombstones, (slot, done) -> page(slot, ScanPage.END, done), this::nextSoon);
+  }
+
+  private void page(int slot, long cursor, Runnable done) {
+    store.scanSlots(
+        slot,
+        slot,
+        cursor,
+        PAGE_ROWS,
+        orElse(
+            done,
+            page ->
+                Loop.forEach(
+                    toPurge(page),
+                    (row, next) -> purge(row.key(), next),
+                    () -> {
+                      if (page.nextCursor() == ScanPage.END) {
+                        done.run();
+                      } else {
+                        page(slot, page.nextCursor(), done);
+                      }
+                    })));
+  }
+
+  private List<ScanPage.Row> toPurge(ScanPage page) {
+    page.rows().stream()
+        .filter(row -> row.entry().isMarked())
+        .forEach(row -> marked.accept(row.key()));
+    return page.rows().stream().filter(row -> mayGo(row.key(), row.entry())).toList();
+  }
+
+  private boolean mayGo(Key key, Entry entry) {
+    long sinceEnd = wallMillis.getAsLong() - entry.expireAtMillis();
+    boolean mayHaveJustExpired =
+        entry.hasExpiry() && sinceEnd >= 0 && sinceEnd < expiryMarginMillis;
+    return entry.isTombstone()
+        && !entry.isMarked()
+        && !mayHaveJustExpired
+        && entry.clock().latest() <= store.settledUpTo(key.slot());
+  }
+
+  /**
+   * Drops this node's row of a key that another replica has purged, unless it has seen a later
+   * event, or this node's slot is settled up to that event as well: then the row would have been
+   * purged here.
+   */
+  static void dropLeftOver(Store store, Key key, long upTo, Completion<Boolean> done) {
+    dropIf(
+        store,
+        key,
+        stored -> stored.clock().latest() <= upTo && store.settledUpTo(key.slot()) < upTo,
+        done);
+  }
+
+  /** Drops this node's row of a key, unless it has seen a later event. */
+  static void discard(Store store, Key key, long upTo, Completion<Boolean> done) {
+    dropIf(store, key, stored -> stored.clock().latest() <= upTo, done);
+  }
+
+  private static void dropIf(
+      Store store, Key key, Predicate<Entry> mayGo, Completion<Boolean> done) {
+    store.mutate(
+        key,
+        new Mutation<Boolean>() {
+          @Override
+          public Outcome<Boolean> apply(@Nullable Entry stored) {
+            return stored != null && mayGo.test(stored) ? Outcome.purge(true) : Outcome.keep(false);
+          }
+
+          @Override
+          public boolean needsElements() {
+            return false;
+          }
+        },
+        done);
+  }
+
+  private void purge(Key key, Runnable done) {
+    Consumer<Boolean> count =
+        isGone -> {
+          purged.add(isGone ? 1 : 0);
+          done.run();
+        };
+    dropIf(store, key, stored -> mayGo(key, stored), orElse(done, count));
+  }
+
+  private static <T> Completion<T> orElse(Runnable otherwise, Consumer<T> then) {
+    return Completions.of(
+        then,
+        cause -> {
+          LOG.warn("some tombstones could not be purged yet", cause);
+          otherwise.run();
+        });
+  }
+}

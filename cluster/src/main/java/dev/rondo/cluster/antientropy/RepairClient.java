@@ -1,0 +1,201 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.ReplyCallback;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.RemoteCopy;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the requests of repair to other nodes. Each waits for bandwidth and is counted with its
+ * reply. A request fails with a {@link ClusterException} when there is no reply, or it is not OK.
+ * Thread-safe.
+ */
+final class RepairClient {
+  private static final int FRAME_BYTES = 8;
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Requests requests;
+
+  private final Bandwidth bandwidth;
+  private final long timeoutMillis;
+  private final boolean recovers;
+
+  /**
+   * @param recovers whether the requests belong to a recovery. Recovering nodes answer those, and
+   *     they do not wait for a node that is not live
+   */
+  RepairClient(
+      ClusterState state,
+      Replica local,
+      Requests requests,
+      Bandwidth bandwidth,
+      long timeoutMillis,
+      boolean recovers) {
+    this.recovers = recovers;
+    this.state = state;
+    this.local = local;
+    this.requests = requests;
+
+    this.bandwidth = bandwidth;
+    this.timeoutMillis = timeoutMillis;
+  }
+
+  /**
+   * A page of the other node's rows in a leaf.
+   *
+   * @param nextCursor {@link ScanPage#END} at the end
+   */
+  record Versions(List<ScanPage.Row> rows, long nextCursor, long settledUpTo) {}
+
+  /** Requests hashes: one for each slot, or the leaves of one slot. */
+  void hashes(NodeId peer, boolean leaves, int firstSlot, int lastSlot, Completion<long[]> done) {
+    ask(
+        peer,
+        id -> new Message.Hashes(id, state.epoch(), leaves, firstSlot, lastSlot),
+        Message.HashesReply.class,
+        reply -> {
+          ReplyCallback.requireOk(reply.status());
+          long[] values = new long[reply.hashes().length / Long.BYTES];
+          ByteBuffer.wrap(reply.hashes()).asLongBuffer().get(values);
+          return values;
+        },
+        done);
+  }
+
+  /** Requests keys and versions in a leaf, starting at a cursor. */
+  void versions(NodeId peer, int slot, int leaf, long cursor, Completion<Versions> done) {
+    ask(
+        peer,
+        id -> new Message.Versions(id, state.epoch(), slot, leaf, cursor),
+        Message.VersionsReply.class,
+        page -> {
+          ReplyCallback.requireOk(page.status());
+          return new Versions(RowList.decode(page.rows()), page.nextCursor(), page.settledUpTo());
+        },
+        done);
+  }
+
+  /** Requests an entry with its contents, or the offer of a large one; null when there is none. */
+  @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
+  void entry(NodeId peer, Key key, Completion<@Nullable Entry> done) {
+    ask(
+        peer,
+        id -> new Message.Read(id, state.epoch(), key, Message.ReadKind.FULL_OR_OFFER),
+        Message.ReadReply.class,
+        read -> {
+          ReplyCallback.requireOk(read.status());
+          byte[] row = read.row();
+          return row == null ? null : EntryCodec.decodeRowOrOffer(row);
+        },
+        done);
+  }
+
+  /** Merges an entry or an offer of another node into this node's copy. */
+  void merge(NodeId peer, Key key, Entry sent, long settledUpTo, Completion<Boolean> done) {
+    RemoteCopy.Pace pace =
+        (bytes, next) -> {
+          bandwidth.spend(bytes);
+          bandwidth.whenFree(next, () -> local.merges().delaysOthers(key));
+        };
+
+    new RemoteCopy(state, requests, peer, key, pace).mergeInto(local, sent, settledUpTo, done);
+  }
+
+  /** Merges a loaded entry into the other node's copy. */
+  void repairRow(NodeId peer, Key key, Entry entry, long settledUpTo, Completion<Boolean> done) {
+    byte[] row;
+    try {
+      row = local.encoding().encodeOrOffer(entry);
+    } catch (StoreException e) {
+      done.failure(e);
+      return;
+    }
+    demand(peer, id -> new Message.RepairRow(id, state.epoch(), settledUpTo, key, row), done);
+  }
+
+  /** Drops the other node's row of a key that should have been purged. */
+  void purgeRow(NodeId peer, Key key, long upTo, Completion<Boolean> done) {
+    demand(peer, id -> new Message.PurgeRow(id, state.epoch(), upTo, key), done);
+  }
+
+  /** Requests a promise. */
+  void promise(NodeId peer, long upTo, Completion<Boolean> done) {
+    demand(peer, id -> new Message.Promise(id, upTo), done);
+  }
+
+  /** Notifies a node that slots are settled. */
+  void settle(NodeId peer, byte[] slots, long upTo, Completion<Boolean> done) {
+    demand(peer, id -> new Message.Settle(id, state.epoch(), upTo, slots), done);
+  }
+
+  private void demand(
+      NodeId peer, LongFunction<Message.Request> message, Completion<Boolean> done) {
+    ask(
+        peer,
+        message,
+        Message.WriteReply.class,
+        write -> {
+          ReplyCallback.requireOk(write.status());
+          return true;
+        },
+        done);
+  }
+
+  /** No other node can answer, so a request that cannot be sent waits. */
+  private <R extends Message.Reply, T extends @Nullable Object> void ask(
+      NodeId peer,
+      LongFunction<Message.Request> message,
+      Class<R> type,
+      Function<R, T> decoder,
+      Completion<T> done) {
+    Completion<R> decoding =
+        Completions.attempt(
+            done,
+            reply -> {
+              bandwidth.spend(bytesOf(reply));
+              return decoder.apply(reply);
+            });
+    BooleanSupplier isWorthWaiting = () -> !recovers || state.isLive(peer);
+    boolean isWrapped = recovers && state.isUpgraded(peer);
+    bandwidth.whenFree(
+        () ->
+            requests.send(
+                peer,
+                isWorthWaiting.getAsBoolean() ? state.addressOf(peer) : null,
+                ConnectionClass.BULK,
+                requests.deadlineIn(timeoutMillis),
+                id ->
+                    counted(isWrapped ? new Message.Recover(message.apply(id)) : message.apply(id)),
+                new ReplyCallback<>(type, decoding, isWorthWaiting, () -> {})));
+  }
+
+  private Message.Request counted(Message.Request message) {
+    bandwidth.spend(bytesOf(message));
+    return message;
+  }
+
+  private static long bytesOf(Message message) {
+    var frame = MessageCodec.frame(message);
+    return (long) FRAME_BYTES + frame.headBytes() + frame.tailBytes();
+  }
+}

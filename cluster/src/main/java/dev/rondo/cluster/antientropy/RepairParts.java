@@ -1,0 +1,20 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.storage.store.Store;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a comparison uses.
+ *
+ * @param pull null unless this node recovers
+ */
+record RepairParts(
+    Store store,
+    Replica local,
+    LeafPages pages,
+    RepairClient client,
+    Scheduler scheduler,
+    RepairSettings settings,
+    @Nullable PullRule pull) {}

@@ -1,0 +1,179 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.key.Slots;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.store.Store;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the requests of nodes that compare replicas. Thread-safe. */
+final class RepairService {
+  private static final Logger LOG = LoggerFactory.getLogger(RepairService.class);
+
+  private final ClusterState state;
+  private final Store store;
+  private final RepairClient client;
+  private final LeafPages pages;
+  private final Promises promises;
+  private final Purge purge;
+
+  RepairService(
+      ClusterState state, Store store, RepairClient client, Promises promises, Purge purge) {
+    this.state = state;
+    this.store = store;
+    this.client = client;
+    this.pages = new LeafPages(store);
+    this.promises = promises;
+    this.purge = purge;
+  }
+
+  void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table
+        .on(Message.Hashes.class, (from, asked, replyTo) -> hashes(asked, replyTo))
+        .on(Message.Versions.class, (from, asked, replyTo) -> versions(asked, replyTo))
+        .on(Message.Promise.class, (from, asked, replyTo) -> promise(asked, replyTo))
+        .on(Message.Settle.class, (from, settle, replyTo) -> settle(settle, replyTo))
+        .on(Message.RepairRow.class, this::repairRow)
+        .on(Message.PurgeRow.class, (from, row, replyTo) -> purgeRow(row, replyTo));
+  }
+
+  private void promise(Message.Promise asked, ReplyTo replyTo) {
+    boolean given = promises.give(asked.upTo());
+    replyTo.send(new Message.WriteReply(asked.id(), given ? Status.OK : Status.NOT_READY));
+  }
+
+  private void hashes(Message.Hashes asked, ReplyTo replyTo) {
+    Consumer<Status> refuse =
+        why -> replyTo.send(new Message.HashesReply(asked.id(), why, new byte[0]));
+    if (isNoReplica(asked.epoch(), asked.firstSlot())
+        || asked.lastSlot() - asked.firstSlot() >= SlotRange.MAX_SLOTS) {
+      refuse.accept(Status.NOT_MINE);
+      return;
+    }
+    store.leaves(
+        asked.firstSlot(),
+        asked.lastSlot(),
+        orFailing(
+            refuse,
+            slots -> {
+              byte[] hashes = asked.leaves() ? leavesOf(slots.get(0)) : rootsOf(slots);
+              replyTo.send(new Message.HashesReply(asked.id(), Status.OK, hashes));
+            }));
+  }
+
+  private static byte[] rootsOf(List<SlotLeaves> slots) {
+    ByteCursor roots = ByteCursor.allocate(slots.size() * Long.BYTES);
+    slots.forEach(slot -> roots.putLong(slot.root()));
+    return roots.array();
+  }
+
+  private static byte[] leavesOf(SlotLeaves slot) {
+    ByteCursor leaves = ByteCursor.allocate(SlotLeaves.COUNT * Long.BYTES);
+    for (int leaf = 0; leaf < SlotLeaves.COUNT; leaf++) {
+      leaves.putLong(slot.leaf(leaf));
+    }
+    return leaves.array();
+  }
+
+  private void versions(Message.Versions asked, ReplyTo replyTo) {
+    Consumer<Status> refuse =
+        why -> replyTo.send(new Message.VersionsReply(asked.id(), why, 0, 0, new byte[0]));
+    if (isNoReplica(asked.epoch(), asked.slot())) {
+      refuse.accept(Status.NOT_MINE);
+      return;
+    }
+    pages.page(
+        asked.slot(),
+        asked.leaf(),
+        asked.cursor(),
+        orFailing(
+            refuse,
+            (ScanPage page) ->
+                replyTo.send(
+                    new Message.VersionsReply(
+                        asked.id(),
+                        Status.OK,
+                        page.nextCursor(),
+                        pages.completeUpTo(asked.slot()),
+                        RowList.encode(page.rows())))));
+  }
+
+  private void settle(Message.Settle settle, ReplyTo replyTo) {
+    BitSet slots = SlotNumbers.decode(settle.slots());
+    if (slots.stream().anyMatch(slot -> isNoReplica(settle.epoch(), slot))
+        || slots.length() > Slots.COUNT) {
+      replyTo.send(new Message.WriteReply(settle.id(), Status.NOT_MINE));
+      return;
+    }
+    purge.settled(slots, settle.upTo());
+    replyTo.send(new Message.WriteReply(settle.id(), Status.OK));
+  }
+
+  private void repairRow(NodeId from, Message.RepairRow repairRow, ReplyTo replyTo) {
+    Consumer<Status> answer = why -> replyTo.send(new Message.WriteReply(repairRow.id(), why));
+    if (isNoReplica(repairRow.epoch(), repairRow.key().slot())) {
+      answer.accept(Status.NOT_MINE);
+      return;
+    }
+    Entry entry;
+    try {
+      entry = EntryCodec.decodeRowOrOffer(repairRow.row());
+    } catch (StoreException corrupt) {
+      LOG.warn("node {} sent an entry that cannot be decoded", from, corrupt);
+      answer.accept(Status.FAILED);
+      return;
+    }
+    client.merge(
+        from,
+        repairRow.key(),
+        entry,
+        repairRow.settledUpTo(),
+        orFailing(answer, changed -> answer.accept(Status.OK)));
+  }
+
+  private void purgeRow(Message.PurgeRow purgeRow, ReplyTo replyTo) {
+    Consumer<Status> answer = why -> replyTo.send(new Message.WriteReply(purgeRow.id(), why));
+    if (isNoReplica(purgeRow.epoch(), purgeRow.key().slot())) {
+      answer.accept(Status.NOT_MINE);
+      return;
+    }
+    Purge.dropLeftOver(
+        store,
+        purgeRow.key(),
+        purgeRow.upTo(),
+        orFailing(answer, dropped -> answer.accept(Status.OK)));
+  }
+
+  private static <T> Completion<T> orFailing(Consumer<Status> answer, Consumer<T> next) {
+    return Completions.of(
+        next,
+        cause -> {
+          LOG.warn("a request of another replica's comparison failed", cause);
+          answer.accept(Status.FAILED);
+        });
+  }
+
+  /**
+   * Whether this node has no copy of the slot in its ring, which is at least as new as the
+   * sender's.
+   */
+  private boolean isNoReplica(long senderEpoch, int slot) {
+    return senderEpoch <= state.epoch() && !state.replicas(slot).contains(state.self());
+  }
+}

@@ -1,0 +1,208 @@
+package dev.rondo.cluster.antientropy;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.antientropy.RowRepair.Difference;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.SlotLeaves;
+import dev.rondo.storage.version.HybridClock;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares one slot whose hashes differ with one other replica: first the leaves, then the keys of
+ * leaves that differ, page by page on both sides, and repairs differences. Keys that were written
+ * just now are checked again a moment later. One step at a time.
+ */
+final class SlotComparison {
+  private static final Logger LOG = LoggerFactory.getLogger(SlotComparison.class);
+
+  /** How many keys are repaired at once. */
+  private static final int WIDTH = 16;
+
+  private final RepairParts parts;
+  private final int slot;
+  private final NodeId peer;
+  private final RepairCounts tally;
+  private final Runnable done;
+  private final RowRepair repair;
+
+  /** Keys that were being written when they were compared, and their leaves. */
+  private final Set<Key> fresh = new HashSet<>();
+
+  private final Set<Integer> freshLeaves = new TreeSet<>();
+  private boolean again;
+
+  private SlotComparison(
+      RepairParts parts, int slot, NodeId peer, RepairCounts tally, Runnable done) {
+    this.parts = parts;
+    this.slot = slot;
+    this.peer = peer;
+    this.tally = tally;
+    this.done = done;
+    this.repair = new RowRepair(parts, peer, tally);
+  }
+
+  /**
+   * Compares a slot.
+   *
+   * @param tally counts what is found
+   * @param done runs at the end, also after a failure
+   */
+  static void run(RepairParts parts, int slot, NodeId peer, RepairCounts tally, Runnable done) {
+    new SlotComparison(parts, slot, peer, tally, done).leaves();
+  }
+
+  private void leaves() {
+    Consumer<List<SlotLeaves>> askPeer =
+        mine -> {
+          Completion<long[]> compared = orFailing(done, theirs -> compare(mine.get(0), theirs));
+          parts.client().hashes(peer, true, slot, slot, compared);
+        };
+    parts.store().leaves(slot, slot, orFailing(done, askPeer));
+  }
+
+  private void compare(SlotLeaves mine, long[] theirs) {
+    List<Integer> differing = new ArrayList<>();
+    for (int leaf = 0; leaf < Math.min(SlotLeaves.COUNT, theirs.length); leaf++) {
+      if (mine.leaf(leaf) != theirs[leaf]) {
+        differing.add(leaf);
+      }
+    }
+    Loop.forEach(differing, this::leaf, this::lookAgain);
+  }
+
+  private void lookAgain() {
+    if (freshLeaves.isEmpty()) {
+      done.run();
+      return;
+    }
+    again = true;
+    var unused =
+        parts
+            .scheduler()
+            .schedule(
+                parts.settings().recheckMillis(),
+                () -> Loop.forEach(freshLeaves, this::leaf, done));
+  }
+
+  private void leaf(int leaf, Runnable next) {
+    pages(leaf, ScanPage.END, next);
+  }
+
+  /** Compares a page of each side, up to the end of the shorter one. */
+  private void pages(int leaf, long cursor, Runnable next) {
+    Consumer<ScanPage> askPeer =
+        mine -> {
+          Completion<RepairClient.Versions> compared =
+              orFailing(next, theirs -> compare(leaf, mine, theirs, next));
+          parts.client().versions(peer, slot, leaf, cursor, compared);
+        };
+    parts.pages().page(slot, leaf, cursor, orFailing(next, askPeer));
+  }
+
+  private void compare(int leaf, ScanPage mine, RepairClient.Versions theirs, Runnable next) {
+    long end = earlier(mine.nextCursor(), theirs.nextCursor());
+    Map<Key, Entry> left = new LinkedHashMap<>();
+    before(end, theirs.rows()).forEach(row -> left.put(row.key(), row.entry()));
+    long mySettledUpTo = parts.pages().completeUpTo(slot);
+    RepairAction.Sides sides =
+        new RepairAction.Sides(mySettledUpTo, theirs.settledUpTo(), parts.local().nowMillis());
+    List<Difference> found = new ArrayList<>();
+    for (ScanPage.Row row : before(end, mine.rows())) {
+      compareRow(leaf, row.key(), row.entry(), left.remove(row.key()), sides, found);
+    }
+    left.forEach((key, entry) -> compareRow(leaf, key, null, entry, sides, found));
+    Runnable goOn = end == ScanPage.END ? next : () -> pages(leaf, end, next);
+    Loop.forEach(
+        found,
+        WIDTH,
+        (row, ended) -> repair.repairRow(row, () -> ended.success(true)),
+        Completions.always(goOn));
+  }
+
+  private static long earlier(long one, long other) {
+    if (one == ScanPage.END || other == ScanPage.END) {
+      return Math.max(one, other);
+    }
+    return Math.min(one, other);
+  }
+
+  private static List<ScanPage.Row> before(long end, List<ScanPage.Row> rows) {
+    return end == ScanPage.END
+        ? rows
+        : rows.stream()
+            .filter(row -> ScanPage.cursorAt(row.key().slot(), row.key().hash()) < end)
+            .toList();
+  }
+
+  private void compareRow(
+      int leaf,
+      Key key,
+      @Nullable Entry mine,
+      @Nullable Entry theirs,
+      RepairAction.Sides sides,
+      List<Difference> found) {
+    PullRule pull = parts.pull();
+    RepairAction verdict =
+        pull == null
+            ? RepairAction.of(mine, theirs, sides)
+            : pull.of(key.database(), mine, theirs, sides);
+    if (verdict == RepairAction.SAME || (mine == null && wasFlushed(key, theirs))) {
+      return;
+    }
+    if (again) {
+      if (!fresh.contains(key)) {
+        return;
+      }
+    } else if (pull == null && (isFresh(mine, sides) || isFresh(theirs, sides))) {
+      fresh.add(key);
+      freshLeaves.add(leaf);
+      return;
+    }
+    tally.different();
+    found.add(
+        new Difference(
+            key,
+            verdict,
+            sides.mySettledUpTo(),
+            sides.theirSettledUpTo(),
+            Entry.clockOf(mine).latest()));
+  }
+
+  /** Whether the other node has not flushed the key's database yet. */
+  private boolean wasFlushed(Key key, @Nullable Entry theirs) {
+    return theirs != null
+        && theirs.clock().lastChange() <= parts.store().flushedUpTo(key.database());
+  }
+
+  private boolean isFresh(@Nullable Entry entry, RepairAction.Sides sides) {
+    return entry != null
+        && HybridClock.millisOf(entry.clock().latest())
+            > sides.nowMillis() - parts.settings().recheckMillis();
+  }
+
+  /** Continues with the result; a failure is counted, and ends this part. */
+  private <T> Completion<T> orFailing(Runnable end, Consumer<T> next) {
+    return Completions.of(
+        next,
+        cause -> {
+          LOG.debug("slot {} could not be compared with node {}", slot, peer, cause);
+          tally.failed();
+          end.run();
+        });
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Anti-entropy (Dynamo paper, section 4.7): finds and repairs differences between the replicas of a
+ * slot, and purges what all of them have deleted.
+ *
+ * <p>The first live replica of each slot starts its comparisons. {@link
+ * dev.rondo.cluster.antientropy.AntiEntropy} runs passes over these slots, one {@link
+ * dev.rondo.cluster.antientropy.SlotRange} at a time. A {@link
+ * dev.rondo.cluster.antientropy.RangeRound} requests one hash for each slot from each other
+ * replica. If hashes differ, a {@link dev.rondo.cluster.antientropy.SlotComparison} compares
+ * leaves, then keys with their versions. {@link dev.rondo.cluster.antientropy.RepairAction} decides
+ * what to do, and {@link dev.rondo.cluster.antientropy.RowRepair} does it. {@link
+ * dev.rondo.cluster.antientropy.RepairService} answers the requests on the other nodes.
+ *
+ * <p>When all members have given a {@link dev.rondo.cluster.antientropy.Promises promise} about
+ * writes up to an event, and a later comparison found all replicas of a slot equal, the slot is
+ * <em>settled</em> up to that event. Then each replica {@link dev.rondo.cluster.antientropy.Purge
+ * purges} the tombstones that have seen nothing later. It also refuses entries that have seen
+ * nothing later and of which it has no row: they were deleted.
+ *
+ * <p>The package has no thread, clock or randomness of its own.
+ *
+ * <p>In this module it may use {@code peer}, {@code replica}, {@code replication} and {@code
+ * transport}.
+ */
+@NullMarked
+package dev.rondo.cluster.antientropy;
+
+import org.jspecify.annotations.NullMarked;

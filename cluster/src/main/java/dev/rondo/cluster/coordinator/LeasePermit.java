@@ -1,0 +1,74 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.upgrade.MixedClusterPermit;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+
+/**
+ * What a write may do while this node holds the lease of its slots.
+ *
+ * @param since the latest of their terms
+ */
+record LeasePermit(
+    Holder node, WriteAdmission.Request request, Lease lease, long since, boolean isLeased)
+    implements WritePermit {
+  /** The parts of the node that this uses. */
+  record Holder(
+      ClusterState state,
+      Replica local,
+      SlotLeases leases,
+      UnconfirmedKeys unconfirmed,
+      WriteAdmission writes) {
+    WritePermit permit(WriteAdmission.Request request, Lease lease) {
+      long term = request.max(leases::term);
+      boolean isLeased = request.isLeased(state);
+      WritePermit permit =
+          new LeasePermit(this, request, lease, Math.min(term, lease.number()), isLeased);
+      return isLeased && state.leaseName() == 0
+          ? new MixedClusterPermit(permit, state, request.slot(), lease.number())
+          : permit;
+    }
+  }
+
+  @Override
+  public boolean allows(long hybridTime) {
+    return (hybridTime <= lease.lastTime() && !mayBeReturned())
+        || node.writes.isRenewed(request, lease, hybridTime);
+  }
+
+  /**
+   * While the write waited, this node may have returned the lease. That does not matter in the
+   * phase SWITCH, which waits for the write and in which no node gets the lease.
+   */
+  private boolean mayBeReturned() {
+    return request.max(node.leases::term) > lease.number()
+        && !request.isForAny(node.state::isSwitching);
+  }
+
+  @Override
+  public long actor(long own) {
+    return isLeased ? node.state.leasedActor(own) : own;
+  }
+
+  @Override
+  public boolean needsWriteBack(Key key, VectorClock version) {
+    if (!isLeased) {
+      return false;
+    }
+    if (!allows(Math.max(version.latest(), node.local.nextHybridTime()))) {
+      node.local.observe(version.latest()); // so that the next lease allows it
+      throw new LeaseEndedException();
+    }
+    long term = Math.min(node.leases.term(key.slot()), lease.number());
+    return version.size() > 0
+        && (version.madeBy(actor(node.state.self().actor())) < term
+            || node.unconfirmed.isDoubtful(key));
+  }
+}

@@ -1,0 +1,361 @@
+package dev.rondo.cluster.coordinator;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.MovedException;
+import dev.rondo.cluster.keyspace.LeaseEndedException;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.peer.SlotLeases.Lease;
+import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when this node may coordinate a write, and lets it wait until then. In this order: the
+ * slot must not be in the phase SWITCH, enough replicas must be reachable, and this node must hold
+ * the lease of the slot, if leases are used for it. Thread-safe.
+ */
+public final class WriteAdmission {
+  /** The pause between checks whether a slot has left the phase SWITCH, or a lease has come. */
+  private static final long HANDOVER_MILLIS = 5;
+
+  private final ClusterState state;
+  private final Requests requests;
+  private final ReplicaAvailability availability;
+  private final SlotLeases leases;
+  private final CoordinatorTakeover takeover;
+  private final WaitPolicy waitPolicy;
+  private final PendingWrites pending = new PendingWrites();
+
+  public WriteAdmission(
+      ClusterState state,
+      Requests requests,
+      ReplicaAvailability availability,
+      SlotLeases leases,
+      CoordinatorTakeover takeover,
+      WaitPolicy waitPolicy) {
+    this.state = state;
+    this.requests = requests;
+    this.availability = availability;
+    this.leases = leases;
+    this.takeover = takeover;
+    this.waitPolicy = waitPolicy;
+  }
+
+  /** Which nodes count for the level of a request. */
+  public enum Mode {
+    /** Fallback nodes may count for replicas that are not live. */
+    SLOPPY,
+    /** Only replicas confirm the write. */
+    STRICT,
+    /** As STRICT, and it is refused without the lease. */
+    LEASED,
+
+    /** It changes nothing, and needs the replicas that a read needs. */
+    READ
+  }
+
+  /**
+   * One write.
+   *
+   * @param keys those that are named; none when it may use all
+   * @param slots of the keys, ascending; null if they have the same one. Several slots need a ring
+   *     that {@linkplain ClusterState#keepsTogether keeps them together}
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Request(
+      List<Key> keys, int @Nullable [] slots, Level level, Mode mode, long deadlineNanos) {
+    private static final int[] ALL_SLOTS = IntStream.range(0, Slots.COUNT).toArray();
+
+    /** A write of some keys. */
+    public static Request of(List<Key> keys, Level level, long deadlineNanos) {
+      int[] slots = new int[keys.size()];
+      Arrays.setAll(slots, i -> keys.get(i).slot());
+      Arrays.sort(slots);
+      boolean isOne = slots[0] == slots[slots.length - 1];
+      return new Request(keys, isOne ? null : slots, level, Mode.SLOPPY, deadlineNanos);
+    }
+
+    /** A write that may use all keys. */
+    public static Request ofAll(Level level, long deadlineNanos) {
+      return new Request(List.of(), ALL_SLOTS, level, Mode.SLOPPY, deadlineNanos);
+    }
+
+    /** The same with another deadline. */
+    Request until(long nanos) {
+      return new Request(keys, slots, level, mode, nanos);
+    }
+
+    /** The same in another mode. */
+    public Request in(Mode other) {
+      return new Request(keys, slots, level, other, deadlineNanos);
+    }
+
+    /** A read of the same keys at one moment. */
+    public Request asRead(Level read) {
+      return new Request(keys, slots, read, Mode.READ, deadlineNanos);
+    }
+
+    /** One of the slots. */
+    int slot() {
+      return slots == null ? keys.get(0).slot() : slots[0];
+    }
+
+    /** Whether it needs a majority, and so the lease while one can be reached. */
+    public boolean isLeased(ClusterState state) {
+      return state.isLeased(level, state.replicas(slot()));
+    }
+
+    /** The highest of the slots' numbers. */
+    long max(IntToLongFunction number) {
+      return slots == null
+          ? number.applyAsLong(slot())
+          : Arrays.stream(slots).mapToLong(number).max().orElseThrow();
+    }
+
+    /** Whether something is true for one of the slots. */
+    boolean isForAny(IntPredicate condition) {
+      if (slots == null) {
+        return condition.test(slot());
+      }
+      for (int slot : slots) {
+        if (condition.test(slot)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  /** A write that this node coordinates. */
+  public interface Coordinated<T extends @Nullable Object> {
+    /**
+     * Carries it out.
+     *
+     * @param lease of the slot; null without one
+     */
+    void run(@Nullable Lease lease, Completion<T> done);
+  }
+
+  /** Whether a write may run now. */
+  private sealed interface Decision {
+    record Run(@Nullable Lease lease) implements Decision {}
+
+    /** Not yet; the failure is for a request that has no more time. */
+    record Wait(long millis, ClusterException failure) implements Decision {}
+
+    record Refuse(ClusterException failure) implements Decision {}
+  }
+
+  /** Runs a write as soon as this node may coordinate it, usually at once. */
+  public <T extends @Nullable Object> void run(
+      Request request, Completion<T> done, Coordinated<T> write) {
+    PendingWrites.PendingWrite open = pending.begin(state.epoch()); // before the ring is read
+    Decision decision = decide(request);
+    if (decision instanceof Decision.Run run) {
+      Completion<T> ended = open.endedBy(repeatingWithoutLease(request, done, write));
+      takeover.run(
+          request, run.lease(), () -> runLeased(request, run.lease(), write, ended), ended);
+      return;
+    }
+    open.end();
+    if (decision instanceof Decision.Wait wait
+        && requests.deadlineIn(wait.millis()) - request.deadlineNanos() < 0) {
+      requests.later(wait.millis(), () -> run(request, done, write));
+    } else {
+      done.failure(
+          decision instanceof Decision.Wait wait
+              ? wait.failure()
+              : ((Decision.Refuse) decision).failure());
+    }
+  }
+
+  /**
+   * Carries out a write after replicas were read, which may have taken long. The time of a change
+   * shows whether the lease has ended meanwhile, but a transaction also reads.
+   */
+  private <T extends @Nullable Object> void runLeased(
+      Request request, @Nullable Lease lease, Coordinated<T> write, Completion<T> done) {
+    boolean hasEnded =
+        lease != null && request.keys().size() > 1 && !isRenewed(request, lease, lease.lastTime());
+    if (hasEnded) {
+      done.failure(new LeaseEndedException());
+    } else {
+      write.run(lease, done);
+    }
+  }
+
+  /** Whether a lease was renewed since the write began, and now allows a hybrid time. */
+  boolean isRenewed(Request request, Lease lease, long time) {
+    return decideByLeases(request) instanceof Decision.Run run
+        && run.lease() != null
+        && time <= run.lease().lastTime()
+        && !request.isForAny(slot -> leases.renewed(slot, lease) == null);
+  }
+
+  /** A completion that starts again if the lease ended before the write was applied. */
+  private <T extends @Nullable Object> Completion<T> repeatingWithoutLease(
+      Request request, Completion<T> done, Coordinated<T> write) {
+    return new Completion<>() {
+      @Override
+      public void success(T value) {
+        done.success(value);
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        if (cause instanceof LeaseEndedException
+            && requests.deadlineIn(HANDOVER_MILLIS) - request.deadlineNanos() < 0) {
+          requests.later(HANDOVER_MILLIS, () -> run(request, done, write));
+        } else {
+          done.failure(cause);
+        }
+      }
+    };
+  }
+
+  private Decision decide(Request request) {
+    int slot = request.slot();
+    // until SWITCH ends, a node may not know that slots are kept together, and read them one by one
+    if (request.slots() != null ? state.isSwitching() : state.isSwitching(slot)) {
+      return new Decision.Wait(
+          HANDOVER_MILLIS, ClusterException.unavailable("the slot has been moving for too long"));
+    }
+    if (request.slots() != null && !state.keepsTogether()) {
+      return new Decision.Refuse(
+          ClusterException.unavailable("the slots have different coordinators"));
+    }
+    List<NodeId> replicas = state.replicas(slot);
+    List<NodeId> replicasOfLevel = state.replicasOfLevel(request.level(), replicas);
+    ClusterException obstacle =
+        request.mode() == Mode.READ
+            ? availability.readers(request.level(), replicasOfLevel)
+            : availability.writers(slot, request.level());
+    if (obstacle != null) {
+      return waitPolicy.isWorthWaiting(obstacle, replicasOfLevel, request.deadlineNanos())
+          ? new Decision.Wait(WaitPolicy.RECHECK_MILLIS, obstacle)
+          : new Decision.Refuse(obstacle);
+    }
+    if (state.isRecovering() && replicas.contains(state.self())) {
+      return whileRecovering(state.writeCoordinator(slot, request.level()));
+    }
+    if (!replicas.contains(state.self())) {
+      NodeId coordinator = state.writeCoordinator(slot, request.level());
+      return new Decision.Refuse(
+          coordinator == null
+              ? ClusterException.unavailable("this node is not a replica of the key any more")
+              : new MovedException(coordinator));
+    }
+    // each data centre has a coordinator of its own for LOCAL levels
+    return replicasOfLevel.size() < replicas.size()
+        ? new Decision.Run(null)
+        : decideByLeases(request);
+  }
+
+  private Decision whileRecovering(@Nullable NodeId coordinator) {
+    return coordinator == null || coordinator.equals(state.self())
+        ? new Decision.Wait(
+            WaitPolicy.RECHECK_MILLIS,
+            ClusterException.unavailable("this node recovers lost writes"))
+        : new Decision.Refuse(new MovedException(coordinator));
+  }
+
+  /** A write of several slots runs under the oldest of their leases. */
+  private Decision decideByLeases(Request request) {
+    int[] slots = request.slots();
+    if (slots == null) {
+      return decideByLease(request, request.slot());
+    }
+    Lease oldest = null;
+    int leased = 0;
+    for (int slot : slots) {
+      Decision decision = decideByLease(request, slot);
+      if (!(decision instanceof Decision.Run run)) {
+        return decision;
+      }
+      Lease lease = run.lease();
+      if (lease != null) {
+        oldest = oldest == null || lease.number() < oldest.number() ? lease : oldest;
+        leased++;
+      }
+    }
+    if (leased > 0 && leased < slots.length) {
+      return new Decision.Wait(
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("the lease of a slot was not granted in time"));
+    }
+    boolean missesKeys =
+        request.keys().isEmpty() && leased > 0 && request.isForAny(slot -> !leases.isSettled(slot));
+    return missesKeys
+        ? new Decision.Wait(
+            HANDOVER_MILLIS,
+            ClusterException.unavailable("this node took over a moment ago, and misses keys"))
+        : new Decision.Run(oldest);
+  }
+
+  private Decision decideByLease(Request request, int slot) {
+    Level level = request.level();
+    Lease lease = leases.held(slot);
+    if (lease != null) {
+      return new Decision.Run(lease);
+    }
+    if (leases.isComing(slot)) {
+      return new Decision.Wait(
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("the slot's lease was not granted in time"));
+    }
+    NodeId coordinator = state.writeCoordinator(slot, level);
+    if (leases.areUsed(slot) && coordinator != null && !coordinator.equals(state.self())) {
+      return new Decision.Refuse(new MovedException(coordinator));
+    }
+    NodeId holder = leases.holder(slot);
+    if (holder != null && !holder.equals(state.self())) {
+      return new Decision.Wait(
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("an unreachable node holds the slot's lease"));
+    }
+    ClusterException cutOff = ClusterException.unavailable("most replicas cannot be reached");
+    List<NodeId> replicas = state.replicas(slot);
+    if (!state.hasMajority(replicas)
+        && waitPolicy.isWorthWaiting(cutOff, replicas, request.deadlineNanos())) {
+      // perhaps this node is cut off, and the others serve without it
+      return new Decision.Wait(WaitPolicy.RECHECK_MILLIS, cutOff);
+    }
+    // This node may be returning the lease, or the members have changed since the checks above.
+    // Only a weak write of one slot does without an overdue lease, which another node may hold.
+    if (leases.areUsed(slot)
+        && (request.isLeased(state) || request.slots() != null || !leases.isOverdue(slot))) {
+      return new Decision.Wait(
+          HANDOVER_MILLIS,
+          ClusterException.unavailable("the slot's lease was not granted in time"));
+    }
+
+    if (request.mode() == Mode.LEASED) {
+      return new Decision.Refuse(cutOff);
+    }
+    return level == Level.Named.SERIAL
+        ? new Decision.Refuse(ClusterException.unavailable("write=SERIAL needs the slot's lease"))
+        : new Decision.Run(null);
+  }
+
+  /** Whether a write could not run now, but may later. */
+  public boolean hasToWait(Request request) {
+    return decide(request) instanceof Decision.Wait;
+  }
+
+  /** Whether all writes that this node coordinates and that began before an epoch have ended. */
+  public boolean areDoneBefore(long epoch) {
+    return pending.isDoneBefore(epoch);
+  }
+}

@@ -1,0 +1,131 @@
+package dev.rondo.cluster.gossip;
+
+import dev.rondo.cluster.NodeId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of the cluster and their status, as this node sees them at one moment. Immutable; a
+ * look-up is one hash access. A heartbeat alone makes no new view, so the members' heartbeats in it
+ * may be old.
+ */
+public final class MembershipView {
+  /** Whether a member can be reached. */
+  public enum Status {
+    /** The member can be reached, as far as this node knows. */
+    LIVE,
+    /** This node suspects the member, but too few others agree. */
+    SUSPECT,
+    /**
+     * At least two members, or the only other one in a cluster of two, suspect it; or it has left.
+     */
+    DOWN
+  }
+
+  private record Entry(Member member, Status status) {}
+
+  private final Member self;
+  private final Map<NodeId, Entry> byId;
+  private final List<Member> members;
+  private final List<Member> live;
+  private final List<NodeId> liveOthers;
+
+  /**
+   * @param members all, in the order of ids, with this node
+   * @param statuses their statuses, in the same order
+   */
+  MembershipView(NodeId self, List<Member> members, List<Status> statuses) {
+    this.members = List.copyOf(members);
+    this.byId = new HashMap<>(2 * members.size());
+    List<Member> alive = new ArrayList<>(members.size());
+    for (int i = 0; i < members.size(); i++) {
+      Member member = members.get(i);
+      byId.put(member.id(), new Entry(member, statuses.get(i)));
+      if (statuses.get(i) == Status.LIVE) {
+        alive.add(member);
+      }
+    }
+    this.live = List.copyOf(alive);
+    this.liveOthers = alive.stream().map(Member::id).filter(id -> !id.equals(self)).toList();
+    Entry own = byId.get(self);
+    if (own == null) {
+      throw new IllegalArgumentException("a node is a member of its own cluster");
+    }
+    this.self = own.member();
+  }
+
+  /** This node. */
+  public Member self() {
+    return self;
+  }
+
+  /** All members that are not forgotten, in the order of ids, with this node. */
+  public List<Member> members() {
+    return members;
+  }
+
+  /**
+   * The members with the status LIVE, in the order of ids; includes this node until it has left.
+   */
+  public List<Member> live() {
+    return live;
+  }
+
+  /** The ids of the live members, without this node. */
+  public List<NodeId> liveOthers() {
+    return liveOthers;
+  }
+
+  /** The member with this id; null when there is none. */
+  public @Nullable Member member(NodeId id) {
+    Entry entry = byId.get(id);
+    return entry == null ? null : entry.member();
+  }
+
+  /** The status of a member; DOWN when there is none with this id. */
+  public Status status(NodeId id) {
+    Entry entry = byId.get(id);
+    return entry == null ? Status.DOWN : entry.status();
+  }
+
+  /**
+   * Whether a member can be reached: it is known, has not left, and is neither suspected nor down.
+   */
+  public boolean isLive(NodeId id) {
+    return status(id) == Status.LIVE;
+  }
+
+  /** Whether the views differ at most by heartbeats. */
+  boolean sameAs(MembershipView other) {
+    if (members.size() != other.members.size()) {
+      return false;
+    }
+    for (int i = 0; i < members.size(); i++) {
+      Member mine = members.get(i);
+      Member theirs = other.members.get(i);
+      if (!mine.differsByHeartbeatAtMost(theirs) || status(mine.id()) != other.status(mine.id())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder("view of ").append(self.id()).append(':');
+    for (Member member : members) {
+      text.append(' ')
+          .append(member.id())
+          .append('/')
+          .append(member.incarnation())
+          .append('=')
+          .append(member.state())
+          .append(',')
+          .append(status(member.id()));
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.rondo.cluster.gossip;
+
+import dev.rondo.cluster.transport.NodeAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Chooses the members for a round of gossip. */
+final class PeerChoice {
+  /** With fewer members than this, a seed is asked in every round. */
+  private static final int FEW_MEMBERS = 3;
+
+  /**
+   * Otherwise in one of so many rounds: a seed may be the only connection to a separate cluster.
+   */
+  private static final int ROUNDS_PER_SEED = 5;
+
+  private final MemberTable table;
+  private final FailureDetector detector;
+  private final List<NodeAddress> seeds;
+  private final int fanout;
+  private final RandomGenerator random;
+
+  PeerChoice(
+      MemberTable table,
+      FailureDetector detector,
+      List<NodeAddress> seeds,
+      int fanout,
+      RandomGenerator random) {
+    this.table = table;
+    this.detector = detector;
+    this.seeds = List.copyOf(seeds);
+    this.fanout = fanout;
+    this.random = random;
+  }
+
+  /** A few members that are not suspected. */
+  List<NodeAddress> members() {
+    return some(addresses(false), fanout);
+  }
+
+  /** Some suspects: each may be live again, or must learn that it is suspected. */
+  List<NodeAddress> suspects(int most) {
+    return some(addresses(true), most);
+  }
+
+  private List<NodeAddress> addresses(boolean areSuspected) {
+    List<NodeAddress> addresses = new ArrayList<>();
+    for (Member member : table.others()) {
+      if (detector.isSuspect(member.id()) == areSuspected) {
+        addresses.add(member.busAddress());
+      }
+    }
+    return addresses;
+  }
+
+  /** At most one seed, if no trusted member has its address. */
+  List<NodeAddress> seed() {
+    List<NodeAddress> unknown = new ArrayList<>(seeds);
+    unknown.removeAll(addresses(false));
+    unknown.removeIf(table.self().member().busAddress()::equals);
+    boolean few = table.others().size() < FEW_MEMBERS - 1;
+    if (unknown.isEmpty() || !(few || random.nextInt(ROUNDS_PER_SEED) == 0)) {
+      return List.of();
+    }
+    return some(unknown, 1);
+  }
+
+  /** Some random elements of a list; shuffles the list. */
+  private List<NodeAddress> some(List<NodeAddress> from, int most) {
+    int count = Math.min(most, from.size());
+    for (int i = 0; i < count; i++) {
+      int other = i + random.nextInt(from.size() - i);
+      NodeAddress chosen = from.get(other);
+      from.set(other, from.get(i));
+      from.set(i, chosen);
+    }
+    return from.subList(0, count);
+  }
+}

@@ -1,0 +1,51 @@
+package dev.rondo.cluster.gossip;
+
+/**
+ * A value that all members share and that gossip spreads: the ring. All methods are called on any
+ * thread, and must not block.
+ */
+public interface SharedState {
+  /**
+   * One version of the value.
+   *
+   * @param epoch the higher one is newer; 0 when there is none yet
+   * @param tieBreak decides between equal epochs; compared as an unsigned number
+   * @param bytes at most {@link #MAX_BYTES}; must not be changed
+   */
+  @SuppressWarnings(
+      "ArrayRecordComponent") // never compared; copying it with each packet is expensive
+  record Value(long epoch, long tieBreak, byte[] bytes) {
+    public Value {
+      if (epoch < 0 || bytes.length > MAX_BYTES) {
+        throw new IllegalArgumentException(
+            "shared state of epoch " + epoch + " with " + bytes.length + " bytes");
+      }
+    }
+
+    boolean isNewerThan(long otherEpoch, long otherTieBreak) {
+      return epoch != otherEpoch
+          ? epoch > otherEpoch
+          : Long.compareUnsigned(tieBreak, otherTieBreak) > 0;
+    }
+
+    boolean isOlderThan(long otherEpoch, long otherTieBreak) {
+      return epoch != otherEpoch
+          ? epoch < otherEpoch
+          : Long.compareUnsigned(tieBreak, otherTieBreak) < 0;
+    }
+  }
+
+  /** A packet with the value stays within 64 KB. */
+  int MAX_BYTES = 64 * 1024 - 64;
+
+  /** This node's version, read at one moment. */
+  Value current();
+
+  /** Whether nodes of the previous release cannot use this node's version, and are refused. */
+  default boolean needsUpgradedNodes() {
+    return false;
+  }
+
+  /** The version of another node; to be ignored unless it is newer and valid. */
+  void offer(Value value);
+}

@@ -1,0 +1,242 @@
+package dev.rondo.cluster.hintedhandoff;
+
+import dev.rondo.cluster.AllOf;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.PeerCopies;
+import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Hint;
+import dev.rondo.storage.store.HintStore;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers hints to nodes that are live again, one page at a time for each node. The next page
+ * follows when all of the page is acknowledged; hints are removed up to the first one that failed.
+ * For a hint without contents this node sends its present row, or only the latest changes if the
+ * target misses no others. Thread-safe.
+ *
+ * <p>A hint that its target refuses must not block later ones forever. After {@value #MAX_REFUSALS}
+ * attempts with growing pauses it is dropped, and the target is marked as needing repair.
+ */
+public final class HintDelivery {
+  static final int MAX_REFUSALS = 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HintDelivery.class);
+  private static final int PAGE_HINTS = 256;
+  private static final int PAGE_BYTES = 1 << 20;
+  private static final long FIRST_WAIT_MILLIS = 250;
+  private static final long MAX_WAIT_MILLIS = 8000;
+
+  /** All hints of a target, for when even their log cannot be read. */
+  private static final long ALL = Long.MAX_VALUE;
+
+  private final ClusterState state;
+  private final Replica local;
+  private final HintStore hints;
+  private final Requests requests;
+  private final PeerCopies copies;
+  private final long timeoutMillis;
+  private final Set<NodeId> underWay = ConcurrentHashMap.newKeySet();
+  private final Map<NodeId, Refusals> refusals = new ConcurrentHashMap<>();
+
+  /**
+   * How often the first hint of a target was refused.
+   *
+   * @param untilNanos when to try again
+   */
+  private record Refusals(long sequence, int times, long untilNanos) {}
+
+  public HintDelivery(
+      ClusterState state, Replica local, HintStore hints, Requests requests, long timeoutMillis) {
+    this.state = state;
+    this.local = local;
+    this.hints = hints;
+    this.requests = requests;
+    this.copies = new PeerCopies(state, local, requests, timeoutMillis);
+    this.timeoutMillis = timeoutMillis;
+  }
+
+  /** Whether there are hints for a node. */
+  public boolean keepsAnyFor(NodeId node) {
+    return hints.count(node.actor()) > 0;
+  }
+
+  /** Starts deliveries that are possible and not under way; called regularly. */
+  public void tick() {
+    long now = requests.deadlineIn(0);
+    for (long actor : hints.targets()) {
+      NodeId target = new NodeId(actor);
+      Refusals refused = refusals.get(target);
+      boolean waits = refused != null && now - refused.untilNanos() < 0;
+      if (!waits
+          && state.isLive(target)
+          && state.addressOf(target) != null
+          && underWay.add(target)) {
+        page(target);
+      }
+    }
+  }
+
+  private void page(NodeId target) {
+    hints.next(
+        target.actor(),
+        0,
+        PAGE_HINTS,
+        PAGE_BYTES,
+        Completions.of(
+            page -> {
+              if (page.isEmpty()) {
+                underWay.remove(target);
+              } else {
+                deliver(target, page);
+              }
+            },
+            cause -> {
+              LOG.warn("hints for node {} cannot be read", target, cause);
+              refused(target, ALL);
+              underWay.remove(target);
+            }));
+  }
+
+  /** A page ended at a hint that failed although the target is live. */
+  private void refused(NodeId target, long sequence) {
+    Refusals before = refusals.get(target);
+    int times = before != null && before.sequence() == sequence ? before.times() + 1 : 1;
+    if (times >= MAX_REFUSALS) {
+      LOG.warn("dropped a hint for node {}, which needs repair", target);
+      hints.giveUp(target.actor(), sequence);
+      refusals.remove(target);
+    } else {
+      long wait = Math.min(MAX_WAIT_MILLIS, FIRST_WAIT_MILLIS << times);
+      refusals.put(target, new Refusals(sequence, times, requests.deadlineIn(wait)));
+    }
+  }
+
+  private void deliver(NodeId target, List<Hint> page) {
+    Map<Long, Outcome> failures = new ConcurrentHashMap<>();
+    AllOf.each(
+        page,
+        (hint, ended) ->
+            deliver(
+                target,
+                hint,
+                outcome -> {
+                  if (outcome != Outcome.ARRIVED) {
+                    failures.put(hint.sequence(), outcome);
+                  }
+                  ended.success(true);
+                }),
+        Completions.always(() -> delivered(target, page, failures)));
+  }
+
+  /**
+   * @param failures by the sequence numbers of their hints
+   */
+  private void delivered(NodeId target, List<Hint> page, Map<Long, Outcome> failures) {
+    if (failures.isEmpty()) {
+      hints.remove(target.actor(), page.get(page.size() - 1).sequence());
+      page(target);
+      return;
+    }
+    long firstFailed = Collections.min(failures.keySet());
+    hints.remove(target.actor(), firstFailed - 1);
+    if (failures.get(firstFailed) == Outcome.REFUSED) {
+      refused(target, firstFailed);
+    }
+    underWay.remove(target);
+  }
+
+  private void deliver(NodeId target, Hint hint, Consumer<Outcome> ended) {
+    Key key = hint.key();
+    Completion<Optional<byte[]>> done =
+        Completions.of(
+            missed ->
+                missed.ifPresentOrElse(
+                    row -> send(target, key, row, ended), () -> ended.accept(Outcome.ARRIVED)),
+            cause -> {
+              LOG.warn("the row of a hint for node {} cannot be read", target, cause);
+              ended.accept(Outcome.REFUSED);
+            });
+    if (hint.row() != null) {
+      done.success(Optional.of(hint.row()));
+    } else if (local.recent().has(key) && !refusals.containsKey(target)) {
+      copies.missing(
+          target, key, Completions.orElse(done, () -> local.encoding().encoded(key, done)));
+    } else {
+      local.encoding().encoded(key, done); // also after a refusal
+    }
+  }
+
+  private enum Outcome {
+    ARRIVED,
+    /** The target refused it, and may always do so. */
+    REFUSED,
+    /** The target did not answer in time. */
+    LATE,
+    /** The target could not be reached. */
+    UNREACHED
+  }
+
+  private void send(NodeId target, Key key, byte[] row, Consumer<Outcome> ended) {
+    requests.send(
+        target,
+        state.addressOf(target),
+        ConnectionClass.BULK,
+        requests.deadlineIn(timeoutMillis),
+        id -> new Message.Write(id, state.epoch(), key, row, null),
+        new Requests.Outcome() {
+          @Override
+          public void replied(Message.Reply reply) {
+            Status status =
+                reply instanceof Message.WriteReply write ? write.status() : Status.FAILED;
+            ended.accept(
+                switch (status) {
+                  case OK -> Outcome.ARRIVED;
+                  case NOT_MINE -> redirected(target, key, row);
+                  case NOT_READY -> Outcome.LATE;
+                  case OVERLOADED, FAILED, NEEDS_ENTRY, UNREADABLE, TOO_LONG -> Outcome.REFUSED;
+                  // only to clients' writes
+                  case SUPERSEDED, OK_LEASED, OK_HOLDER, SLOW -> Outcome.REFUSED;
+                });
+          }
+
+          @Override
+          public void failed(Requests.Failure why) {
+            // a slow target is no reason to drop a hint
+            ended.accept(why == Requests.Failure.LATE ? Outcome.LATE : Outcome.UNREACHED);
+          }
+        });
+  }
+
+  /** The target is no longer a replica of the key: the present replicas may miss the write, too. */
+  private Outcome redirected(NodeId target, Key key, byte[] row) {
+    Placement placement = state.placement(key.slot());
+    if (placement.contains(target)) {
+      return Outcome.LATE; // the target has a newer ring, which this node will receive
+    }
+    boolean isHere = placement.contains(state.self()) || EntryCodec.isOffer(row);
+    Stream.concat(placement.replicas().stream(), placement.others().stream())
+        .distinct()
+        .filter(node -> !node.equals(state.self()))
+        .forEach(node -> hints.add(node.actor(), key, isHere ? null : row));
+    return Outcome.ARRIVED;
+  }
+}

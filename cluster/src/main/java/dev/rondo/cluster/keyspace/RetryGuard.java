@@ -1,0 +1,118 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.version.HybridClock;
+import java.util.Arrays;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Guards against another attempt of the same command that may have run, because its answer was
+ * lost. If the key was written since then, by that attempt or by another client, running the
+ * command again could undo what the other client wrote.
+ *
+ * @param since a hybrid time before the earlier one of the two attempts
+ * @param isLater whether the other attempt is the later one: the client's node makes it if this
+ *     attempt takes long, and then waits for the answer of that one
+ * @param flushedAt when the key's database was last emptied, which leaves no tombstones
+ */
+public record RetryGuard(long since, boolean isLater, LongSupplier flushedAt) {
+  /** The approximate clock skew between nodes; see {@code ClusterClock}. */
+  private static final long CLOCKS_DIFFER_MILLIS = 5;
+
+  /** A later attempt begins at least so long after an earlier one. */
+  public static final long LATE_MILLIS = 50;
+
+  public RetryGuard(long since, boolean isLater) {
+    this(since, isLater, () -> 0);
+  }
+
+  /**
+   * Whether the other attempt may have run by now.
+   *
+   * @param quietSince a hybrid time since which no repetition can have run, here or on another node
+   */
+  public boolean mayHaveRun(long nowMillis, long quietSince) {
+    return !isLater
+        || (nowMillis - HybridClock.millisOf(since) >= LATE_MILLIS && quietSince > since);
+  }
+
+  /**
+   * Compares a key before and after the command of this attempt.
+   *
+   * @param stored the row, which may be deleted or expired
+   * @param before what clients see of it
+   * @param after what the command would leave
+   * @throws ClusterException when the command must not run now
+   */
+  public void check(
+      @Nullable Entry stored, @Nullable Entry before, @Nullable Entry after, long nowMillis) {
+    if (!isChanged(stored)) {
+      return;
+    }
+    if (isLater) {
+      throw ClusterException.unavailable("the command came late, and its key was changed");
+    }
+    // a command that finds nothing to do would reply 0, although its first attempt may have done it
+    if (before == null
+        || after == null
+        || before.clock().equals(after.clock())
+        || !areEqual(before, after, nowMillis)) {
+      throw mayHaveBeenApplied();
+    }
+  }
+
+  /** Whether a row was written since the earlier attempt. */
+  public boolean isChanged(@Nullable Entry stored) {
+    return (stored == null ? flushedAt.getAsLong() : stored.clock().lastChange()) > since;
+  }
+
+  /** Checks a row that the command only reads: the first attempt may have stored another result. */
+  public void checkSource(@Nullable Entry stored) {
+    if (isChanged(stored)) {
+      throw mayHaveBeenApplied();
+    }
+  }
+
+  private static ClusterException mayHaveBeenApplied() {
+    return ClusterException.timeout(
+        "the command may have run: its key was changed since it was sent");
+  }
+
+  private boolean areEqual(Entry before, Entry after, long nowMillis) {
+    return before.type() == after.type()
+        && haveEqualExpiry(before, after, nowMillis)
+        && haveEqualContents(before, after);
+  }
+
+  /** A time to live was counted from the first attempt, and is counted from now again. */
+  private boolean haveEqualExpiry(Entry before, Entry after, long nowMillis) {
+    if (before.hasExpiry() != after.hasExpiry()) {
+      return false;
+    }
+    return !before.hasExpiry()
+        || Math.abs(after.expireAtMillis() - before.expireAtMillis())
+            <= nowMillis - HybridClock.millisOf(since);
+  }
+
+  private static boolean haveEqualContents(Entry before, Entry after) {
+    if (before.elements() == after.elements()) {
+      return true;
+    }
+    if (before.type() == DataType.STRING) {
+      return before.stringLength() == after.stringLength()
+          && Arrays.equals(before.stringValue(), after.stringValue());
+    }
+    return before.elements() instanceof MapElements old
+        && after.elements() instanceof MapElements written
+        && written.hasValuesOf(old);
+  }
+
+  /** A hybrid time before anything that another node did in the last {@code millisAgo} ms. */
+  public static long timeBefore(long nowHybrid, long millisAgo) {
+    return HybridClock.plusMillis(nowHybrid, -(millisAgo + CLOCKS_DIFFER_MILLIS));
+  }
+}

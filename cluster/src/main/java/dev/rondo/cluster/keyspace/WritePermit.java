@@ -1,0 +1,60 @@
+package dev.rondo.cluster.keyspace;
+
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+
+/** This node's right to create versions: the slot's lease, if it holds one. */
+public interface WritePermit {
+  /** No lease: versions may have any time, and other nodes may make some as well. */
+  WritePermit WITHOUT_LEASE =
+      new WritePermit() {
+        @Override
+        public boolean allows(long hybridTime) {
+          return true;
+        }
+
+        @Override
+        public long since() {
+          return Long.MAX_VALUE;
+        }
+      };
+
+  /** Whether a version may have a hybrid time; if not, the write fails and changes nothing. */
+  boolean allows(long hybridTime);
+
+  /** A hybrid time since which no other node can have written; {@link Long#MAX_VALUE} for never. */
+  long since();
+
+  /** Whether this node holds the lease. Only then does a write wait for the end of a mark. */
+  default boolean hasLease() {
+    return this != WITHOUT_LEASE;
+  }
+
+  /** Whether the write needs a majority, and so has a ballot; if not, it is a weak write. */
+  default boolean isLeased() {
+    return false;
+  }
+
+  /**
+   * The name of the write in vector clocks.
+   *
+   * @param own this node's name, which weak writes have
+   */
+  default long actor(long own) {
+    return own;
+  }
+
+  /**
+   * Whether a stored version has to be written again before a reply is based on it.
+   *
+   * @throws LeaseEndedException if another node may have written the key meanwhile
+   */
+  default boolean needsWriteBack(Key key, VectorClock version) {
+    return false;
+  }
+
+  /** What a change of elements, or a deletion, has seen if it is made from a version. */
+  default VectorClock seen(VectorClock version, boolean deletes) {
+    return version;
+  }
+}

@@ -1,0 +1,209 @@
+package dev.rondo.cluster.replica;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.keyspace.CommitStep;
+import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.keyspace.WritePermit;
+import dev.rondo.cluster.vectorclock.Actors;
+import dev.rondo.cluster.vectorclock.Versioning;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes new versions of this node's copies for a coordinator, which sends them to the other
+ * replicas. A write to a claimed or marked key fails, and the coordinator repeats it. Thread-safe.
+ */
+public final class VersionWriter {
+
+  /** An update that writes a row back if that is needed. */
+  static final Update<Boolean> UNCHANGED =
+      Update.ofVersion((current, nowMillis) -> Change.keep(true));
+
+  private final Replica replica;
+  private final Versioning versioning;
+
+  /** The hybrid time at which the last repetition of any command began here. */
+  private final AtomicLong repeatedAt = new AtomicLong();
+
+  VersionWriter(Replica replica, Versioning versioning) {
+    this.replica = replica;
+    this.versioning = versioning;
+  }
+
+  /**
+   * Applies an update to this node's copy, and returns the written entry for the other replicas.
+   *
+   * @param permit decides which hybrid times the write may have; without a permitted one nothing is
+   *     done, and the failure is of kind UNAVAILABLE
+   */
+  public <T extends @Nullable Object> void apply(
+      Key key, Update<T> update, WritePermit permit, Completion<RowWrite<T>> done) {
+    start(SingleWrite.Kind.REPLICATED, key, update, permit, done);
+  }
+
+  /** As {@link #apply}, for a reader: only writes the row back, if that is needed. */
+  public void writeBack(Key key, WritePermit permit, Completion<RowWrite<Boolean>> done) {
+    start(SingleWrite.Kind.WRITE_BACK, key, UNCHANGED, permit, done);
+  }
+
+  private <T extends @Nullable Object> void start(
+      SingleWrite.Kind kind,
+      Key key,
+      Update<T> update,
+      WritePermit permit,
+      Completion<RowWrite<T>> done) {
+    RowWrite<T> write =
+        versioned(key, update, replica.nowMillis(), replica.isObserved(key), permit)
+            .keepingRefusal()
+            .stoppingAtMark(kind == SingleWrite.Kind.REPLICATED && permit.hasLease());
+    Completion<T> last = Completions.map(done, result -> write);
+    new SingleWrite<>(replica, kind, key, write, update.origin(), last).start();
+  }
+
+  /**
+   * Runs a transaction on this node's copies, and returns the written entries for the other
+   * replicas.
+   *
+   * @param permit as in {@link #apply}
+   * @param done receives the result and the entries of all changed keys
+   */
+  public <T extends @Nullable Object> void applyAll(
+      Iterable<Key> keys,
+      Transaction<T> work,
+      WritePermit permit,
+      Completion<AppliedTransaction<T>> done) {
+    transactReplicated(keys, work, permit, ChangeGuard.NONE, done);
+  }
+
+  /** As {@link #applyAll}, with all keys; nothing else changes meanwhile. */
+  public <T extends @Nullable Object> void applyExclusively(
+      Transaction<T> work,
+      WritePermit permit,
+      ChangeGuard guard,
+      Completion<AppliedTransaction<T>> done) {
+    transactReplicated(null, work, permit, guard, done);
+  }
+
+  private <T extends @Nullable Object> void transactReplicated(
+      @Nullable Iterable<Key> keys,
+      Transaction<T> work,
+      WritePermit permit,
+      ChangeGuard guard,
+      Completion<AppliedTransaction<T>> done) {
+    long nowMillis = work instanceof CommitStep step ? step.nowMillis() : replica.nowMillis();
+    Versioning names = versioning.as(permit.actor(versioning.actor()));
+    Function<RowTransaction.Attempt, AppliedTransaction<T>> run =
+        attempt ->
+            new TransactionView(
+                    replica, names, attempt, nowMillis, permit, new ChangedKeys(guard), work)
+                .runReplicated(work);
+    new RowTransaction<>(replica, keys, run, work.origin(), done).start();
+  }
+
+  /**
+   * Applies an update to an entry that was read from other nodes, and returns the new version;
+   * stores nothing.
+   *
+   * @param actor one of this node's names in vector clocks
+   * @param recorder see {@link #recorder}; null to record nothing
+   */
+  public <T extends @Nullable Object> RowWrite<T> version(
+      long actor,
+      Key key,
+      @Nullable Entry stored,
+      Update<T> update,
+      long nowMillis,
+      @Nullable RecordedEvents recorder) {
+    VersionedUpdate<T> versioned =
+        new VersionedUpdate<>(
+            versioning.as(actor),
+            key,
+            update,
+            nowMillis,
+            recorder != null,
+            false,
+            WritePermit.WITHOUT_LEASE,
+            null);
+    versioned.apply(stored);
+    if (recorder != null) {
+      versioned.publish(key, recorder);
+    }
+    return versioned;
+  }
+
+  <T extends @Nullable Object> VersionedUpdate<T> versioned(
+      Key key, Update<T> update, long nowMillis, boolean observed, WritePermit permit) {
+    return versioned(
+        versioning.as(permit.actor(versioning.actor())),
+        key,
+        update,
+        nowMillis,
+        observed,
+        permit,
+        toCheck(update.retryGuard(), nowMillis, permit.since()));
+  }
+
+  <T extends @Nullable Object> VersionedUpdate<T> versioned(
+      Versioning names,
+      Key key,
+      Update<T> update,
+      long nowMillis,
+      boolean observed,
+      WritePermit permit,
+      @Nullable RetryGuard retryGuard) {
+    boolean isOnlyCopy = !update.needsVersion() && !replica.recovery().areElsewhere(key);
+    return new VersionedUpdate<>(
+        names,
+        key,
+        update,
+        nowMillis,
+        observed,
+        isOnlyCopy,
+        permit,
+        retryGuard == null ? null : forKey(retryGuard, key));
+  }
+
+  /** Another attempt, as far as it concerns one key. */
+  public RetryGuard forKey(RetryGuard other, Key key) {
+    return new RetryGuard(
+        other.since(), other.isLater(), () -> replica.store().flushedUpTo(key.database()));
+  }
+
+  /**
+   * The other attempt of a write that is about to run; null if that cannot have run. A repetition
+   * may run on another coordinator, or overtake its first attempt on another way to this node.
+   *
+   * @param heldSince as {@link WritePermit#since}
+   */
+  public @Nullable RetryGuard toCheck(@Nullable RetryGuard other, long nowMillis, long heldSince) {
+    if (other == null) {
+      return null;
+    }
+    if (!other.isLater()) {
+      repeatedAt.accumulateAndGet(replica.nextHybridTime(), Math::max);
+    }
+    return other.mayHaveRun(nowMillis, Math.max(heldSince, repeatedAt.get())) ? other : null;
+  }
+
+  /** How this node names writes that have no lease. */
+  Versioning versioning() {
+    return versioning;
+  }
+
+  /** This node's names in vector clocks. */
+  public Actors actors() {
+    return new Actors(versioning.actor());
+  }
+
+  /** A recorder for the events of a transaction; null when no listener wants events. */
+  public @Nullable RecordedEvents recorder() {
+    return replica.events().isListening() ? new RecordedEvents() : null;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.storage.key.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the transfers of one key's present entry to one node. While a transfer is under way, others
+ * wait, and then one more serves all of them. So ten writes that a replica cannot use without the
+ * whole entry need two transfers, not ten. Thread-safe.
+ */
+final class CoalescedResends {
+  private final Map<Target, Waiting> underWay = new ConcurrentHashMap<>();
+
+  private final Requests requests;
+
+  CoalescedResends(Requests requests) {
+    this.requests = requests;
+  }
+
+  /** The replica checks only the lease that a transfer names. */
+  private record Target(NodeId node, Key key, long lease) {}
+
+  /** The writes that need a transfer which begins later than the present one. */
+  private static final class Waiting {
+    List<Waiter<Consumer<Written>>> waiters = new ArrayList<>();
+    @Nullable Consumer<Consumer<Written>> transfer;
+  }
+
+  /**
+   * Transfers the entry, or waits for another transfer that begins after this call.
+   *
+   * @param to the outcome fails at its deadline; the transfer may have the later one of another
+   *     write
+   * @param transfer sends the present entry
+   */
+  void write(
+      Destination to, Key key, Consumer<Consumer<Written>> transfer, Consumer<Written> outcome) {
+    Waiter<Consumer<Written>> waiter = new Waiter<>(outcome);
+    requests.at(to.deadlineNanos(), () -> waiter.end(open -> open.accept(Written.FAILED)));
+    Target target = new Target(to.node(), key, to.lease());
+    boolean[] isFirst = {false};
+    underWay.compute(
+        target,
+        (same, waiting) -> {
+          if (waiting == null) {
+            isFirst[0] = true;
+            return new Waiting();
+          }
+          waiting.waiters.add(waiter);
+          waiting.transfer = transfer;
+          return waiting;
+        });
+    if (isFirst[0]) {
+      transfer.accept(shared(target, List.of(waiter)));
+    }
+  }
+
+  private void ended(Target target) {
+    Waiting next = new Waiting();
+    underWay.computeIfPresent(
+        target,
+        (same, waiting) -> {
+          next.waiters = waiting.waiters;
+          next.transfer = waiting.transfer;
+          return waiting.waiters.isEmpty() ? null : new Waiting();
+        });
+    if (next.transfer != null) {
+      next.transfer.accept(shared(target, next.waiters));
+    }
+  }
+
+  /** Passes the result of a transfer to all writes that need it. */
+  private Consumer<Written> shared(Target target, List<Waiter<Consumer<Written>>> waiters) {
+    return result -> {
+      ended(target);
+      waiters.forEach(waiter -> waiter.end(open -> open.accept(result)));
+    };
+  }
+}

@@ -1,0 +1,181 @@
+package dev.rondo.cluster.replication;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.Iterations;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Decides when the records of this node's writes leave for each replica. Usually that is at the end
+ * of their iteration.
+ *
+ * <p>A batch costs both nodes as much as several records. So a <i>busy</i> node sends at once only
+ * to as few replicas as complete the quorums of an iteration. It defers the records for the others,
+ * which get fewer and larger batches. A batch leaves on the connection of the loop that sends it,
+ * so it may overtake that of another loop; see {@link EarlyRecords}.
+ *
+ * <p>Thread-safe; a loop takes the lock once for an iteration.
+ */
+public final class ReplicaQueues {
+  /** The load of one such period decides whether the node is busy in the next. */
+  private static final long PERIOD_NANOS = 100_000_000;
+
+  /**
+   * Records with their receivers.
+   *
+   * @param awaited how many of the replicas must get them at once
+   */
+  public record Shipment(Outgoing group, List<NodeId> replicas, int awaited) {}
+
+  private final ClusterState state;
+  private final Requests requests;
+  private final Iterations iterations;
+  private final ReplicaClient client;
+  private final int busyWrites;
+  private final Map<NodeId, ReplicaQueue> byNode = new ConcurrentHashMap<>();
+
+  // Guarded by this.
+
+  /** Those with an open batch. */
+  private final List<ReplicaQueue> open = new ArrayList<>();
+
+  private long periodBeganNanos;
+  private long concurrentWrites;
+  private boolean isBusy;
+
+  /**
+   * @param busyWrites the node is busy if so many writes of a period follow another one in their
+   *     iteration. A single client that waits for each reply makes none
+   */
+  public ReplicaQueues(
+      ClusterState state,
+      Requests requests,
+      Iterations iterations,
+      ReplicaClient client,
+      int busyWrites) {
+    this.state = state;
+    this.requests = requests;
+    this.iterations = iterations;
+    this.client = client;
+    this.busyWrites = busyWrites;
+    this.periodBeganNanos = requests.deadlineIn(0);
+  }
+
+  /** Adds the committed records of an iteration, and sends the batches that are due. */
+  public void send(List<Shipment> shipments) {
+    OutgoingBatch before = null;
+    for (OutgoingBatch batch : append(shipments, requests.deadlineIn(0))) {
+      batch.send(before);
+      before = batch;
+    }
+  }
+
+  /** Returns the batches that have to leave, in their order. */
+  private synchronized List<OutgoingBatch> append(List<Shipment> shipments, long now) {
+    List<OutgoingBatch> leaving = new ArrayList<>();
+    int writes = 0;
+    for (Shipment shipment : shipments) {
+      for (NodeId replica : shipment.replicas()) {
+        add(shipment.group(), streamOf(replica), now, leaving);
+      }
+      writes += shipment.group().records().items().size();
+    }
+    concurrentWrites += Math.max(0, writes - 1);
+    if (isBusy) {
+      shipments.forEach(shipment -> awaitQuorum(shipment, now));
+    }
+    for (Iterator<ReplicaQueue> each = open.iterator(); each.hasNext(); ) {
+      ReplicaQueue stream = each.next();
+      stream.shipments = 0;
+      if (!isBusy || stream.isDue(now)) {
+        leaving.add(stream.take(now));
+        each.remove();
+      }
+    }
+    return leaving;
+  }
+
+  private ReplicaQueue streamOf(NodeId node) {
+    ReplicaQueue known = byNode.get(node);
+    return known != null
+        ? known
+        : byNode.computeIfAbsent(node, id -> new ReplicaQueue(id, state.isNear(id)));
+  }
+
+  private void add(Outgoing group, ReplicaQueue stream, long now, List<OutgoingBatch> leaving) {
+    stream.shipments++;
+    if (stream.tryAdd(group)) {
+      return;
+    }
+    if (stream.isOpen()) {
+      leaving.add(stream.take(now));
+    } else {
+      open.add(stream);
+    }
+    stream.open(new OutgoingBatch(state, requests, client, stream, group), now);
+  }
+
+  /** Makes streams due until enough prompt ones are, or all; first those that serve most writes. */
+  private void awaitQuorum(Shipment shipment, long now) {
+    for (int round = 0; round < shipment.replicas().size(); round++) {
+      int prompt = 0;
+      ReplicaQueue best = null;
+      for (NodeId replica : shipment.replicas()) {
+        ReplicaQueue stream = streamOf(replica);
+        if (stream.isDue(now)) {
+          prompt += stream.isPrompt(now) ? 1 : 0;
+        } else if (best == null || stream.shipments > best.shipments) {
+          best = stream;
+        }
+      }
+      if (best == null || prompt >= shipment.awaited()) {
+        return;
+      }
+      best.await();
+    }
+  }
+
+  /**
+   * Defers nothing for a node until its commands are answered: their clients scan and count the
+   * copies of that node.
+   *
+   * @return must get the replies instead of {@code replyTo}
+   */
+  public ReplyTo whileAnswering(NodeId node, int commands, ReplyTo replyTo) {
+    ReplicaQueue stream = streamOf(node);
+    stream.forwarded(commands);
+    return reply -> {
+      stream.forwarded(-reply.parts());
+      replyTo.send(reply);
+    };
+  }
+
+  /** Sends the deferred records that no later write has taken along; called every 10 to 50 ms. */
+  public void tick(long nowNanos) {
+    if (advance(nowNanos)) {
+      iterations.execute(() -> send(List.of())); // encoding must not delay the timers
+    }
+  }
+
+  /** Returns whether a batch is due. */
+  private synchronized boolean advance(long now) {
+    if (now - periodBeganNanos >= PERIOD_NANOS) {
+      isBusy = concurrentWrites >= busyWrites;
+      concurrentWrites = 0;
+      periodBeganNanos = now;
+      byNode.values().removeIf(stream -> !stream.isOpen() && !state.isLive(stream.node()));
+    }
+    return !open.isEmpty() && open.stream().anyMatch(stream -> stream.isDue(now));
+  }
+
+  /** Whether records are deferred. */
+  public synchronized boolean defersAny() {
+    return !open.isEmpty();
+  }
+}

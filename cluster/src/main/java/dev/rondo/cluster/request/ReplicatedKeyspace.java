@@ -1,0 +1,439 @@
+package dev.rondo.cluster.request;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.clone.CloneDelivery;
+import dev.rondo.cluster.coordinator.CoordinatedWrites;
+import dev.rondo.cluster.coordinator.CoordinatorTakeover;
+import dev.rondo.cluster.coordinator.Replication;
+import dev.rondo.cluster.coordinator.Restatement;
+import dev.rondo.cluster.coordinator.WriteAdmission;
+import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.forward.MovedException;
+import dev.rondo.cluster.keyspace.Claims;
+import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.keyspace.Copies;
+import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.keyspace.LargeValues;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.keyspace.MarkedException;
+import dev.rondo.cluster.keyspace.NewCollection;
+import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.peer.SlotLeases;
+import dev.rondo.cluster.quorum.ReplicaAvailability;
+import dev.rondo.cluster.quorum.RequestSettings;
+import dev.rondo.cluster.quorum.WaitPolicy;
+import dev.rondo.cluster.read.CopyCount;
+import dev.rondo.cluster.read.HolderReads;
+import dev.rondo.cluster.read.Reads;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.replication.Hints;
+import dev.rondo.cluster.replication.ReplicaClient;
+import dev.rondo.cluster.replication.ReplicaQueues;
+import dev.rondo.cluster.replication.UnconfirmedKeys;
+import dev.rondo.cluster.transaction.Parts;
+import dev.rondo.cluster.transaction.Transactions;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.transport.Message;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.version.VectorClock;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keyspace of a cluster. It chooses the way of each request:
+ *
+ * <ul>
+ *   <li>Any node reads any key ({@link Reads}).
+ *   <li>A key is changed only by the coordinator of its slot ({@link CoordinatedWrites}), to which
+ *       the server module forwards the command. It also reads several of its keys at one moment,
+ *       and makes weak writes of several.
+ *   <li>All other work on several keys goes to {@link Transactions}.
+ * </ul>
+ */
+public final class ReplicatedKeyspace implements Keyspace {
+
+  private final ClusterState state;
+  private final Replica local;
+
+  private final Requests requests;
+  private final ReplicaClient client;
+  private final int replicas;
+  private final ReplicaAvailability availability;
+  private final SlotLeases leases;
+  private final WaitPolicy waitPolicy;
+  private final Reads reads;
+  private final WriteAdmission writes;
+  private final CloneDelivery cloneDelivery;
+  private final Replication replication;
+  private final CoordinatedWrites coordinated;
+  private final Transactions transactions;
+
+  /**
+   * @param replicas N
+   * @param unconfirmed the writes that keep this node from returning a lease
+   */
+  public ReplicatedKeyspace(
+      ClusterState state,
+      Replica local,
+      Requests requests,
+      Iterations iterations,
+      Forwarder forwarder,
+      Hints hints,
+      RequestSettings settings,
+      int replicas,
+      SlotLeases leases,
+      UnconfirmedKeys unconfirmed) {
+    this.state = state;
+    this.local = local;
+    this.requests = requests;
+
+    this.client = new ReplicaClient(state, local, requests);
+    this.replicas = replicas;
+    this.availability = new ReplicaAvailability(state, requests, settings.sloppy());
+    this.leases = leases;
+
+    this.waitPolicy = new WaitPolicy(state, requests, settings.requestTimeoutMillis());
+    this.reads =
+        new Reads(
+            state,
+            local,
+            requests,
+            client,
+            availability,
+            leases,
+            new HolderReads(state, local, leases, unconfirmed, this::writeBack, this::awaitMark),
+            settings,
+            waitPolicy);
+    this.writes =
+        new WriteAdmission(
+            state,
+            requests,
+            availability,
+            leases,
+            new CoordinatorTakeover(state, local, requests, leases, client, reads::merged),
+            waitPolicy);
+    this.replication =
+        new Replication(
+            state,
+            requests,
+            iterations,
+            client,
+            hints,
+            settings,
+            availability,
+            leases,
+            this::restate);
+    this.coordinated =
+        new CoordinatedWrites(
+            state,
+            requests,
+            local,
+            leases,
+            unconfirmed,
+            waitPolicy,
+            writes,
+            replication,
+            this::awaitMark);
+    this.cloneDelivery = new CloneDelivery(state, requests, client, availability, waitPolicy);
+    this.transactions =
+        new Transactions(
+            new Parts(
+                state,
+                local,
+                requests,
+                forwarder,
+                waitPolicy,
+                availability,
+                leases,
+                reads,
+                writes,
+                coordinated,
+                cloneDelivery));
+  }
+
+  @Override
+  public int replicas() {
+    return replicas;
+  }
+
+  // Reads.
+
+  @Override
+  public void read(
+      Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
+    reads.readLive(
+        new Reads.Request(key, needsElements, consistency.read(), waitPolicy.deadline()), done);
+  }
+
+  /** Most commands on other keys run on other nodes. */
+  @Override
+  public void prefetch(List<Key> keys, boolean withContents) {
+    leases.prefetch(keys);
+    List<Key> held = new ArrayList<>(keys.size());
+    for (Key key : keys) {
+      if (leases.isSettled(key.slot())) {
+        held.add(key);
+      }
+    }
+    local.store().prefetch(held, withContents);
+  }
+
+  /** Reads a key for another node, as the holder of its slot's lease. */
+  public void readConfirmed(Message.ReadConfirmed read, Completion<@Nullable Entry> done) {
+    boolean needsElements = read.kind() != Message.ReadKind.VERSION;
+    reads.readAsHolder(
+        new Reads.Request(read.key(), needsElements, Level.Named.QUORUM, waitPolicy.deadline()),
+        done);
+  }
+
+  private void writeBack(Key key, long deadlineNanos, Completion<Boolean> done) {
+    coordinated.writeBack(key, deadlineNanos, done);
+  }
+
+  private void awaitMark(MarkedException marked, long deadlineNanos, Completion<Boolean> done) {
+    transactions.await(marked, deadlineNanos, done);
+  }
+
+  private void restate(Restatement sloppy) {
+    coordinated.transact(sloppy.request(), sloppy, sloppy.done());
+  }
+
+  // Writes.
+
+  @Override
+  public <T extends @Nullable Object> void update(
+      Key key, Consistency consistency, Update<T> update, Completion<T> done) {
+    coordinated.update(
+        new WriteAdmission.Request(
+            List.of(key),
+            null,
+            consistency.write(),
+            WriteAdmission.Mode.SLOPPY,
+            waitPolicy.deadline()),
+        update,
+        done);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transact(
+      Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    List<Key> named = distinct(keys);
+    if (named.isEmpty()) {
+      local.keyspace().transact(named, Consistency.ONE, work, done);
+    } else if (work.kind().onlyReads()) {
+      readAll(named, consistency, work, done);
+    } else if (isOneWrite(named, consistency.write(), work.kind())) {
+      transactAsCoordinator(named, consistency, work, done);
+    } else {
+      runAsExecutor(named, consistency, Claims.Kind.COMMAND, work, done);
+    }
+  }
+
+  private <T extends @Nullable Object> void readAll(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    Runnable anywhere = () -> runAsExecutor(keys, consistency, Claims.Kind.COMMAND, work, done);
+    if (transactions.haveOneCoordinator(keys)) {
+      transactAsCoordinator(
+          keys,
+          consistency,
+          work,
+          Completions.orElseOn(MovedException.class, done, moved -> anywhere.run()));
+    } else {
+      anywhere.run();
+    }
+  }
+
+  /**
+   * Whether work needs no marks. A failed write of several keys could be replaced in one and come
+   * back in another, so only a weak write is a single one. During an upgrade, all but moves are.
+   */
+  private boolean isOneWrite(List<Key> keys, Level level, Transaction.Kind kind) {
+    int slot = keys.get(0).slot();
+    if (kind == Transaction.Kind.BOUND_HERE && otherCoordinator(slot, level) != null) {
+      return false;
+    }
+    return keys.size() == 1
+        || (transactions.haveOneCoordinator(keys)
+            && (!state.isLeased(level, state.replicas(slot))
+                || (state.isUpgrading() && kind != Transaction.Kind.MOVES)));
+  }
+
+  private <T extends @Nullable Object> void transactAsCoordinator(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    boolean onlyReads = work.kind().onlyReads();
+    NodeId other =
+        keys.size() == 1 && !onlyReads
+            ? null
+            : otherCoordinator(keys.get(0).slot(), consistency.write());
+    WriteAdmission.Request write =
+        WriteAdmission.Request.of(keys, consistency.write(), waitPolicy.deadline());
+    if (other != null) {
+      done.failure(new MovedException(other));
+    } else if (work.kind() == Transaction.Kind.READS && state.readsAtOwnLevel(consistency)) {
+      coordinated.transact(write.asRead(consistency.read()), work, done);
+    } else {
+      coordinated.transact(write, work, done);
+    }
+  }
+
+  /** The node that coordinates a slot; null if that is this node, or none. */
+  private @Nullable NodeId otherCoordinator(int slot, Level level) {
+    NodeId coordinator = state.writeCoordinator(slot, level);
+    return state.self().equals(coordinator) || leases.held(slot) != null ? null : coordinator;
+  }
+
+  private <T extends @Nullable Object> void runAsExecutor(
+      List<Key> keys,
+      Consistency consistency,
+      Claims.Kind kind,
+      Transaction<T> work,
+      Completion<T> done) {
+    boolean isSerial = consistency.write() == Level.Named.SERIAL && !work.kind().onlyReads();
+    if (isSerial && state.isUpgrading() && !transactions.haveOneCoordinator(keys)) {
+      done.failure(
+          new ClusterException(
+              ClusterException.Kind.TOO_FEW_REPLICAS,
+              "write=SERIAL needs keys of one slot until all nodes are upgraded"));
+    } else {
+      transactions.run(this, keys, consistency, kind, work, done);
+    }
+  }
+
+  private static List<Key> distinct(Iterable<Key> keys) {
+    if (keys instanceof Set<Key> set) {
+      return List.copyOf(set);
+    }
+    Set<Key> distinct = new LinkedHashSet<>();
+    keys.forEach(distinct::add);
+    return List.copyOf(distinct);
+  }
+
+  @Override
+  public LargeValues largeValues(Consistency consistency) {
+    return consistency.write() == Level.Named.SERIAL ? LargeValues.NEVER : LargeValues.CLUSTER;
+  }
+
+  @Override
+  public NewCollection newCollection(Key key, DataType type) {
+    return local.keyspace().newCollection(key, type);
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactInSteps(
+      List<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done) {
+    // the replicas fetch the source of a move from this node's copy
+    NodeId other =
+        work.kind() == Transaction.Kind.MOVES
+            ? otherCoordinator(keys.get(0).slot(), consistency.write())
+            : null;
+    if (other == null) {
+      runAsExecutor(distinct(keys), consistency, Claims.Kind.CLONE, work, done);
+    } else {
+      done.failure(new MovedException(other));
+    }
+  }
+
+  /** Runs work over any keys, and answers that of other nodes. */
+  public Transactions transactions() {
+    return transactions;
+  }
+
+  /** The records on their way to the other replicas. */
+  public ReplicaQueues streams() {
+    return replication.streams();
+  }
+
+  /**
+   * Renews and ends claims, and sends deferred records; to be called every 10 to 50 ms, by one
+   * thread.
+   */
+  public void tick(long nowNanos) {
+    transactions.tick(nowNanos);
+    streams().tick(nowNanos);
+  }
+
+  /** Answers the replicas that fetch the clone of a large collection. */
+  public CloneDelivery cloneDelivery() {
+    return cloneDelivery;
+  }
+
+  /** Whether all writes that this node coordinates and that began before an epoch have ended. */
+  public boolean isDoneBefore(long epoch) {
+    return writes.areDoneBefore(epoch);
+  }
+
+  /**
+   * Whether all writes that this node began to send before an epoch have arrived at every replica,
+   * or have become hints.
+   */
+  public boolean isDeliveredBefore(long epoch) {
+    return replication.isDeliveredBefore(epoch);
+  }
+
+  // The rest.
+
+  @Override
+  public boolean canLockAll() {
+    return state.keepsTogether();
+  }
+
+  @Override
+  public <T extends @Nullable Object> void transactExclusively(
+      Transaction<T> work, Completion<T> done) {
+    if (!state.keepsTogether()) {
+      done.failure(ClusterException.unavailable("no command can lock all keys of a cluster"));
+      return;
+    }
+    coordinated.transactExclusively(
+        WriteAdmission.Request.ofAll(Level.Named.QUORUM, waitPolicy.deadline()), work, done);
+  }
+
+  @Override
+  public void copies(
+      Key key,
+      Level writeCopies,
+      @Nullable VectorClock version,
+      int wanted,
+      long timeoutMillis,
+      Completion<Copies> done) {
+    long now = local.nowMillis();
+    List<NodeId> replicasOfLevel = state.replicasOfLevel(writeCopies, state.replicas(key.slot()));
+    int had = availability.requirement(writeCopies, replicasOfLevel).total();
+    new CopyCount(
+            state, key, replicasOfLevel, had, version, wanted, entry -> entry.isExpired(now), done)
+        .start(client, requests.deadlineIn(timeoutMillis));
+  }
+
+  @Override
+  public void happened(Key key, KeyEvent event) {
+    local.keyspace().happened(key, event);
+  }
+
+  @Override
+  public void scan(int database, long cursor, int maxKeys, Completion<ScanPage> done) {
+    local.keyspace().scan(database, cursor, maxKeys, done);
+  }
+
+  @Override
+  public long size(int database) {
+    return local.keyspace().size(database);
+  }
+
+  @Override
+  public long sizeWithExpiry(int database) {
+    return local.keyspace().sizeWithExpiry(database);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.rondo.cluster.ringchange;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.storage.key.Slots;
+import java.util.BitSet;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Slots that this node got recently. Earlier writes may still be under way to it, although enough
+ * other replicas have them. Until they have arrived, or became hints that were delivered, this
+ * node's copy may be old. Thread-safe.
+ */
+public final class NewSlots {
+  private final LongSupplier nanoClock;
+  private final long newNanos;
+  private volatile @Nullable Slice current;
+
+  private record Slice(BitSet slots, long untilNanos) {}
+
+  /**
+   * @param newNanos how long a slot counts as new
+   */
+  public NewSlots(LongSupplier nanoClock, long newNanos) {
+    this.nanoClock = nanoClock;
+    this.newNanos = newNanos;
+  }
+
+  /** Another ring is in use. */
+  public synchronized void changed(Ring before, Ring after, NodeId self) {
+    Slice old = live();
+    BitSet slots = old == null ? new BitSet() : (BitSet) old.slots().clone();
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      if (after.preferenceList(slot).contains(self)
+          && !after.preferenceList(slot).equals(before.preferenceList(slot))) {
+        slots.set(slot);
+      }
+    }
+    current = new Slice(slots, nanoClock.getAsLong() + newNanos);
+  }
+
+  private @Nullable Slice live() {
+    Slice slice = current;
+    if (slice != null && nanoClock.getAsLong() - slice.untilNanos() >= 0) {
+      current = null;
+      return null;
+    }
+    return slice;
+  }
+
+  public boolean contains(int slot) {
+    Slice slice = current == null ? null : live();
+    return slice != null && slice.slots().get(slot);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.rondo.cluster.ringchange;
+
+import static dev.rondo.cluster.ringchange.Plans.require;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.gossip.Membership;
+import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.ring.Plan.Kind;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
+import dev.rondo.cluster.ring.Topology;
+import java.util.List;
+
+/**
+ * The changes of the ring that an operator can ask a node for. Those that start a plan throw {@link
+ * PlanRefusedException} when that is not possible now. Thread-safe.
+ */
+public final class RingAdmin {
+  private final Membership membership;
+  private final RingHolder rings;
+  private final Plans plans;
+  private final NodeRemoval forgetting;
+  private final TokenAllocator allocator;
+
+  public RingAdmin(Membership membership, RingHolder rings, Plans plans, NodeRemoval forgetting) {
+    this.membership = membership;
+    this.rings = rings;
+    this.plans = plans;
+    this.forgetting = forgetting;
+    this.allocator = new TokenAllocator(membership.view().self().id());
+  }
+
+  /** Removes a node that is gone for good. */
+  public ForgetResult forget(NodeId node) {
+    return forgetting.forget(node);
+  }
+
+  /** Starts to take a node out of the ring: its data move to the others first. */
+  public void leave(NodeId node) {
+    plans.change(
+        membership.view(),
+        Kind.LEAVE,
+        List.of(),
+        ring -> {
+          require(ring.contains(node), "node " + node + " is not in the ring");
+          require(
+              ring.nodes().size() > ring.replicas(),
+              "%d nodes are the minimum, because each key has %d replicas"
+                  .formatted(ring.nodes().size(), ring.replicas()));
+          return allocator.leave(ring, node);
+        });
+  }
+
+  /** Starts to replace a lost node by one that waits to join. */
+  public void replace(NodeId lost, NodeId fresh) {
+    MembershipView view = membership.view();
+
+    plans.change(
+        view,
+        Kind.REPLACE,
+        List.of(lost),
+        ring -> {
+          require(ring.contains(lost), "node " + lost + " is not in the ring");
+          require(!view.isLive(lost), "node " + lost + " is live: use leave");
+          Member member = view.member(fresh);
+          if (member == null
+              || !view.isLive(fresh)
+              || member.state() != MemberState.JOINING
+              || ring.contains(fresh)) {
+            throw new PlanRefusedException("node " + fresh + " does not wait to join");
+          }
+          // with the old weight: otherwise all slots would be distributed anew
+          int weight = ring.node(lost).orElseThrow().weight();
+          return allocator.replace(
+              ring, lost, new RingNode(fresh, weight, member.rack(), member.dataCentre()));
+        });
+  }
+
+  /** Starts to give a node another weight. */
+  public void reweigh(NodeId node, int weight) {
+    plans.change(
+        membership.view(),
+        Kind.REWEIGH,
+        List.of(),
+        ring -> {
+          require(ring.contains(node), "node " + node + " is not in the ring");
+          require(
+              weight >= 1 && weight <= RingNode.MAX_WEIGHT,
+              "a weight is 1 to " + RingNode.MAX_WEIGHT);
+          RingNode old = ring.node(node).orElseThrow();
+          require(old.weight() != weight, "node " + node + " has this weight already");
+          return allocator.replace(
+              ring, node, new RingNode(node, weight, old.rack(), old.dataCentre()));
+        });
+  }
+
+  /**
+   * Lets one node coordinate all slots, or ends that. Does nothing if it is so already, or will be
+   * after the plan under way; the first ring follows {@code NodeSettings#keepsTogether}.
+   */
+  public void keepTogether(boolean together) {
+    Topology topology = rings.topology();
+    if (topology != null && topology.target().keepsTogether() != together) {
+      plans.change(
+          membership.view(),
+          Kind.REARRANGE,
+          List.of(),
+          ring -> {
+            require(ring.keepsTogether() != together, "this is already the case");
+            if (together) {
+              Plans.requireNone(Ring.whyNotTogether(ring.nodes(), ring.replicas()));
+            }
+            return ring.withTogether(together);
+          });
+    }
+  }
+
+  /**
+   * Cancels the change of the ring that is under way.
+   *
+   * @throws PlanRefusedException when there is none, or it is nearly done
+   */
+  public void cancelPlan() {
+    plans.cancel(membership.view());
+  }
+}

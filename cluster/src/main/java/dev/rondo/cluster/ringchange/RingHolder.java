@@ -1,0 +1,182 @@
+package dev.rondo.cluster.ringchange;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.gossip.SharedState;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.ring.TopologyCodec;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The newest ring that this node has received. Gossip spreads it. Thread-safe; {@link #ring} takes
+ * no lock.
+ *
+ * <p>A node that was declared lost while it was unreachable finds a ring without it. Its rows are
+ * old, and may have been deleted since, so it takes no part any more. It keeps its old ring on
+ * disk, and so recognizes this after every restart.
+ */
+public final class RingHolder implements SharedState {
+  private static final Logger LOG = LoggerFactory.getLogger(RingHolder.class);
+  private static final Value NONE = new Value(0, 0, new byte[0]);
+
+  private final NodeId self;
+  private final StateFile store;
+  private final List<BiConsumer<@Nullable Topology, Topology>> listeners =
+      new CopyOnWriteArrayList<>();
+  private volatile @Nullable Topology topology;
+  private volatile Value value = NONE;
+  private volatile boolean declaredLost;
+  private volatile boolean dismissed;
+
+  public RingHolder(NodeId self, StateFile store) {
+    this.self = self;
+    this.store = store;
+    byte[] saved = store.load();
+    if (saved != null) {
+      topology = TopologyCodec.decode(saved);
+      value = valueOf(topology, saved);
+    }
+  }
+
+  /** The ring in use with its plan; null before this node has one. */
+  public @Nullable Topology topology() {
+    return topology;
+  }
+
+  /** Whether the others removed this node as lost, so that its rows are old. */
+  public boolean isDeclaredLost() {
+    return declaredLost;
+  }
+
+  /**
+   * Whether a plan has removed this node. A caller that sees a topology without this node sees this
+   * as well.
+   */
+  public boolean isDismissed() {
+    return dismissed;
+  }
+
+  /** The ring in use; null before this node has one. */
+  public @Nullable Ring ring() {
+    Topology current = topology;
+    return current == null ? null : current.ring();
+  }
+
+  /** As {@link Ring#leaseName}; 0 before this node has a ring. */
+  public int leaseName() {
+    Ring ring = ring();
+    return ring == null ? 0 : ring.leaseName();
+  }
+
+  @Override
+  public boolean needsUpgradedNodes() {
+    return leaseName() != 0;
+  }
+
+  /**
+   * Adds a listener for new topologies. It receives each with the previous one (null for the
+   * first), one at a time and with a lock held: it must not block.
+   */
+  public void addListener(BiConsumer<@Nullable Topology, Topology> listener) {
+    listeners.add(listener);
+  }
+
+  @Override
+  public Value current() {
+    return value;
+  }
+
+  @Override
+  public void offer(Value offered) {
+    if (offered.epoch() == 0) {
+      return;
+    }
+    offer(offered.bytes());
+  }
+
+  /**
+   * The topology of another node, as {@link TopologyCodec} writes it; ignored unless it is newer.
+   */
+  void offer(byte[] bytes) {
+    if (Arrays.equals(bytes, value.bytes())) {
+      return; // during a plan it arrives all the time, and decoding it is expensive
+    }
+    Topology decoded;
+    try {
+      decoded = TopologyCodec.decode(bytes);
+    } catch (IllegalArgumentException e) {
+      LOG.warn("refused a ring that cannot be decoded: {}", e.getMessage());
+      return;
+    }
+    adopt(decoded, bytes);
+  }
+
+  /** Uses a ring that this node made. */
+  public void propose(Ring made) {
+    propose(Topology.of(made));
+  }
+
+  /** Uses a topology that this node made. */
+  public void propose(Topology made) {
+    adopt(made, TopologyCodec.encode(made));
+  }
+
+  private synchronized void adopt(Topology newer, byte[] bytes) {
+    Topology before = topology;
+    if (before != null && !newer.supersedes(before)) {
+      return;
+    }
+    if (before != null && newer.missesLeaseNameOf(before)) {
+      Topology named = newer.named(self);
+      adopt(named, TopologyCodec.encode(named));
+      return;
+    }
+    if (!declaredLost && before != null && newer.hasLost(self, before)) {
+      declaredLost = true;
+      LOG.error(
+          "this node was declared lost, and ring {} does not include it. Its data stay on its"
+              + " disk and are not sent to other nodes, because some may have been deleted since."
+              + " Stop it; if it may have data that no other node has, run 'rondo restore"
+              + " --data-dir'; then start it with an empty data directory",
+          newer.epoch());
+    }
+    if (!declaredLost) {
+      store.save(bytes);
+    }
+    if (before != null && before.contains(self) && !newer.contains(self) && newer.follows(before)) {
+      dismissed = true;
+    }
+    value = valueOf(newer, bytes);
+    topology = newer;
+    LOG.info("ring {}", newer);
+    if (before != null && before.ring().leaseName() == 0 && leaseName() != 0) {
+      LOG.info("the upgrade is complete: the ring has the lease name {}", leaseName());
+    }
+    listeners.forEach(listener -> listener.accept(before, newer));
+  }
+
+  private static Value valueOf(Topology topology, byte[] bytes) {
+    return new Value(topology.epoch(), topology.ring().proposer().actor(), bytes);
+  }
+
+  /** All nodes that may coordinate writes. */
+  public List<NodeId> members() {
+    Topology topology = topology();
+    if (topology == null) {
+      return List.of();
+    }
+    return Stream.concat(topology.ring().nodes().stream(), topology.target().nodes().stream())
+        .map(RingNode::id)
+        .distinct()
+        .toList();
+  }
+}

@@ -1,0 +1,95 @@
+package dev.rondo.cluster.time;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.LongSupplier;
+
+/**
+ * The time that a node uses. It runs on the machine's monotonic clock, so it does not jump when the
+ * machine's wall clock is set. It starts with the time of the wall clock, and {@link
+ * ClockComparison} corrects it. Thread-safe.
+ */
+public final class ClusterClock implements InstantSource {
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final int MAX_READINGS = 5;
+
+  private final InstantSource machine;
+  private final LongSupplier nanoClock;
+
+  /** The difference between nanoseconds since 1970 and the monotonic clock. */
+  private volatile long originNanos;
+
+  private volatile boolean agreed;
+
+  /**
+   * @param machine the machine's wall clock
+   * @param nanoClock never goes back; its origin does not matter
+   */
+  public ClusterClock(InstantSource machine, LongSupplier nanoClock) {
+    this.machine = machine;
+    this.nanoClock = nanoClock;
+    this.originNanos = machineOriginNanos();
+  }
+
+  @Override
+  public long millis() {
+    return (nanoClock.getAsLong() + originNanos) / NANOS_PER_MILLI;
+  }
+
+  @Override
+  public Instant instant() {
+    return Instant.ofEpochSecond(0, nanoClock.getAsLong() + originNanos);
+  }
+
+  /**
+   * Whether the nodes have agreed on this time since the start. Until then, expired keys must not
+   * be deleted.
+   */
+  public boolean isAgreed() {
+    return agreed;
+  }
+
+  void agreed() {
+    agreed = true;
+  }
+
+  // A clock is described by its offset: its time minus the monotonic clock.
+
+  long originNanos() {
+    return originNanos;
+  }
+
+  void moveTo(long newOriginNanos) {
+    originNanos = newOriginNanos;
+  }
+
+  /**
+   * The offset of the machine's wall clock. A pause between reading the two clocks would look like
+   * a jump, so they are read again then.
+   */
+  long machineOriginNanos() {
+    for (int attempt = 1; ; attempt++) {
+      long before = nanoClock.getAsLong();
+      Instant now = machine.instant();
+      long after = nanoClock.getAsLong();
+      if (after - before < NANOS_PER_MILLI || attempt == MAX_READINGS) {
+        return now.getEpochSecond() * 1000 * NANOS_PER_MILLI + now.getNano() - after;
+      }
+    }
+  }
+
+  /**
+   * The difference between the machine's wall clock and the monotonic clock, accurate to a
+   * millisecond. It changes when the wall clock is set, and when the machine was suspended.
+   *
+   * @param nowNanos the time of the monotonic clock
+   */
+  public long machineOffsetNanos(long nowNanos) {
+    return machine.millis() * NANOS_PER_MILLI - nowNanos;
+  }
+
+  /** The time of the machine's wall clock. */
+  long machineMillis() {
+    return machine.millis();
+  }
+}

@@ -1,0 +1,47 @@
+package dev.rondo.cluster.vectorclock;
+
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.ReservedActors;
+import dev.rondo.storage.version.VectorClock;
+
+/**
+ * What this node needs to create versions.
+ *
+ * @param actor this node's id in vector clocks
+ * @param clock the node's only hybrid clock; numbers writes
+ * @param deletions what a deletion leaves behind
+ * @param pruning when vector clocks are shortened; unused on a single node, because it depends on
+ *     the time of writes
+ */
+public record Versioning(long actor, HybridClock clock, Deletions deletions, ClockPruning pruning) {
+
+  public Versioning(long actor, HybridClock clock, Deletions deletions) {
+    this(actor, clock, deletions, ClockPruning.DEFAULT);
+  }
+
+  /**
+   * The vector clock of a version that this node makes from one that it has seen.
+   *
+   * <p>A single node counts its writes. In a cluster another node may have a write that this one
+   * has lost, because its machine lost the end of the log, and two writes must never have the same
+   * number. So there the number is the write's hybrid time, which never repeats.
+   *
+   * @param hybridTime the write's, later than everything seen
+   * @param nowMillis since 1970. Hybrid time may be ahead of it when the clock of some node was; by
+   *     that time recent writes would count as old
+   */
+  public VectorClock advance(VectorClock seen, long hybridTime, long nowMillis) {
+    if (deletions == Deletions.PURGE) {
+      return seen.increment(actor);
+    }
+    long number = Math.max(seen.counterOf(actor) + 1, hybridTime);
+    VectorClock next = seen.advance(actor, number);
+    // the next holder's version would not cover the floor of a failed write
+    return ReservedActors.isLease(actor) ? next : pruning.prune(next, nowMillis);
+  }
+
+  /** The same under another name. */
+  public Versioning as(long otherActor) {
+    return otherActor == actor ? this : new Versioning(otherActor, clock, deletions, pruning);
+  }
+}

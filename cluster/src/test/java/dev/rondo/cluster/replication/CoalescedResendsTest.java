@@ -1,0 +1,45 @@
+package dev.rondo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.peer.InFlightLimits;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CoalescedResendsTest {
+  @Test
+  void writeFailsAtItsOwnDeadline(@TempDir Path directory) {
+    TestPeers peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    try {
+      CoalescedResends shared = new CoalescedResends(peers.requests);
+      List<Consumer<Written>> transfers = new ArrayList<>();
+      List<String> ended = new ArrayList<>();
+      for (int millis : new int[] {100, 200, 300}) {
+        shared.write(
+            new Destination(new NodeId(1), peers.requests.deadlineIn(millis)),
+            TestPeers.key("k"),
+            transfers::add,
+            Written.to(
+                Completions.of(
+                    written -> ended.add(millis + " written"),
+                    cause -> ended.add(millis + " failed"))));
+      }
+      transfers.get(0).accept(Written.YES);
+      peers.pass(250);
+      transfers.get(1).accept(Written.YES);
+      peers.pass(250);
+
+      assertThat(transfers).hasSize(2);
+      assertThat(ended).containsExactly("100 written", "200 failed", "300 written");
+    } finally {
+      peers.close();
+    }
+  }
+}

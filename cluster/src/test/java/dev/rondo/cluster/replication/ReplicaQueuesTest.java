@@ -1,0 +1,176 @@
+package dev.rondo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.coordinator.TestPeers;
+import dev.rondo.cluster.coordinator.TestPeers.Sent;
+import dev.rondo.cluster.peer.InFlightLimits;
+import dev.rondo.cluster.replication.ReplicaQueues.Shipment;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.transport.KeyedRow;
+import dev.rondo.cluster.transport.Message.ForwardBatchReply;
+import dev.rondo.cluster.transport.Message.ForwardReply;
+import dev.rondo.cluster.transport.Message.Status;
+import dev.rondo.cluster.transport.SteppedIterations;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When the records of a busy coordinator leave for each replica. */
+final class ReplicaQueuesTest {
+  private static final NodeId B = new NodeId(1);
+  private static final NodeId C = new NodeId(2);
+  private static final NodeId D = new NodeId(3);
+  private static final NodeId FAR = new NodeId(4);
+  private static final long DEFERRAL_MILLIS = ReplicaQueue.DEFERRAL_NANOS / 1_000_000;
+  private static final long PERIOD_MILLIS = 100;
+
+  private final SteppedIterations loop = new SteppedIterations();
+  private final List<String> failed = new ArrayList<>();
+  private TestPeers peers;
+  private ReplicaQueues streams;
+
+  private record Write(RecordRun records, Consumer<Written> result) implements Outgoing {
+    @Override
+    public void answered(NodeId node, Written written) {
+      result.accept(written);
+    }
+
+    @Override
+    public List<Write> split() {
+      return List.of(this);
+    }
+  }
+
+  @BeforeEach
+  void becomeBusy(@TempDir Path directory) {
+    peers = new TestPeers(directory, InFlightLimits.DEFAULT);
+    peers.far = Set.of(FAR);
+    ReplicaClient client = new ReplicaClient(peers, peers.replica, peers.requests);
+    streams = new ReplicaQueues(peers, peers.requests, loop, client, 1);
+    assertThat(send(write("x", B, C), write("y", D, FAR))).hasSize(4);
+    pass(PERIOD_MILLIS);
+  }
+
+  @AfterEach
+  void close() {
+    peers.close();
+  }
+
+  /** A write that needs one of its replicas. */
+  private Shipment write(String key, NodeId... replicas) {
+    WriteRecord record = WriteRecord.of(new KeyedRow(TestPeers.key(key), new byte[1]));
+    RecordRun run =
+        new RecordRun(1, peers.requests.deadlineIn(2000), new BatchCodec.Item(1, record));
+    Consumer<Written> result =
+        written -> {
+          if (written != Written.YES) {
+            failed.add(key);
+          }
+        };
+    return new Shipment(new Write(run, result), List.of(replicas), 1);
+  }
+
+  private List<String> send(Shipment... iteration) {
+    streams.send(List.of(iteration));
+    return answer(Status.OK);
+  }
+
+  private List<String> pass(long millis) {
+    peers.pass(millis);
+    streams.tick(peers.requests.deadlineIn(0));
+    return answer(Status.OK);
+  }
+
+  /** Answers what was sent, and returns the receiver and the keys of each batch. */
+  private List<String> answer(Status status) {
+    List<Sent> sent = peers.takeSent();
+    sent.forEach(each -> peers.answerWrite(each, status));
+    return sent.stream()
+        .map(each -> " BCDF".charAt((int) each.to().actor()) + " " + TestPeers.keysOf(each))
+        .toList();
+  }
+
+  @Test
+  void replicaThatNoQuorumNeedsGetsOneBatchLater() {
+    assertThat(send(write("a", B, C))).containsExactly("B [a]");
+    assertThat(pass(DEFERRAL_MILLIS - 1)).isEmpty();
+    assertThat(send(write("b", B, C))).containsExactly("B [b]");
+
+    assertThat(pass(1)).containsExactly("C [a, b]");
+    assertThat(streams.defersAny()).isFalse();
+  }
+
+  @Test
+  void awaitedRecordTakesTheDeferredOnesAlongInOrder() {
+    send(write("a", B, C));
+
+    assertThat(send(write("b", C))).containsExactly("C [a, b]");
+  }
+
+  @Test
+  void oneReplicaCompletesTheQuorumsOfSeveralPlacements() {
+    assertThat(send(write("a", B, C), write("b", D, C))).containsExactly("C [a, b]");
+  }
+
+  @Test
+  void writesThatFollowEachOtherMakeNoNodeBusy() {
+    send(write("a", B));
+    send(write("b", B));
+    pass(PERIOD_MILLIS);
+
+    assertThat(send(write("c", B, C))).containsExactly("B [c]", "C [c]");
+  }
+
+  @Test
+  void nodeWithTheClientsGetsItsRecordsAtOnce() {
+    ReplyTo replyTo = streams.whileAnswering(C, 2, reply -> {});
+    ForwardBatchReply one =
+        new ForwardBatchReply(1, List.of(new ForwardReply(0, Status.OK, new byte[0])));
+    replyTo.send(one);
+    pass(PERIOD_MILLIS - 1);
+    assertThat(send(write("a", B, C))).containsExactly("C [a]");
+
+    replyTo.send(one);
+    assertThat(send(write("b", B, C))).containsExactly("B [a, b]");
+  }
+
+  @Test
+  void silentReplicaIsNotReliedOn() {
+    streams.send(List.of(write("a", B, C)));
+    peers.takeSent();
+
+    assertThat(pass(DEFERRAL_MILLIS)).containsExactly("C [a]");
+    assertThat(send(write("b", B, C))).containsExactly("B [b]", "C [b]");
+  }
+
+  @Test
+  void refusingReplicaIsNotReliedOn() {
+    streams.send(List.of(write("a", B, C)));
+    answer(Status.NOT_READY);
+
+    assertThat(send(write("b", B, C))).containsExactlyInAnyOrder("B [b]", "C [a, b]");
+  }
+
+  @Test
+  void otherDataCentreIsNotReliedOn() {
+    assertThat(send(write("a", FAR, B))).containsExactly("F [a]", "B [a]");
+  }
+
+  /** The coordinator then keeps hints. */
+  @Test
+  void deferredRecordsFailWhenTheirReplicaIsSuspected() {
+    send(write("a", B, C));
+    peers.suspected = Set.of(C);
+
+    assertThat(pass(DEFERRAL_MILLIS)).isEmpty();
+    assertThat(failed).containsExactly("a");
+  }
+}

@@ -1,0 +1,136 @@
+package dev.rondo.server.admin.autopilot;
+
+import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.doctor.Layout.Node;
+import dev.rondo.server.admin.doctor.Layout.State;
+import dev.rondo.server.admin.doctor.Survey;
+import dev.rondo.server.admin.doctor.Verdict;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when a node that was asked to stop does so. If its pod is removed for good, it first
+ * leaves the ring. For one thread.
+ */
+public final class StopRequest {
+  private static final Logger LOG = LoggerFactory.getLogger(StopRequest.class);
+
+  private final Supplier<Survey> surveys;
+  private final AtomicBoolean isAboutToStop;
+  private final Runnable leave;
+  private final @Nullable Pods pods;
+  private final int replicas;
+
+  /** The last answer of Kubernetes. Without one, the stop counts as a restart. */
+  private int wantedPods = Integer.MAX_VALUE;
+
+  /**
+   * @param surveys each has only answers to questions that were sent during its call
+   * @param isAboutToStop while it is set, the doctors of other nodes do not count this node
+   * @param leave begins this node's leave; may throw {@link PlanRefusedException}
+   * @param pods null outside Kubernetes
+   * @param replicas the copies of each key: a ring needs so many nodes
+   */
+  public StopRequest(
+      Supplier<Survey> surveys,
+      AtomicBoolean isAboutToStop,
+      Runnable leave,
+      @Nullable Pods pods,
+      int replicas) {
+    this.surveys = surveys;
+    this.isAboutToStop = isAboutToStop;
+    this.leave = leave;
+    this.pods = pods;
+    this.replicas = replicas;
+  }
+
+  /**
+   * Takes the next step. Returns why the node has to wait; empty if it has to stop at once.
+   *
+   * @param isLate whether too little time is left to begin a leave
+   */
+  public Optional<String> obstacle(boolean isLate) {
+    Survey survey = surveys.get();
+    Layout layout = survey.layout();
+    if (pods != null) {
+      askForPods(pods);
+      if (wantedPods == 0) {
+        return Optional.empty();
+      }
+      if (pods.numberOf(layout.own().name()) >= Math.max(wantedPods, replicas)
+          && layout.isPlaced(layout.self())) {
+        Layout.Change change = layout.change();
+        boolean isMoving = change != null && change.subjects().contains(layout.self());
+        return Optional.of(isLate && !isMoving ? keepPod(layout, pods) : leaveInTurn(layout, pods));
+      }
+    }
+    Optional<String> obstacle = obstacleIn(survey);
+    if (obstacle.isEmpty()) {
+      // Announce, then look: of two nodes that do so at once, at least one sees the other.
+      isAboutToStop.set(true);
+      obstacle = obstacleIn(surveys.get());
+      isAboutToStop.set(obstacle.isEmpty());
+    }
+    return obstacle;
+  }
+
+  private void askForPods(Pods set) {
+    try {
+      wantedPods = set.wanted();
+    } catch (IOException e) {
+      LOG.warn("the number of pods is unknown: {}", e.toString());
+    }
+  }
+
+  /** Otherwise all pods that wait to leave would end together. Their stops become restarts. */
+  private String keepPod(Layout layout, Pods set) {
+    try {
+      set.scale(wantedPods, set.numberOf(layout.own().name()) + 1);
+    } catch (IOException e) {
+      LOG.warn("the number of pods cannot be raised: {}", e.toString());
+    }
+    return "It could not leave the ring in time, so it keeps its pod.";
+  }
+
+  /** The highest number leaves first, so no two nodes begin a plan at once. */
+  private String leaveInTurn(Layout layout, Pods set) {
+    int own = set.numberOf(layout.own().name());
+    if (layout.change() == null
+        && layout.ringNodes().stream().allMatch(node -> set.numberOf(node.name()) <= own)) {
+      try {
+        leave.run();
+      } catch (PlanRefusedException refused) {
+        return "It cannot leave the ring: " + refused.getMessage() + ".";
+      }
+    }
+    return "Its pod is removed, so its data move to the others first.";
+  }
+
+  private static Optional<String> obstacleIn(Survey survey) {
+    Layout layout = survey.layout();
+    if (!layout.isPlaced(layout.self())) {
+      // otherwise the others would take a node that has left for one that is down
+      return layout.own().state() == State.UP
+          ? Optional.of("It answers its last requests.")
+          : Optional.empty();
+    }
+    List<Node> others =
+        layout.ringNodes().stream().filter(node -> !node.id().equals(layout.self())).toList();
+    boolean cannotImprove = layout.change() == null && others.stream().allMatch(survey::isSound);
+    if (cannotImprove || others.stream().noneMatch(Node::canBeAsked)) {
+      return Optional.empty();
+    }
+    Verdict verdict = Verdict.of(survey);
+    return verdict.nodes().stream()
+        .filter(node -> node.id().equals(verdict.self()) && !node.mayStop())
+        .map(Verdict.OfNode::reason)
+        .findFirst();
+  }
+}

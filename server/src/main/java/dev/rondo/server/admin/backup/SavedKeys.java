@@ -1,0 +1,124 @@
+package dev.rondo.server.admin.backup;
+
+import dev.rondo.storage.engine.CheckpointReader;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.RangeDifference;
+import dev.rondo.storage.entry.RangeLimits;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.version.VectorClock;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Iterates over the keys of several nodes' checkpoints together, in ring order. Each key's versions
+ * are merged as replicas merge them, without data that any of the nodes had flushed. Expired
+ * entries and tombstones are included.
+ *
+ * <p>Not thread-safe. A returned entry stays usable until this is closed.
+ */
+public final class SavedKeys implements AutoCloseable {
+  private final List<CheckpointReader> readers = new ArrayList<>();
+  private final List<CheckpointReader> atRow = new ArrayList<>();
+  private Iterator<Map.Entry<Key, Entry>> here = List.<Map.Entry<Key, Entry>>of().iterator();
+
+  private SavedKeys() {}
+
+  /**
+   * Opens the checkpoints in some directories.
+   *
+   * @param logDirectory an existing directory for RocksDB's own log
+   * @throws dev.rondo.storage.StoreException when one cannot be read
+   */
+  public static SavedKeys open(List<Path> directories, Path logDirectory) {
+    SavedKeys keys = new SavedKeys();
+    try {
+      for (Path directory : directories) {
+        CheckpointReader reader = CheckpointReader.open(directory, logDirectory);
+        keys.readers.add(reader);
+        if (reader.next()) {
+          keys.atRow.add(reader);
+        }
+      }
+      return keys;
+    } catch (RuntimeException e) {
+      keys.close();
+      throw e;
+    }
+  }
+
+  /** The next key and what it held; empty at the end. */
+  public Optional<Map.Entry<Key, Entry>> next() {
+    while (!here.hasNext()) {
+      if (atRow.isEmpty()) {
+        return Optional.empty();
+      }
+      here = mergeNextPosition().entrySet().iterator();
+    }
+    return Optional.of(here.next());
+  }
+
+  /** Merges all keys at the lowest ring position among the readers. */
+  private Map<Key, Entry> mergeNextPosition() {
+    long position = atRow.stream().mapToLong(SavedKeys::position).min().orElseThrow();
+    Map<Key, Entry> merged = new LinkedHashMap<>();
+    for (CheckpointReader reader : List.copyOf(atRow)) {
+      boolean more = true;
+      while (more && position(reader) == position) {
+        if (!isFlushed(reader.key(), reader.entry())) {
+          merged.merge(reader.key(), reader.entry(), SavedKeys::merge);
+        }
+        more = reader.next();
+      }
+      if (!more) {
+        atRow.remove(reader);
+      }
+    }
+    return merged;
+  }
+
+  /** How many keys of single nodes could not be read so far, and were skipped. */
+  public int unreadable() {
+    return readers.stream().mapToInt(CheckpointReader::unreadable).sum();
+  }
+
+  private static long position(CheckpointReader reader) {
+    return ScanPage.cursorAt(reader.key().slot(), reader.key().hash());
+  }
+
+  private boolean isFlushed(Key key, Entry entry) {
+    return readers.stream()
+        .anyMatch(reader -> entry.clock().lastChange() <= reader.flushedUpTo(key.database()));
+  }
+
+  private static Entry merge(Entry one, Entry other) {
+    boolean concurrent = one.clock().compare(other.clock()) == VectorClock.Order.CONCURRENT;
+    if (!concurrent || !RangeDifference.isNeeded(one, other)) {
+      return one.merge(other);
+    }
+    return one.elements().weightBytes() >= other.elements().weightBytes()
+        ? mergeInRanges(one, other)
+        : mergeInRanges(other, one);
+  }
+
+  /** Only the pages of the larger copy that change are held in memory. */
+  private static Entry mergeInRanges(Entry larger, Entry smaller) {
+    RangeDifference difference = new RangeDifference(larger, smaller, RangeLimits.DEFAULT);
+    while (!difference.isComplete()) {
+      difference.compareLocally();
+      difference.flush(UnaryOperator.identity());
+    }
+    return difference.result();
+  }
+
+  @Override
+  public void close() {
+    readers.forEach(CheckpointReader::close);
+  }
+}

@@ -1,0 +1,181 @@
+package dev.rondo.server.admin.console;
+
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.access.AccessControl;
+import dev.rondo.server.command.access.Denial;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.CommandTable;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.edge.acl.AccessLog;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.server.edge.acl.User;
+import dev.rondo.server.edge.acl.Users;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides who may see what: a browser gets no more than a client in its place would. Thread-safe.
+ */
+public final class ConsoleAccess {
+  /** Another site can point a name of its own at this machine, but none of these. */
+  private static final Pattern OWN_HOST =
+      Pattern.compile("(?i)(localhost|[0-9]+(\\.[0-9]+){3}|\\[[0-9a-f:.]+\\])(:[0-9]+)?");
+
+  private final Config config;
+  private final Users users;
+  private final AccessLog log;
+  private final CommandTable commands;
+  private final Logins logins;
+
+  /**
+   * The state of a browser's login.
+   *
+   * @param user null while a login is needed
+   * @param takesPassword false if a password would need TLS, which this connection has not
+   * @param tlsPort where the console has TLS; 0 for nowhere
+   */
+  public record State(
+      @Nullable String user, boolean isLoggedIn, boolean takesPassword, long tlsPort) {}
+
+  /**
+   * @param random makes tokens, so it must be secure
+   */
+  public ConsoleAccess(
+      Config config,
+      Users users,
+      AccessLog log,
+      CommandTable commands,
+      InstantSource clock,
+      RandomGenerator random) {
+    this.config = config;
+    this.users = users;
+    this.log = log;
+    this.commands = commands.withOwnNames();
+    this.logins = new Logins(clock, random);
+  }
+
+  State state(PageRequest request) {
+    return new State(
+        find(request).map(Account::name).orElse(null),
+        logins.find(request.token()).isPresent(),
+        takesPassword(request),
+        config.get(MonitoringSettings.CONSOLE_TLS_PORT));
+  }
+
+  /** The user of a request. */
+  Account account(PageRequest request) {
+    return find(request).orElseThrow(() -> new HttpError(HTTP_UNAUTHORIZED, "Log in first."));
+  }
+
+  private Optional<Account> find(PageRequest request) {
+    return logins
+        .find(request.token())
+        .or(() -> Optional.of(users.defaultAccount()).filter(Account::needsNoPassword))
+        .filter(account -> !account.needsNoPassword() || admitsWithoutPassword(request));
+  }
+
+  /**
+   * Where protected mode or certificates keep other machines out, only a password lets them in.
+   * Elsewhere the browser must use a known name: with a name of its own that points here, a foreign
+   * site could read the pages (DNS rebinding).
+   */
+  private boolean admitsWithoutPassword(PageRequest request) {
+    boolean needCertificates =
+        config.get(NetworkSettings.PORT) == 0
+            && config.get(TlsSettings.PORT) != 0
+            && config.get(TlsSettings.AUTH_CLIENTS) == TlsSettings.ClientCertificates.YES;
+    boolean isProtected =
+        config.get(NetworkSettings.PROTECTED_MODE) && users.defaultAccount().needsNoPassword();
+    boolean isOwnHost = OWN_HOST.matcher(request.host()).matches();
+    if (needCertificates || isProtected) {
+      return isOwnHost && request.from().getAddress().isLoopbackAddress();
+    }
+    String name = request.host().replaceFirst(":[0-9]+$", "");
+    return isOwnHost
+        || config.get(MonitoringSettings.CONSOLE_HOSTS).stream().anyMatch(name::equalsIgnoreCase);
+  }
+
+  private boolean takesPassword(PageRequest request) {
+    return request.isEncrypted() || config.get(TlsSettings.PORT) == 0;
+  }
+
+  /** Checks the fields {@code user} and {@code password}, and returns the token of the login. */
+  String logIn(PageRequest request) {
+    if (!takesPassword(request)) {
+      throw new HttpError(
+          HTTP_FORBIDDEN, "Clients use TLS, so the console takes a password only with TLS, too.");
+    }
+    byte[] name =
+        (request.text("user").isEmpty() ? User.DEFAULT : request.text("user")).getBytes(UTF_8);
+    Account account = users.authenticate(name, request.text("password").getBytes(UTF_8));
+    if (account == null) {
+      log.add(
+          new AccessLog.Refusal(
+              AccessLog.Reason.AUTH,
+              AccessLog.Context.TOPLEVEL,
+              "AUTH",
+              Bytes.text(name),
+              request.toString()));
+      throw new HttpError(
+          HTTP_UNAUTHORIZED, "The user or the password is wrong, or the user is disabled.");
+    }
+    if (account.needsNoPassword() && !admitsWithoutPassword(request)) {
+      throw new HttpError(
+          HTTP_FORBIDDEN,
+          "A user without a password is admitted only at localhost, a numeric address or a name in console-hosts; in protected mode only on the node's machine. Set requirepass, or log in as a user with a password.");
+    }
+    return logins.begin(account);
+  }
+
+  void logOut(PageRequest request) {
+    logins.end(request.token());
+  }
+
+  /**
+   * The user of a request, who must be allowed to run the command that shows the same as a page.
+   */
+  Account mayRun(PageRequest request, String... command) {
+    Account account = account(request);
+    byte[][] arguments = Stream.of(command).map(Bytes::of).toArray(byte[][]::new);
+    CommandSpec spec = Objects.requireNonNull(commands.resolve(arguments));
+    Denial denial = AccessControl.denial(account.user(), spec, arguments);
+    if (denial != null) {
+      throw new HttpError(
+          HTTP_FORBIDDEN,
+          denial.reason() == AccessLog.Reason.KEY
+              ? mayNotRead(account)
+              : "The user %s needs the permission +%s for this page."
+                  .formatted(account.name(), spec.name()));
+    }
+    return account;
+  }
+
+  /** Refuses the request unless its user may read a key and its metadata. */
+  void mayInspect(PageRequest request, byte[] key) {
+    Account account = mayRun(request, "ENTRY", Bytes.text(key));
+    if (!account.mayRead(key)) {
+      throw new HttpError(HTTP_FORBIDDEN, mayNotRead(account));
+    }
+  }
+
+  private static String mayNotRead(Account account) {
+    return "The user %s may not read this key.".formatted(account.name());
+  }
+
+  int databases() {
+    return config.get(StorageSettings.DATABASES);
+  }
+}

@@ -1,0 +1,245 @@
+package dev.rondo.server.admin.console;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.admin.doctor.Activity;
+import dev.rondo.server.admin.doctor.Activity.SlowCommand;
+import dev.rondo.server.admin.doctor.Agreement;
+import dev.rondo.server.admin.doctor.Doctor;
+import dev.rondo.server.admin.doctor.Facts;
+import dev.rondo.server.admin.doctor.Histories;
+import dev.rondo.server.admin.doctor.History;
+import dev.rondo.server.admin.doctor.Inquiry;
+import dev.rondo.server.admin.doctor.KeyText;
+import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.doctor.SlotMap;
+import dev.rondo.server.admin.doctor.Survey;
+import dev.rondo.server.admin.doctor.Topic;
+import dev.rondo.server.admin.doctor.Verdict;
+import dev.rondo.server.admin.logbook.EventList;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.storage.key.Slots;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of the pages. Each waits for other nodes for {@link Inquiry#PATIENCE_MILLIS} at
+ * most, and shows those that have answered. Thread-safe.
+ */
+public final class Pages {
+  private final Doctor doctor;
+  private final Inquiry inquiry;
+  private final Histories histories;
+  private final EventList events;
+  private final ConsoleAccess access;
+
+  /**
+   * The first page.
+   *
+   * @param figures by the id of each node that answered
+   * @param change the kind of the change of the ring; null for none
+   * @param plan that change in words, with its nodes
+   */
+  public record Overview(
+      Verdict verdict,
+      Map<String, Figures> figures,
+      @Nullable String change,
+      @Nullable String plan) {}
+
+  /** Those facts of a node that every user may see. */
+  public record Figures(
+      String version,
+      long uptimeMillis,
+      long keys,
+      long clients,
+      long storedBytes,
+      Facts.Disk disk,
+      Facts.@Nullable Repair repair,
+      Facts.@Nullable Move move) {}
+
+  /**
+   * The answers of several nodes.
+   *
+   * @param answers by the id of each node that answered
+   * @param missing the ids of the others
+   */
+  public record Answers<T>(Map<String, T> answers, List<String> missing) {}
+
+  /**
+   * A key's page.
+   *
+   * @param replicas their ids, in the order of the preference list
+   * @param agreement one sentence, as {@code rondo key} prints it
+   */
+  public record KeyPage(
+      long slot, List<String> replicas, String agreement, Map<String, Activity.Copy> copies) {}
+
+  public Pages(
+      Doctor doctor, Inquiry inquiry, Histories histories, EventList events, ConsoleAccess access) {
+    this.histories = histories;
+    this.events = events;
+    this.doctor = doctor;
+    this.inquiry = inquiry;
+    this.access = access;
+  }
+
+  Overview overview(PageRequest request) {
+    access.account(request);
+    doctor.refresh().join();
+    Survey survey = doctor.survey();
+    Map<String, Figures> figures = new HashMap<>();
+    survey
+        .facts()
+        .forEach(
+            (node, its) ->
+                figures.put(
+                    node.toString(),
+                    new Figures(
+                        its.version(),
+                        its.uptimeMillis(),
+                        its.keys(),
+                        its.clients(),
+                        its.memory().storedBytes(),
+                        its.disk(),
+                        its.repair(),
+                        its.move())));
+    Layout.Change change = survey.layout().change();
+    return new Overview(
+        Verdict.of(survey),
+        figures,
+        change == null ? null : change.kind(),
+        survey.layout().describeChange(Layout.Node::label).orElse(null));
+  }
+
+  SlotMap ring(PageRequest request) {
+    access.account(request);
+    return SlotMap.of(doctor.layout());
+  }
+
+  Answers<History.Samples> history(PageRequest request) {
+    access.account(request);
+    long after = request.number("after", Long.MAX_VALUE);
+    Answers<History.Samples> all = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
+    histories
+        .refresh(doctor.layout())
+        .forEach(
+            (node, hasAnswered) -> {
+              if (!hasAnswered.join()) {
+                all.missing().add(node.toString());
+              }
+              all.answers().put(node.toString(), histories.of(node).after(after));
+            });
+    return all;
+  }
+
+  /** They name users and settings. */
+  Map<String, List<EventList.Event>> events(PageRequest request) {
+    access.mayRun(request, "ACL", "LOG");
+    return Map.of("events", events.all());
+  }
+
+  Answers<Activity.Keys> keys(PageRequest request) {
+    Predicate<String> isVisible = keysOf(access.mayRun(request, "HOTSPOTS"));
+    return askAll(
+        Topic.KEYS,
+        List.of(),
+        Activity.Keys.class,
+        keys ->
+            new Activity.Keys(
+                keys.hot().stream().filter(hot -> isVisible.test(hot.key())).toList(),
+                keys.large().stream().filter(large -> isVisible.test(large.key())).toList()));
+  }
+
+  Answers<Activity.SlowCommands> slowCommands(PageRequest request) {
+    Predicate<String> isVisible = keysOf(access.mayRun(request, "SLOWLOG", "GET"));
+    return askAll(
+        Topic.SLOW,
+        List.of(),
+        Activity.SlowCommands.class,
+        all ->
+            new Activity.SlowCommands(
+                all.commands().stream()
+                    .map(
+                        slow ->
+                            new SlowCommand(
+                                slow.timeMillis(),
+                                slow.micros(),
+                                slow.command(),
+                                slow.keys().stream().filter(isVisible).toList(),
+                                slow.client(),
+                                slow.clientName()))
+                    .toList()));
+  }
+
+  Answers<Activity.Clients> clients(PageRequest request) {
+    access.mayRun(request, "CLIENT", "LIST");
+    return askAll(Topic.CLIENTS, List.of(), Activity.Clients.class, clients -> clients);
+  }
+
+  KeyPage key(PageRequest request) {
+    byte[] key = KeyText.parse(request.text("key"));
+    access.mayInspect(request, key);
+    long database = request.number("database", access.databases() - 1L);
+    int slot = Slots.of(key);
+    Layout layout = doctor.layout();
+    List<NodeId> replicas =
+        layout.ranges().stream()
+            .filter(range -> range.first() <= slot && slot <= range.last())
+            .flatMap(range -> range.replicas().stream())
+            .toList();
+    Map<String, Activity.Copy> copies =
+        ask(
+                layout.nodes().stream().filter(node -> replicas.contains(node.id())).toList(),
+                Topic.KEY,
+                List.of(Long.toString(database), KeyText.of(key)),
+                Activity.Copy.class,
+                copy -> copy)
+            .answers();
+    return new KeyPage(
+        slot,
+        replicas.stream().map(NodeId::toString).toList(),
+        Agreement.of(copies.values().stream().map(Activity.Copy::fields).toList(), replicas.size()),
+        copies);
+  }
+
+  private static Predicate<String> keysOf(Account account) {
+    return key -> account.mayRead(KeyText.parse(key));
+  }
+
+  private <T extends Record> Answers<T> askAll(
+      Topic topic, List<String> arguments, Class<T> type, UnaryOperator<T> visiblePart) {
+    return ask(doctor.layout().nodes(), topic, arguments, type, visiblePart);
+  }
+
+  private <T extends Record> Answers<T> ask(
+      List<Layout.Node> nodes,
+      Topic topic,
+      List<String> arguments,
+      Class<T> type,
+      UnaryOperator<T> visiblePart) {
+    Map<String, CompletableFuture<Optional<T>>> asked = new LinkedHashMap<>();
+    for (Layout.Node node : nodes) {
+      asked.put(
+          node.id().toString(),
+          node.canBeAsked()
+              ? inquiry.ask(node.id(), topic, arguments, type)
+              : CompletableFuture.completedFuture(Optional.empty()));
+    }
+    Map<String, T> answers = new LinkedHashMap<>();
+    List<String> missing = new ArrayList<>();
+    asked.forEach(
+        (id, answer) ->
+            answer
+                .join()
+                .map(visiblePart)
+                .ifPresentOrElse(its -> answers.put(id, its), () -> missing.add(id)));
+    return new Answers<>(answers, missing);
+  }
+}

@@ -1,0 +1,14 @@
+/**
+ * The console in the browser: its files, its logins, and the JSON that its pages show.
+ *
+ * <p>{@link dev.rondo.server.admin.console.Console} routes the requests, {@code ConsoleAccess} has
+ * the rules of access, and {@code Pages} asks the nodes. Nothing here changes the cluster. The
+ * files are in this package's directory of the resources; they need no build.
+ *
+ * <p>In this module it may use {@code acl}, {@code command}, {@code config}, {@code doctor}, {@code
+ * json} and {@code logbook}.
+ */
+@NullMarked
+package dev.rondo.server.admin.console;
+
+import org.jspecify.annotations.NullMarked;

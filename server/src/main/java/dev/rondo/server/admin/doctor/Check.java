@@ -1,0 +1,49 @@
+package dev.rondo.server.admin.doctor;
+
+import dev.rondo.server.support.json.Json;
+
+/** The kinds of findings, the gravest first. {@code docs/DOCTOR.md} has a section for each. */
+public enum Check {
+  NO_QUORUM(Severity.CRITICAL),
+  DISK_FULL(Severity.CRITICAL),
+  WRITES_REFUSED(Severity.CRITICAL),
+  MAXMEMORY_REACHED(Severity.CRITICAL),
+  MIN_REPLICAS_UNMET(Severity.CRITICAL),
+  NODE_DOWN(Severity.WARNING),
+  NODE_SILENT(Severity.WARNING),
+  NODE_RECOVERING(Severity.WARNING),
+  RECOVERY_INCOMPLETE(Severity.WARNING),
+  NODE_CATCHING_UP(Severity.WARNING),
+  NO_SPARE_REPLICA(Severity.WARNING),
+  TRANSACTION_OPEN(Severity.WARNING),
+  RING_CHANGE_STUCK(Severity.WARNING),
+  DISK_LOW(Severity.WARNING),
+  MAXMEMORY_NEAR(Severity.WARNING),
+  MEMORY_TOO_SMALL(Severity.WARNING),
+  HINTS_PILE_UP(Severity.WARNING),
+  REPAIR_OVERDUE(Severity.WARNING),
+  CLOCK_OFFSET(Severity.WARNING),
+  CERTIFICATE_EXPIRES(Severity.WARNING),
+  SETTINGS_DIFFER(Severity.WARNING),
+  USERS_DIFFER(Severity.WARNING),
+  BUS_WITHOUT_SECRET(Severity.ADVICE),
+  BACKUP_MISSING(Severity.ADVICE),
+  BACKUP_OLD(Severity.ADVICE),
+  OLDER_VERSION(Severity.ADVICE),
+  SCRIPT_OVER_SLOTS(Severity.ADVICE);
+
+  private final Severity severity;
+
+  Check(Severity severity) {
+    this.severity = severity;
+  }
+
+  public Severity severity() {
+    return severity;
+  }
+
+  /** A finding of this kind. */
+  Finding found(String text, String remedy, String command) {
+    return new Finding(Json.name(this), severity, text, remedy, command);
+  }
+}

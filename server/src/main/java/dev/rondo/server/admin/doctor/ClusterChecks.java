@@ -1,0 +1,199 @@
+package dev.rondo.server.admin.doctor;
+
+import static dev.rondo.server.admin.doctor.Words.duration;
+
+import dev.rondo.server.admin.doctor.Layout.Node;
+import dev.rondo.server.admin.doctor.Layout.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The findings that come from comparing the nodes, or that usually concern all of them. */
+final class ClusterChecks {
+  private static final Duration STUCK_AFTER = Duration.ofMinutes(5);
+
+  /** A daily backup may be late by some hours. */
+  private static final Duration BACKUP_OLD_AFTER = Duration.ofHours(36);
+
+  private static final String BACKUP_REMEDY = "Set backup-dir, and run this every day:";
+
+  private final Survey survey;
+  private final Map<Node, Facts> answers;
+  private final Consumer<Finding> findings;
+
+  private ClusterChecks(Survey survey, Consumer<Finding> findings) {
+    this.survey = survey;
+    this.answers = survey.answers();
+    this.findings = findings;
+  }
+
+  static void run(Survey survey, Consumer<Finding> findings) {
+    ClusterChecks checks = new ClusterChecks(survey, findings);
+    Optional.ofNullable(survey.layout().change()).ifPresent(checks::change);
+    checks.settings();
+    checks.secrets();
+    checks.bus();
+    checks.backups();
+    checks.versions();
+  }
+
+  private void change(Layout.Change change) {
+    List<String> missing =
+        survey.layout().nodes().stream()
+            .filter(node -> node.state() == State.DOWN && change.participants().contains(node.id()))
+            .map(Node::label)
+            .toList();
+    long stillMillis =
+        answers.values().stream()
+            .mapToLong(facts -> facts.move() == null ? 0 : facts.move().stillMillis())
+            .min()
+            .orElse(0);
+    String subject = "The change of the ring (%s)".formatted(change.kind());
+    if (!missing.isEmpty()) {
+      findings.accept(
+          Check.RING_CHANGE_STUCK.found(
+              "%s waits for %s.".formatted(subject, Words.list(missing)),
+              "Start the nodes that are down, or cancel the change:",
+              "rondo cancel"));
+    } else if (stillMillis > STUCK_AFTER.toMillis()) {
+      findings.accept(
+          Check.RING_CHANGE_STUCK.found(
+              "%s has made no progress for %s.".formatted(subject, duration(stillMillis)),
+              "Look for errors in the logs of the nodes, or cancel the change:",
+              "rondo cancel"));
+    }
+  }
+
+  private void settings() {
+    Map<String, Map<String, List<String>>> nodesByValue = new TreeMap<>();
+    answers.forEach(
+        (node, facts) ->
+            facts
+                .settings()
+                .forEach(
+                    (setting, value) ->
+                        nodesByValue
+                            .computeIfAbsent(setting, any -> new TreeMap<>())
+                            .computeIfAbsent(value, any -> new ArrayList<>())
+                            .add(node.label())));
+    nodesByValue.forEach(
+        (setting, values) -> {
+          if (values.size() > 1) {
+            String which =
+                values.entrySet().stream()
+                    .map(
+                        value ->
+                            "\"%s\" on %s".formatted(value.getKey(), Words.list(value.getValue())))
+                    .collect(Collectors.joining("; "));
+            findings.accept(
+                Check.SETTINGS_DIFFER.found(
+                    "%s is %s.".formatted(setting, which),
+                    "Give all nodes the same value, in their config files too.",
+                    ""));
+          }
+        });
+  }
+
+  private void secrets() {
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    answers.forEach(
+        (node, facts) ->
+            Optional.ofNullable(facts.secrets())
+                .ifPresent(
+                    hash ->
+                        groups
+                            .computeIfAbsent(hash, first -> new ArrayList<>())
+                            .add(node.label())));
+    if (groups.size() > 1) {
+      findings.accept(
+          Check.USERS_DIFFER.found(
+              "The passwords or users of %s."
+                  .formatted(
+                      groups.values().stream()
+                          .map(Words::list)
+                          .collect(Collectors.joining(" differ from those of "))),
+              "Some nodes refuse clients that others admit. ACL SETUSER changes a user on all nodes, and this sets one password:",
+              "rondo config set requirepass PASSWORD"));
+    }
+  }
+
+  private void bus() {
+    nodesWhere(Facts::isBusOpen)
+        .ifPresent(
+            nodes ->
+                findings.accept(
+                    Check.BUS_WITHOUT_SECRET.found(
+                        "There is no cluster-secret on %s, so the port for nodes does not protect the data."
+                            .formatted(nodes),
+                        "Set the same cluster-secret on all nodes, or encrypt with tls-cluster.",
+                        "")));
+  }
+
+  private void backups() {
+    String command =
+        survey.layout().nodes().size() == 1
+            ? "rondo backup --keep 7"
+            : "rondo backup --all-nodes --keep 7";
+    nodesWhere(facts -> facts.backupMillis() == null)
+        .ifPresent(
+            nodes ->
+                findings.accept(
+                    Check.BACKUP_MISSING.found(
+                        "There is no backup of %s.".formatted(nodes), BACKUP_REMEDY, command)));
+    long oldest = answers.values().stream().mapToLong(this::backupAgeMillis).max().orElse(0);
+    nodesWhere(facts -> backupAgeMillis(facts) > BACKUP_OLD_AFTER.toMillis())
+        .ifPresent(
+            nodes ->
+                findings.accept(
+                    Check.BACKUP_OLD.found(
+                        "The last backup of %s is %s old.".formatted(nodes, duration(oldest)),
+                        "Find out why the daily backup fails, and run:",
+                        command)));
+  }
+
+  private long backupAgeMillis(Facts facts) {
+    return facts.backupMillis() == null ? 0 : survey.nowMillis() - facts.backupMillis();
+  }
+
+  private void versions() {
+    List<String> older =
+        survey.layout().nodes().stream()
+            .filter(node -> !node.isUpgraded())
+            .map(Node::label)
+            .toList();
+    if (!older.isEmpty()) {
+      findings.accept(
+          Check.OLDER_VERSION.found(
+              "An older version runs on %s.".formatted(Words.list(older)),
+              "Upgrade one node at a time. Before each, run:",
+              "rondo doctor --may-stop NODE --wait"));
+    } else if (survey.layout().isUpgrading()) {
+      findings.accept(
+          Check.OLDER_VERSION.found(
+              "The upgrade is not complete.",
+              "It completes when all nodes are up and the ring does not change. To see them, run:",
+              "rondo status"));
+    }
+  }
+
+  /** Names the nodes that meet a condition; empty for none. */
+  private Optional<String> nodesWhere(Predicate<Facts> condition) {
+    List<String> names =
+        answers.entrySet().stream()
+            .filter(answer -> condition.test(answer.getValue()))
+            .map(answer -> answer.getKey().label())
+            .toList();
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        names.size() > 1 && names.size() == answers.size() ? "any node" : Words.list(names));
+  }
+}

@@ -1,0 +1,129 @@
+package dev.rondo.server.admin.doctor;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node knows about itself, for the verdict. Moments are milliseconds since 1970.
+ *
+ * @param isServing false while it joins, catches up or stops
+ * @param keys in all databases, copies included
+ * @param hints for each node that misses writes
+ * @param certificateExpiresMillis of the certificate that expires first; null without TLS
+ * @param backupMillis when it last wrote its part of a backup; null for never
+ * @param isBusOpen whether it admits other nodes without a secret or a certificate
+ * @param minReplicas {@code min-replicas-to-write}; null if it is not in force
+ * @param recovery null unless it may have lost writes
+ * @param openTransaction null unless it has recently failed to end one
+ * @param spreadScript the busiest script with keys of several slots; null for none
+ * @param secrets a short hash of its users and passwords, which no finding shows; null from the
+ *     previous release
+ * @param settings those that should be equal on all nodes
+ */
+public record Facts(
+    String version,
+    long uptimeMillis,
+    boolean isServing,
+    long keys,
+    long clients,
+    Disk disk,
+    Memory memory,
+    List<Hints> hints,
+    @Nullable Repair repair,
+    @Nullable Move move,
+    @Nullable Long certificateExpiresMillis,
+    @Nullable Long backupMillis,
+    boolean isBusOpen,
+    @Nullable Long minReplicas,
+    @Nullable Recovery recovery,
+    @Nullable OpenTransaction openTransaction,
+    @Nullable SpreadScript spreadScript,
+    @Nullable String secrets,
+    Map<String, String> settings) {
+
+  /**
+   * The data directory and its disk.
+   *
+   * @param reservedBytes the setting {@code min-free-disk}
+   * @param isFull whether commands that add data are refused because the disk is full
+   * @param isWritable false when it is full or has failed
+   */
+  public record Disk(
+      long dataBytes, long freeBytes, long reservedBytes, boolean isFull, boolean isWritable) {}
+
+  /**
+   * How the data fit the memory.
+   *
+   * @param storedBytes the size of all keys and values
+   * @param cacheBytes how much the caches can hold
+   * @param limitBytes {@code maxmemory}, if writes are refused above it; otherwise 0
+   * @param reads in about the last minute
+   * @param diskReads those of them that waited for the disk
+   * @param fullDatabases how many databases refuse new data because of a limit; null for none
+   */
+  public record Memory(
+      long storedBytes,
+      long cacheBytes,
+      long limitBytes,
+      long reads,
+      long diskReads,
+      @Nullable Long fullDatabases) {}
+
+  /**
+   * The writes that another node misses.
+   *
+   * @param target the id of the node that misses writes
+   * @param isOverflown whether hints were dropped, so that repair has to find these writes
+   */
+  public record Hints(String target, long count, long bytes, boolean isOverflown) {}
+
+  /**
+   * Anti-entropy; only members of a cluster have it.
+   *
+   * @param slots of the pass that is under way; 0 for none
+   * @param isUrgent whether that pass was requested, or replaces dropped hints
+   * @param ageMillis since the last pass ended, or since the start
+   * @param intervalMillis how long a pass should take
+   */
+  public record Repair(
+      long slotsDone,
+      long slots,
+      boolean isUrgent,
+      long differences,
+      long ageMillis,
+      long intervalMillis) {}
+
+  /**
+   * The merge of the other replicas after this node may have lost writes.
+   *
+   * @param counts whether it has given up waiting for them, and serves
+   * @param unmerged the ids of the nodes whose copies it has yet to merge
+   */
+  public record Recovery(boolean counts, List<String> unmerged) {}
+
+  /**
+   * This node's part in the change of the ring that is under way.
+   *
+   * @param slots that it has to fetch
+   * @param stillMillis for how long it has seen no progress
+   * @param bytes that it has fetched; null from the previous release
+   * @param millis for how long it has fetched; the same
+   */
+  public record Move(
+      long slotsDone, long slots, long stillMillis, @Nullable Long bytes, @Nullable Long millis) {}
+
+  /**
+   * A transaction whose keys wait for its end.
+   *
+   * @param id the time and the origin of its mark
+   */
+  public record OpenTransaction(String id, long ledgerSlot, long ageMillis, String reason) {}
+
+  /**
+   * A script or function.
+   *
+   * @param runs on this node, in about the last minute
+   */
+  public record SpreadScript(String name, long runs) {}
+}

@@ -1,0 +1,82 @@
+package dev.rondo.server.admin.doctor;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.admin.doctor.Layout.Node;
+import dev.rondo.server.admin.doctor.Layout.State;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Everything that a verdict is based on.
+ *
+ * @param facts of the nodes that answered
+ * @param silent the nodes that were asked, and did not answer
+ * @param nowMillis since 1970
+ */
+public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent, long nowMillis) {
+
+  /** A node's state by gossip, unless its own answer is worse: that is more recent. */
+  State stateOf(Node node) {
+    Facts own = facts.get(node.id());
+    if (node.state() != State.DOWN && silent.contains(node.id())) {
+      return State.SILENT;
+    }
+    return node.state() == State.UP && own != null && !own.isServing()
+        ? State.CATCHING_UP
+        : node.state();
+  }
+
+  /** Whether a quorum can rely on a node: it has all its data, and accepts writes. */
+  public boolean isSound(Node node) {
+    State state = stateOf(node);
+    return (state == State.UP || state == State.JOINING) && isWritable(node);
+  }
+
+  /** Whether a node's disk accepts writes, as far as is known. */
+  boolean isWritable(Node node) {
+    Facts own = facts.get(node.id());
+    return own == null || own.disk().isWritable();
+  }
+
+  /** Whether a node's data have reached their limit, as far as is known. */
+  boolean isFull(Node node) {
+    Facts own = facts.get(node.id());
+    return own != null && own.memory().fullDatabases() != null;
+  }
+
+  /** Whether a node does not count, because it may have lost writes. */
+  boolean isRecovering(Node node) {
+    Facts own = facts.get(node.id());
+    return own != null && own.recovery() != null && !own.recovery().counts();
+  }
+
+  /** The highest {@code min-replicas-to-write} of the nodes that answered. */
+  int minReplicas() {
+    return facts.values().stream()
+        .mapToInt(own -> own.minReplicas() == null ? 0 : own.minReplicas().intValue())
+        .max()
+        .orElse(0);
+  }
+
+  /** The nodes that answered, with their facts. */
+  Map<Node, Facts> answers() {
+    Map<Node, Facts> answers = new LinkedHashMap<>();
+    for (Node node : layout.nodes()) {
+      Facts own = facts.get(node.id());
+      if (own != null) {
+        answers.put(node, own);
+      }
+    }
+    return answers;
+  }
+
+  /** The name or address of a node, or its id if it is not known. */
+  String nameOf(String id) {
+    return layout.nodes().stream()
+        .filter(node -> node.id().toString().equals(id))
+        .map(Node::label)
+        .findFirst()
+        .orElse(id);
+  }
+}

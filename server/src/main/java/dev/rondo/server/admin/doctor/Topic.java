@@ -1,0 +1,11 @@
+package dev.rondo.server.admin.doctor;
+
+/** What a node can be asked about itself; see {@code server/DOCTOR.md}. */
+public enum Topic {
+  FACTS,
+  HISTORY,
+  KEYS,
+  SLOW,
+  CLIENTS,
+  KEY
+}

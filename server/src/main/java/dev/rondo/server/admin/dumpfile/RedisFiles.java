@@ -1,0 +1,146 @@
+package dev.rondo.server.admin.dumpfile;
+
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.redis.rdb.DumpFile;
+import dev.rondo.storage.files.DurableFiles;
+import dev.rondo.storage.files.Inventory;
+import dev.rondo.storage.store.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of Redis in the data directory. A single node loads the dump file at its first start;
+ * otherwise the log says how to import the data. The files are never changed.
+ */
+public final class RedisFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(RedisFiles.class);
+
+  /** Exists while the store has nothing but keys of the dump file, so the load may start again. */
+  private static final String LOADING = "LOADING";
+
+  private final int databases;
+  private final Path directory;
+  private final Path marker;
+  private final Path dump;
+  private final @Nullable Path newerLog;
+
+  /** Data of Redis in the working directory, where Redis keeps them unless it is given a dir. */
+  private final @Nullable Path elsewhere;
+
+  private final boolean isCluster;
+  private final boolean loads;
+  private boolean hasLoaded;
+
+  /** Decides whether to load; before the store is opened, because that creates its files. */
+  public RedisFiles(Config config, Path workingDirectory) throws IOException {
+    databases = config.get(StorageSettings.DATABASES);
+    directory = config.get(StorageSettings.DIR).toAbsolutePath();
+    marker = directory.resolve(LOADING);
+    dump = directory.resolve(config.get(StorageSettings.DBFILENAME));
+    newerLog =
+        newerThanDump(
+            directory.resolve(config.get(StorageSettings.APPENDFILENAME)),
+            directory.resolve(config.get(StorageSettings.APPENDDIRNAME)));
+    elsewhere =
+        Stream.of(
+                StorageSettings.APPENDDIRNAME,
+                StorageSettings.APPENDFILENAME,
+                StorageSettings.DBFILENAME)
+            .map(name -> workingDirectory.resolve(config.get(name)))
+            .filter(Files::exists)
+            .findFirst()
+            .orElse(null);
+    isCluster = ClusterSettings.isCluster(config);
+    boolean canLoad = Files.isRegularFile(dump) && newerLog == null && !isCluster;
+    if (Files.exists(marker) && !canLoad) {
+      throw new IOException(
+          "the load of %s was interrupted and cannot be repeated. To start empty, delete %s, db, log, bodies and %s in %s"
+              .formatted(dump, LOADING, Inventory.NAME, directory));
+    }
+    boolean isNew =
+        Stream.of("db", Inventory.NAME).map(directory::resolve).noneMatch(Files::exists);
+    loads = canLoad && (Files.exists(marker) || isNew);
+    if (loads && !Files.exists(marker)) {
+      DurableFiles.write(marker, new byte[0]);
+    }
+  }
+
+  private @Nullable Path newerThanDump(Path file, Path folder) throws IOException {
+    List<Path> logs = new ArrayList<>(List.of(file));
+    if (Files.isDirectory(folder)) {
+      try (Stream<Path> parts = Files.list(folder)) {
+        parts.forEach(logs::add);
+      }
+    }
+    for (Path log : logs) {
+      if (Files.isRegularFile(log)
+          && (!Files.isRegularFile(dump)
+              || Files.getLastModifiedTime(log).compareTo(Files.getLastModifiedTime(dump)) > 0)) {
+        return log;
+      }
+    }
+    return null;
+  }
+
+  /** For a start that fails: Redis may still be running, and write a newer dump file. */
+  public void loadAgainAtNextStart() throws IOException {
+    if (hasLoaded) {
+      DurableFiles.write(marker, new byte[0]);
+    }
+  }
+
+  /** Loads the dump file, or explains why an empty node has not; before clients can connect. */
+  public void load(Store store, Supplier<DumpLoader> loader) throws IOException {
+    if (loads) {
+      loader.get().load(DumpFile.open(dump));
+      Files.delete(marker);
+      hasLoaded = true;
+      DurableFiles.force(directory);
+    } else if (IntStream.range(0, databases).allMatch(database -> store.size(database) == 0)) {
+      explanation().ifPresent(RedisFiles::warn);
+    }
+  }
+
+  /** Why the data of Redis are not loaded, if there are any. */
+  Optional<String> explanation() {
+    String importLive =
+        "Start Redis with it on another port, and run: rondo import redis://HOST:PORT";
+    if (newerLog != null) {
+      return Optional.of(
+          newerLog + " is an append-only file, and no dump file is as new. " + importLive);
+    } else if (Files.isRegularFile(dump)) {
+      return Optional.of(
+          (isCluster
+                  ? "a node of a cluster loads no dump file"
+                  : "a dump file is loaded only at the first start")
+              + ". To load it, run: rondo import "
+              + dump);
+    }
+    return Optional.ofNullable(elsewhere)
+        .map(
+            file ->
+                file
+                    + " is outside the data directory "
+                    + directory
+                    + ". "
+                    + (file.endsWith(dump.getFileName())
+                        ? "To load it, run: rondo import " + file
+                        : importLive));
+  }
+
+  private static void warn(String why) {
+    LOG.warn("*** THE DATA OF REDIS ARE NOT LOADED *** {}", why);
+  }
+}

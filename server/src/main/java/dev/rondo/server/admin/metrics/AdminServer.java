@@ -1,0 +1,162 @@
+package dev.rondo.server.admin.metrics;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The HTTP pages for monitoring: {@code /metrics} is Prometheus's text, and each probe, such as
+ * {@code /health}, answers 200 or 503 with one line. These ask for no password. All other paths are
+ * the console's. What exceeds its threads and a short queue makes the accepting thread wait.
+ */
+public final class AdminServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+  /** A browser opens six connections, and with TLS each holds a thread until its first request. */
+  private static final int THREADS = 32;
+
+  private static final int IDLE_SECONDS = 60;
+  private static final int QUEUE = 16;
+  private static final int OK = 200;
+
+  private static final int METHOD_NOT_ALLOWED = 405;
+  private static final int INTERNAL_ERROR = 500;
+  private static final int UNAVAILABLE = 503;
+
+  /**
+   * The answer of a probe.
+   *
+   * @param healthy whether the node passes it
+   * @param text one line that says so, or why not
+   */
+  public record Health(boolean healthy, String text) {}
+
+  private record Page(int status, String type, String text) {
+    static Page plain(int status, String line) {
+      return new Page(status, "text/plain; charset=utf-8", line + "\n");
+    }
+  }
+
+  private final HttpServer http;
+  private final ThreadPoolExecutor threads;
+
+  private AdminServer(HttpServer http, ThreadPoolExecutor threads) {
+    this.http = http;
+    this.threads = threads;
+  }
+
+  /**
+   * Starts serving.
+   *
+   * @param address where; port 0 takes a free one
+   * @param tls encrypts the pages; null for none
+   * @param metrics gives the text of {@code /metrics}
+   * @param probes by their paths
+   * @param console serves all other paths
+   * @throws IOException when the address cannot be listened on
+   */
+  public static AdminServer start(
+      InetSocketAddress address,
+      @Nullable SSLContext tls,
+      Supplier<String> metrics,
+      Map<String, Supplier<Health>> probes,
+      HttpHandler console)
+      throws IOException {
+    HttpServer http = create(address, tls);
+    AtomicInteger number = new AtomicInteger();
+    ThreadPoolExecutor threads =
+        new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUE),
+            task -> {
+              Thread thread = new Thread(task, "rondo-admin-" + number.incrementAndGet());
+              thread.setDaemon(true);
+              return thread;
+            },
+            new ThreadPoolExecutor.CallerRunsPolicy());
+    threads.allowCoreThreadTimeOut(true);
+    http.setExecutor(threads);
+    Map<String, Supplier<Page>> pages = new HashMap<>();
+    pages.put(
+        "/metrics", () -> new Page(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+    probes.forEach((path, probe) -> pages.put(path, () -> page(probe.get())));
+    http.createContext(
+        "/",
+        exchange -> {
+          Supplier<Page> page = pages.get(exchange.getRequestURI().getPath());
+          if (page == null) {
+            console.handle(exchange);
+          } else {
+            answer(exchange, page);
+          }
+        });
+    http.start();
+    return new AdminServer(http, threads);
+  }
+
+  private static HttpServer create(InetSocketAddress address, @Nullable SSLContext tls)
+      throws IOException {
+    if (tls == null) {
+      return HttpServer.create(address, QUEUE);
+    }
+    HttpsServer https = HttpsServer.create(address, QUEUE);
+    https.setHttpsConfigurator(new HttpsConfigurator(tls));
+    return https;
+  }
+
+  /** Where it listens. */
+  public InetSocketAddress address() {
+    return http.getAddress();
+  }
+
+  @Override
+  public void close() {
+    http.stop(0);
+    threads.shutdownNow();
+  }
+
+  private static Page page(Health now) {
+    return Page.plain(now.healthy() ? OK : UNAVAILABLE, now.text());
+  }
+
+  private static void answer(HttpExchange exchange, Supplier<Page> pages) throws IOException {
+    boolean head = exchange.getRequestMethod().equals("HEAD");
+    Page page;
+    try {
+      page =
+          head || exchange.getRequestMethod().equals("GET")
+              ? pages.get()
+              : Page.plain(METHOD_NOT_ALLOWED, "method not allowed");
+    } catch (RuntimeException e) {
+      LOG.error("event=admin-page-failed path={}", exchange.getRequestURI().getPath(), e);
+      page = Page.plain(INTERNAL_ERROR, "internal error");
+    }
+    byte[] body = page.text().getBytes(StandardCharsets.UTF_8);
+    try (exchange) {
+      exchange.getResponseHeaders().set("Content-Type", page.type());
+      exchange.sendResponseHeaders(page.status(), head ? -1 : body.length);
+      if (!head) {
+        exchange.getResponseBody().write(body);
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.rondo.server.admin.metrics;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Error replies by their first word. Scripts can make up words, so beyond {@value #MAX_PREFIXES}
+ * different ones the rest is counted under {@value #OVERFLOW}, as in Redis. Thread-safe.
+ */
+public final class ErrorStatistics {
+  static final int MAX_PREFIXES = 128;
+  static final String OVERFLOW = "ERRORSTATS_OVERFLOW";
+
+  /** The maximum length of the first word, as in Redis; a longer one is counted as ERR. */
+  private static final int MAX_PREFIX_CHARS = 31;
+
+  private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
+
+  /**
+   * An error was answered.
+   *
+   * @param error the reply without its dash: {@code WRONGTYPE Operation against a key ...}
+   */
+  public void count(String error) {
+    String prefix = prefixOf(error);
+    LongAdder counter = counts.get(prefix);
+    if (counter == null) {
+      counter =
+          counts.computeIfAbsent(
+              counts.size() < MAX_PREFIXES ? prefix : OVERFLOW, key -> new LongAdder());
+    }
+    counter.increment();
+  }
+
+  private static String prefixOf(String error) {
+    int blank = error.indexOf(' ');
+    return blank > 0 && blank <= MAX_PREFIX_CHARS ? error.substring(0, blank) : "ERR";
+  }
+
+  /** How often each first word was answered, by word. */
+  public SortedMap<String, Long> figures() {
+    SortedMap<String, Long> figures = new TreeMap<>();
+    counts.forEach((prefix, counter) -> figures.put(prefix, counter.sum()));
+    return figures;
+  }
+
+  /** Resets the counters, as CONFIG RESETSTAT does. */
+  public void reset() {
+    counts.clear();
+  }
+}

@@ -1,0 +1,128 @@
+package dev.rondo.server.admin.status;
+
+import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.command.cluster.ClusterReport;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.FailoverSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.edge.acl.Users;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the states of a cluster's node that only an operator can end, for as long as they last. */
+public final class ClusterWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterWarnings.class);
+
+  private static final int CHECK_MILLIS = 2_000;
+
+  /**
+   * A state is logged at its second check: after a start, gossip needs a moment to name all nodes.
+   */
+  private static final int FIRST_LOGGED_CHECK = 2;
+
+  private static final int CHECKS_PER_HOUR = 3_600_000 / CHECK_MILLIS;
+
+  private final Config config;
+  private final Users users;
+  private final Supplier<ClusterReport> report;
+  private final BooleanSupplier isReplacing;
+  private final Scheduler scheduler;
+
+  /** For each present warning, how many checks in a row have found it. */
+  private final Map<String, Long> checks = new HashMap<>();
+
+  public ClusterWarnings(
+      Config config,
+      Users users,
+      Supplier<ClusterReport> report,
+      BooleanSupplier isReplacing,
+      Scheduler scheduler) {
+    this.isReplacing = isReplacing;
+    this.config = config;
+    this.users = users;
+    this.report = report;
+    this.scheduler = scheduler;
+  }
+
+  /** Checks regularly, on the scheduler's thread. */
+  public void start() {
+    var unused = scheduler.schedule(CHECK_MILLIS, this::check);
+  }
+
+  private void check() {
+    start();
+    List<String> warnings =
+        Stream.of(missingSecret(), missingReplacement(), handoffToOtherPort())
+            .flatMap(Optional::stream)
+            .toList();
+    checks.keySet().retainAll(warnings);
+    for (String warning : warnings) {
+      if (checks.merge(warning, 1L, Long::sum) % CHECKS_PER_HOUR == FIRST_LOGGED_CHECK) {
+        LOG.warn("{}", warning);
+      }
+    }
+  }
+
+  private Optional<String> missingSecret() {
+    if (users.protectsNothing()
+        || !config.get(ClusterSettings.SECRET).isEmpty()
+        || config.get(TlsSettings.CLUSTER) == TlsSettings.BetweenNodes.YES) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "cluster-secret is not set, so %s can read and write all data through the port for nodes. Set the same cluster-secret on all nodes"
+            .formatted(
+                users.defaultAccount().needsNoPassword()
+                    ? "any program"
+                    : "a program that knows the id of a member"));
+  }
+
+  /** redis-py takes only the host from MOVING. */
+  public static Optional<String> handoffToOtherPort(
+      String handoff, int ownPort, IntStream memberPorts) {
+    if (handoff.isEmpty()) {
+      return Optional.empty();
+    }
+    IntStream named =
+        handoff.equals(FailoverSettings.OTHER_NODE)
+            ? memberPorts
+            : IntStream.of(NodeAddress.parse(handoff).port());
+    return named.allMatch(port -> port == ownPort)
+        ? Optional.empty()
+        : Optional.of(
+            "handoff-address names another port than %d. redis-py ignores the port in MOVING, and keeps the one that it connected to"
+                .formatted(ownPort));
+  }
+
+  private Optional<String> handoffToOtherPort() {
+    String handoff = config.get(FailoverSettings.HANDOFF_ADDRESS);
+    ClusterReport now = report.get();
+    ClusterReport.KnownNode self = now.node(now.self());
+    return self == null
+        ? Optional.empty()
+        : handoffToOtherPort(
+            handoff,
+            self.member().clientAddress().port(),
+            now.present().stream().mapToInt(node -> node.member().clientAddress().port()));
+  }
+
+  private Optional<String> missingReplacement() {
+    ClusterReport now = report.get();
+    return now.mayReplace(now.self())
+        .filter(lost -> !isReplacing.getAsBoolean())
+        .map(
+            lost ->
+                "this node holds no data, and cannot join while node %s is down. If that node is lost, run: rondo replace %s %s"
+                    .formatted(lost, lost, now.self()));
+  }
+}

@@ -1,0 +1,243 @@
+package dev.rondo.server.admin.status;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.antientropy.RepairStatus;
+import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.movement.MoveProgress;
+import dev.rondo.cluster.node.Node;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.transaction.StuckTransaction;
+import dev.rondo.server.admin.doctor.Facts;
+import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.logbook.EventList;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.routing.DoctorQuestion;
+import dev.rondo.server.support.json.Json;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.store.HintStore;
+import dev.rondo.storage.version.HybridClock;
+import dev.rondo.storage.version.Mark;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The view of a member of a cluster. */
+public final class MemberClusterView implements ClusterView {
+  private static final Comparator<Layout.Node> BY_PLACE =
+      Comparator.comparing(Layout.Node::dataCentre)
+          .thenComparing(Layout.Node::rack)
+          .thenComparing(node -> node.label().length())
+          .thenComparing(Layout.Node::label);
+
+  /** Each step of a change of the ring changes one of these figures. */
+  private record Progress(long epoch, long slots, long bytes) {}
+
+  private final Node node;
+  private final Config config;
+  private final HintStore hints;
+  private final EventList events;
+  private final InstantSource clock;
+  private final LongSupplier nanoClock;
+  private final long startedNanos;
+  private Progress progress = new Progress(0, 0, 0);
+  private volatile long progressNanos;
+
+  public MemberClusterView(
+      Node node,
+      Config config,
+      HintStore hints,
+      EventList events,
+      InstantSource clock,
+      LongSupplier nanoClock) {
+    this.events = events;
+    this.node = node;
+    this.config = config;
+    this.hints = hints;
+    this.clock = clock;
+    this.nanoClock = nanoClock;
+    this.startedNanos = nanoClock.getAsLong();
+    this.progressNanos = startedNanos;
+  }
+
+  /** Notes the progress of a change of the ring; to be called regularly, on one thread. */
+  public void tick() {
+    MoveProgress move = node.moveProgress();
+    Progress now = new Progress(node.state().epoch(), move.slotsDone(), move.bytesTaken());
+    if (!now.equals(progress)) {
+      progress = now;
+      progressNanos = nanoClock.getAsLong();
+    }
+  }
+
+  @Override
+  public Layout layout(Supplier<String> address) {
+    MembershipView view = node.members();
+    Topology topology = node.topology();
+    Map<NodeId, Long> clocks = node.clocks().offsetsMillis();
+    Map<NodeId, Layout.Node> nodes = new HashMap<>();
+    for (Member member : view.members()) {
+      if (!member.hasLeft() || member.id().equals(view.self().id())) {
+        nodes.put(member.id(), describe(member, view, clocks.getOrDefault(member.id(), 0L)));
+      }
+    }
+    if (topology != null) {
+      Stream.of(topology.origin(), topology.target())
+          .flatMap(ring -> ring.nodes().stream())
+          .forEach(
+              placed ->
+                  nodes.computeIfAbsent(
+                      placed.id(),
+                      id ->
+                          new Layout.Node(
+                              id,
+                              id.toString(),
+                              placed.dataCentre(),
+                              placed.rack(),
+                              Layout.State.DOWN,
+                              0,
+                              true,
+                              events.nameOf(id),
+                              events.downSinceMillis(id))));
+    }
+    return new Layout(
+        view.self().id(),
+        nodes.values().stream().sorted(BY_PLACE).toList(),
+        topology == null ? List.of() : topology.ring().ranges(),
+        Stream.of(StorageSettings.CONSISTENCY_READ, StorageSettings.CONSISTENCY_WRITE)
+            .map(config::get)
+            .distinct()
+            .toList(),
+        topology == null ? null : change(topology),
+        topology != null && topology.ring().leaseName() == 0);
+  }
+
+  private Layout.Node describe(Member member, MembershipView view, long clockOffsetMillis) {
+    Layout.State state =
+        switch (member.state()) {
+          case JOINING -> Layout.State.JOINING;
+          case CATCHING_UP -> Layout.State.CATCHING_UP;
+          case UP, LEAVING -> Layout.State.UP;
+          case LEFT -> Layout.State.DOWN;
+        };
+    return new Layout.Node(
+        member.id(),
+        member.clientAddress().toString(),
+        member.dataCentre(),
+        member.rack(),
+        view.isLive(member.id()) ? state : Layout.State.DOWN,
+        clockOffsetMillis,
+        member.isUpgraded(),
+        events.nameOf(member.id()),
+        events.downSinceMillis(member.id()));
+  }
+
+  private static Layout.@Nullable Change change(Topology topology) {
+    Plan plan = topology.plan();
+    return plan == null
+        ? null
+        : new Layout.Change(
+            Json.name(plan.kind()),
+            plan.kind() == Plan.Kind.LEAVE
+                ? onlyIn(topology.origin(), topology.target())
+                : onlyIn(topology.target(), topology.origin()),
+            topology.participants(),
+            plan.phase() == Plan.Phase.PREPARE ? List.of() : plan.other().ranges());
+  }
+
+  private static List<NodeId> onlyIn(Ring ring, Ring other) {
+    return ring.nodes().stream()
+        .filter(each -> !other.nodes().contains(each))
+        .map(RingNode::id)
+        .toList();
+  }
+
+  @Override
+  public boolean isCaughtUp() {
+    return node.state().isCaughtUp(node.state().self());
+  }
+
+  @Override
+  public List<Facts.Hints> hints() {
+    return node.members().members().stream()
+        .filter(member -> !member.hasLeft())
+        .map(Member::id)
+        .map(
+            id ->
+                new Facts.Hints(
+                    id.toString(),
+                    hints.count(id.actor()),
+                    hints.bytes(id.actor()),
+                    hints.overflown(id.actor())))
+        .filter(kept -> kept.count() > 0 || kept.isOverflown())
+        .toList();
+  }
+
+  @Override
+  public Facts.Repair repair() {
+    RepairStatus status = node.repair().status();
+    return new Facts.Repair(
+        status.slotsDone(),
+        status.slots(),
+        status.urgent(),
+        status.differences(),
+        status.passes() == 0 ? millisSince(startedNanos) : clock.millis() - status.lastPassMillis(),
+        TimeUnit.SECONDS.toMillis(config.get(ClusterSettings.REPAIR_INTERVAL)));
+  }
+
+  @Override
+  public Facts.@Nullable Move move() {
+    Topology topology = node.topology();
+    MoveProgress move = node.moveProgress();
+    return topology == null || topology.plan() == null
+        ? null
+        : new Facts.Move(
+            move.slotsDone(),
+            move.slotsInAll(),
+            millisSince(progressNanos),
+            move.bytesTaken(),
+            move.millis());
+  }
+
+  @Override
+  public Facts.@Nullable Recovery recovery() {
+    boolean counts = !node.recovery().isMerging();
+    List<String> unmerged = node.recovery().unmerged().stream().map(NodeId::toString).toList();
+    return counts && unmerged.isEmpty() ? null : new Facts.Recovery(counts, unmerged);
+  }
+
+  @Override
+  public Facts.@Nullable OpenTransaction openTransaction() {
+    StuckTransaction stuck = node.keyspace().transactions().stuck();
+    if (stuck == null) {
+      return null;
+    }
+    Mark mark = stuck.mark();
+    return new Facts.OpenTransaction(
+        "%x-%x".formatted(mark.time(), mark.origin()),
+        mark.ledgerSlot(),
+        clock.millis() - HybridClock.millisOf(mark.time()),
+        stuck.reason());
+  }
+
+  private long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - nanos);
+  }
+
+  @Override
+  public void ask(NodeId other, List<String> words, Completion<String> done) {
+    DoctorQuestion.send(node.forwarder(), other, words, done);
+  }
+}

@@ -1,0 +1,108 @@
+package dev.rondo.server.admin.status;
+
+import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.metrics.AdminServer.Health;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** The pages with which monitoring, load balancers and Kubernetes ask for a node's state. */
+public final class Probes {
+  private static final long LOOP_SECONDS = 2;
+
+  private final Supplier<Service> service;
+  private final BooleanSupplier isDiskWritable;
+  private final Supplier<Layout> layouts;
+  private final List<Executor> loops;
+
+  /** The latest task of each event loop. A loop that hangs gets no further ones. */
+  private final Map<Executor, CompletableFuture<?>> tasks = new HashMap<>();
+
+  public Probes(
+      Supplier<Service> service,
+      BooleanSupplier isDiskWritable,
+      Supplier<Layout> layouts,
+      List<Executor> loops) {
+    this.layouts = layouts;
+    this.service = service;
+    this.isDiskWritable = isDiskWritable;
+    this.loops = loops;
+  }
+
+  public Map<String, Supplier<Health>> byPath() {
+    return Map.of(
+        "/health", this::health, "/ready", this::ready, "/up", this::up, "/live", this::live);
+  }
+
+  /** Whether reads and writes work. */
+  Health health() {
+    Health ready = ready();
+    if (!ready.healthy()) {
+      return ready;
+    } else if (!isDiskWritable.getAsBoolean()) {
+      return new Health(false, "the disk is full or failed: reads and deletes only");
+    }
+    Service now = service.get();
+    return new Health(now.writes(), now.text());
+  }
+
+  /** Whether clients should use this node. With a full disk they can still read and delete. */
+  Health ready() {
+    Health live = live();
+    Service now = service.get();
+    return live.healthy() ? new Health(now.reads(), now.text()) : live;
+  }
+
+  /**
+   * Whether it is ready, and quorums can rely on it. A disruption budget that counts such nodes
+   * keeps the majority. If no node is up, clients need those that are ready.
+   */
+  Health up() {
+    Health ready = ready();
+    Layout layout = layouts.get();
+    boolean counts =
+        layout.isPlaced(layout.self())
+            ? layout.own().state() == Layout.State.UP
+            : layout.isSettled();
+    return !ready.healthy()
+            || counts
+            || layout.nodes().stream().noneMatch(node -> node.state() == Layout.State.UP)
+        ? ready
+        : new Health(false, "this node does not have all its data, or refuses writes");
+  }
+
+  /**
+   * Whether all event loops run. It ignores other nodes and the disk, which a restart cannot
+   * repair.
+   */
+  Health live() {
+    try {
+      for (Executor loop : loops) {
+        taskOf(loop).get(LOOP_SECONDS, TimeUnit.SECONDS);
+      }
+    } catch (TimeoutException e) {
+      return new Health(false, "an event loop hangs");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new Health(false, Service.STOPPING.text());
+    } catch (RejectedExecutionException | ExecutionException e) {
+      return new Health(false, "the event loops have ended");
+    }
+    return new Health(true, "running");
+  }
+
+  private synchronized CompletableFuture<?> taskOf(Executor loop) {
+    return tasks.compute(
+        loop,
+        (same, last) ->
+            last == null || last.isDone() ? CompletableFuture.runAsync(() -> {}, loop) : last);
+  }
+}

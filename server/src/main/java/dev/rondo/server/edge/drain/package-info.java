@@ -1,0 +1,9 @@
+/**
+ * Sends clients to other nodes before a planned stop.
+ *
+ * <p>In this module it may use {@code command}, {@code config} and {@code session}.
+ */
+@NullMarked
+package dev.rondo.server.edge.drain;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,65 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.server.edge.session.ClientConnection;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.Sessions;
+import java.util.Comparator;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Disconnects the clients with the most waiting data when the limit for all clients is reached, as
+ * Redis does at its {@code maxmemory-clients}.
+ */
+final class ClientEviction {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientEviction.class);
+  private static final long MB = 1L << 20;
+
+  /** Clients with less are not disconnected. */
+  private static final long MIN_BYTES = 64L << 10;
+
+  private record Holder(ClientConnection connection, long bytes) {}
+
+  private ClientEviction() {}
+
+  /** Disconnects clients until a quarter of the memory is free. */
+  static void makeRoom(Sessions sessions, WaitingMemory memory) {
+    // one thread at a time: the next one sees what the first has freed
+    synchronized (memory) {
+      long excessBytes = memory.heldBytes() - memory.maxBytes() / 4 * 3;
+      if (excessBytes <= 0) {
+        return;
+      }
+      for (Holder holder : largestFirst(sessions)) {
+        LOG.warn(
+            "client {} is disconnected: {} MB of replies and requests wait for it, and node-memory"
+                + " leaves {} MB for those of all clients",
+            holder.connection.remoteAddress(),
+            holder.bytes / MB,
+            memory.maxBytes() / MB);
+        holder.connection.closeNow();
+        excessBytes -= holder.bytes;
+        if (excessBytes <= 0) {
+          return;
+        }
+      }
+    }
+  }
+
+  private static List<Holder> largestFirst(Sessions sessions) {
+    return sessions.all().stream()
+        .filter(session -> !session.closing())
+        .map(each -> new Holder(each.connection(), heldBytes(each)))
+        .filter(holder -> holder.bytes >= MIN_BYTES)
+        .sorted(Comparator.comparingLong(Holder::bytes).reversed())
+        .toList();
+  }
+
+  private static long heldBytes(Session session) {
+    ClientConnection connection = session.connection();
+    return connection.outputBufferBytes()
+        + connection.queryBufferBytes()
+        + session.multi().queuedBytes();
+  }
+}

@@ -1,0 +1,232 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.resp.ReplyBuffer;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.edge.session.ClientConnection;
+import dev.rondo.server.edge.session.Session;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.unix.UnixChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client's channel, as Netty and the session see it. {@link ConnectionInput} runs the requests,
+ * {@link ConnectionOutput} sends the replies, and {@link FlowControl} limits both.
+ *
+ * <p>Runs on the channel's event loop, except the methods of {@link ClientConnection}.
+ */
+final class Connection extends ChannelInboundHandlerAdapter implements ClientConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  private final NetworkContext context;
+  private final Channel channel;
+  private final int eventLoop;
+
+  /** Each forwarded command carries it. */
+  private final String remoteAddress;
+
+  private final Session session;
+  private final FlowControl flow;
+  private final ConnectionInput input;
+  private final ConnectionOutput output;
+
+  Connection(NetworkContext context, Channel channel, ClientLoop loop) {
+    this.context = context;
+    this.channel = channel;
+    this.eventLoop = loop.number();
+    this.remoteAddress = Addresses.remote(channel);
+    this.session = context.newSession(this);
+    ReceivedBytes received = new ReceivedBytes(channel.alloc(), context.waitingMemory());
+    ReplyQueue replies = new ReplyQueue(channel.alloc(), context.waitingMemory(), session);
+    ReplySender sender = new ReplySender(context, channel, session, this::socketIsFree);
+    this.flow = new FlowControl(context, channel, session, received, replies, sender);
+    this.output = new ConnectionOutput(this, context, channel, loop.gate(), replies, sender, flow);
+    this.input =
+        new ConnectionInput(
+            this, context, channel, received, replies, flow, output, loop.lookahead());
+  }
+
+  Session session() {
+    return session;
+  }
+
+  ConnectionInput input() {
+    return input;
+  }
+
+  // The channel's events.
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    ByteBuf bytes = (ByteBuf) message;
+    int length = bytes.readableBytes();
+    session.activity().countInput(length);
+    context.traffic().received(eventLoop, length);
+    output.writePushes(); // the client may have learned of their cause before it sent these bytes
+    input.receive(bytes);
+    output.handled(length);
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    output.writabilityChanged();
+  }
+
+  private void socketIsFree() {
+    output.socketIsFree();
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event == ChannelInputShutdownEvent.INSTANCE) {
+      input.end();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    session.closing(true);
+    session.multi().transaction(null);
+    input.release();
+    output.release();
+    flow.close();
+    context.closed(session);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (cause instanceof IOException) {
+      input.resumeIfDecoded(); // a client may reset its connection right after its last write
+    }
+    fail(cause);
+  }
+
+  /** Logs the cause and closes the connection. */
+  void fail(Throwable cause) {
+    // with TLS the reason is that of the decoder's failure
+    Throwable reason = cause instanceof DecoderException ? cause.getCause() : cause;
+    if (reason instanceof IOException) {
+      LOG.debug("connection to {} broke: {}", remoteAddress(), reason.getMessage());
+    } else {
+      LOG.error("connection to {} failed", remoteAddress(), cause);
+    }
+    closeNow();
+  }
+
+  // The session's view.
+
+  @Override
+  public void execute(Runnable task) {
+    if (channel.eventLoop().inEventLoop()) {
+      task.run();
+    } else {
+      channel.eventLoop().execute(task);
+    }
+  }
+
+  @Override
+  public void executeLater(Runnable task) {
+    channel.eventLoop().execute(task);
+  }
+
+  @Override
+  public boolean hasHungUp() {
+    return input.hasEnded();
+  }
+
+  @Override
+  public void push(Consumer<ReplyWriter> message) {
+    output.push(message);
+  }
+
+  @Override
+  public void pushBehindReplies(Consumer<ReplyWriter> message) {
+    output.pushBehindReplies(message);
+  }
+
+  @Override
+  public void closeAfterReplies() {
+    execute(output::closeAfterReplies);
+  }
+
+  @Override
+  public void closeUnanswered() {
+    execute(output::closeUnanswered);
+  }
+
+  @Override
+  public void closeIdle() {
+    execute(
+        () -> {
+          if (input.isIdle()) {
+            LOG.debug("closing idle client {}", remoteAddress());
+            closeNow();
+          }
+        });
+  }
+
+  @Override
+  public void closeNow() {
+    session.closing(true);
+    ChannelFuture unused = channel.close();
+  }
+
+  @Override
+  public String remoteAddress() {
+    return remoteAddress;
+  }
+
+  @Override
+  public boolean isUnixSocket() {
+    return Addresses.unixSocket(channel) != null;
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return channel.pipeline().get(SslHandler.class) != null;
+  }
+
+  @Override
+  public String localAddress() {
+    return Addresses.local(channel);
+  }
+
+  @Override
+  public int eventLoop() {
+    return eventLoop;
+  }
+
+  @Override
+  public int fileDescriptor() {
+    return channel instanceof UnixChannel socket ? socket.fd().intValue() : -1;
+  }
+
+  @Override
+  public ReplyBuffer newReplyBuffer() {
+    return new ReplyBuffer(channel.alloc(), context.waitingMemory());
+  }
+
+  @Override
+  public boolean holdQueued(long bytes) {
+    return context.waitingMemory().hold(bytes);
+  }
+
+  @Override
+  public long queryBufferBytes() {
+    return input.waitingBytes();
+  }
+
+  @Override
+  public long outputBufferBytes() {
+    return output.unsentBytes();
+  }
+}

@@ -1,0 +1,430 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.resp.ProtocolException;
+import dev.rondo.resp.RequestDecoder;
+import dev.rondo.resp.RequestSink;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.command.replies.StreamTarget;
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.Session.ReplyMode;
+import dev.rondo.storage.key.Key;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The requests of one client: decodes and dispatches them, and puts each reply into the {@link
+ * ReplyQueue}. A request waits while {@link FlowControl} or {@link PipelineOrder} demands it, or
+ * clients are paused.
+ *
+ * <p>Used only on the connection's event loop, except {@link #hasEnded}.
+ */
+final class ConnectionInput implements RequestSink {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionInput.class);
+
+  private final Connection connection;
+  private final NetworkContext context;
+  private final Channel channel;
+  private final Session session;
+  private final ReceivedBytes received;
+  private final ReplyQueue replies;
+  private final FlowControl flow;
+  private final ConnectionOutput output;
+  private final Lookahead lookahead;
+  private final RequestDecoder decoder;
+  private final PipelineOrder order;
+
+  /** The requests that were decoded and have not started. */
+  private final Queue<Command> decoded = new ArrayDeque<>(2);
+
+  /** What is wrong with the input that follows them. */
+  private @Nullable ProtocolException violation;
+
+  private boolean awaitsLookahead;
+
+  /** Whether decoding stopped before the end of the received bytes. */
+  private boolean stopped;
+
+  private boolean decoding;
+
+  /** Whether the first decoded request waits for the end of CLIENT PAUSE. */
+  private boolean heldBack;
+
+  /** Whether the client has closed its sending side. */
+  private volatile boolean ended;
+
+  ConnectionInput(
+      Connection connection,
+      NetworkContext context,
+      Channel channel,
+      ReceivedBytes received,
+      ReplyQueue replies,
+      FlowControl flow,
+      ConnectionOutput output,
+      Lookahead lookahead) {
+    this.lookahead = lookahead;
+    this.connection = connection;
+    this.context = context;
+    this.channel = channel;
+    this.session = connection.session();
+    this.received = received;
+    this.replies = replies;
+    this.flow = flow;
+    this.output = output;
+    this.decoder = new RequestDecoder(context.requestLimits(), context.payloadBudget());
+    this.order =
+        new PipelineOrder(
+            session, context.dispatcher().routes(), context.dispatcher().ordersScripts());
+  }
+
+  /** Takes bytes from the socket, and runs the requests that they complete. */
+  void receive(ByteBuf bytes) {
+    output.requestsArrive();
+    if (session.closing()) {
+      bytes.release();
+    } else if (decoding || stopped || !flow.mayRunMore()) {
+      stopped = true;
+      session.activity().active(context.clock().millis());
+      received.addLater(bytes);
+      resume();
+      readOn();
+    } else {
+      received.add(bytes);
+      decode();
+    }
+  }
+
+  /** Decodes and runs received requests, until none is left or one must wait. */
+  private void decode() {
+    session.activity().active(context.clock().millis());
+    decoding = true;
+    stopped = false;
+    decoder.authenticated(!session.access().mustAuthenticate());
+    try {
+      if (!awaitsLookahead) {
+        startDecoded();
+      }
+      for (ByteBuf next = received.next();
+          next != null && !stopped;
+          next = stopped ? null : received.more()) {
+        decoder.decode(next, this);
+      }
+    } catch (ProtocolException e) {
+      violation = e;
+      startDecoded();
+    } finally {
+      decoding = false;
+    }
+    if (session.closing()) {
+      received.release();
+    } else {
+      received.releaseDecoded();
+    }
+    if (!received.isEmpty()) {
+      flow.partReceived();
+    }
+    readOn();
+    closeIfEnded();
+  }
+
+  /** Continues or stops reading from the socket. */
+  void readOn() {
+    if (!ended) {
+      flow.readOn(stopped);
+    }
+  }
+
+  /** Takes one decoded request. */
+  @Override
+  public boolean onRequest(byte[][] arguments) {
+    if (session.closing()) {
+      return false;
+    }
+    Command command = context.dispatcher().table().command(arguments);
+    decoded.add(command);
+    Key key = mayBeDeferred(command) ? command.firstKey(session.database()) : null;
+    if (key == null || !lookahead.add(this, key, command)) {
+      lookahead.run();
+      startDecoded();
+    }
+    return !stopped;
+  }
+
+  /**
+   * Whether more may be decoded before a command runs. A command without keys may change how that
+   * is done, and the memory of a large one is reserved only while it is decoded.
+   */
+  private boolean mayBeDeferred(Command command) {
+    return !PipelineOrder.isBarrier(command.spec())
+        && command.hasArity()
+        && command.sizeBytes() < RequestDecoder.UNRESERVED_BYTES;
+  }
+
+  /** Returns false if this input is waiting for its {@link Lookahead} already. */
+  boolean awaitLookahead() {
+    boolean isNew = !awaitsLookahead;
+    awaitsLookahead = true;
+    return isNew;
+  }
+
+  void lookaheadEnded() {
+    try {
+      resumeIfDecoded();
+    } catch (RuntimeException | Error e) {
+      connection.fail(e); // and not the connection that is decoding
+    }
+  }
+
+  /** Runs the decoded requests without waiting for others. */
+  void resumeIfDecoded() {
+    awaitsLookahead = false;
+    if (!decoded.isEmpty()) {
+      resume();
+    }
+  }
+
+  /** Starts the decoded requests, until one must wait. */
+  private void startDecoded() {
+    session.stopwatch().series(true);
+    for (Command next = decoded.peek(); next != null && mayStart(next); next = decoded.peek()) {
+      start(next);
+    }
+    session.stopwatch().series(false);
+    if (violation != null && decoded.isEmpty() && !session.closing()) {
+      refuse(violation);
+    }
+    stopped = !decoded.isEmpty() || !flow.mayRunMore();
+  }
+
+  /** Continues if requests wait, or the socket is not read. */
+  void resumeIfStopped() {
+    if (stopped || !channel.config().isAutoRead()) {
+      resume();
+    }
+  }
+
+  /** Continues after a wait. */
+  private void resume() {
+    if (decoding || heldBack) {
+      return;
+    }
+    Command next = decoded.peek();
+    if (flow.mayRunMore() && (next == null || mayStart(next))) {
+      decode();
+    } else {
+      stopped = true;
+      readOn(); // the requests may wait for the client by now, and the client for this node to read
+    }
+  }
+
+  /** Whether a request may run although earlier ones of this client may still be open. */
+  private boolean mayStart(Command command) {
+    return !heldBack
+        && flow.mayRunMore()
+        && (replies.pending() == 0
+            || (flow.mayOverlap(command.spec()) && order.mayOverlap(command)));
+  }
+
+  private void start(Command command) {
+    ReplyMode replyMode = session.replyMode();
+    session.nextReply();
+    PendingReply reply = new PendingReply();
+    if (context.dispatcher().dispatch(session, command, reply) == Dispatcher.Verdict.HELD_BACK) {
+      session.replyMode(replyMode);
+      heldBack = true;
+      context.pause().whenOver(() -> connection.executeLater(this::resumeAfterPause));
+      return;
+    }
+    decoded.poll();
+    if (!reply.delivered) {
+      reserve(reply, command);
+      session.stopwatch().series(true); // this command has left no end
+    }
+    decoder.authenticated(!session.access().mustAuthenticate());
+  }
+
+  private void resumeAfterPause() {
+    heldBack = false;
+    resume();
+  }
+
+  private void reserve(PendingReply reply, Command command) {
+    ReplyQueue.Place place = new ReplyQueue.Place();
+    reply.open = order.begin(command);
+    reply.place = place;
+    reply.failedCommits = output.failedCommits();
+    reply.weight = flow.opened(command);
+    replies.reserve(place, session.replyMode() != ReplyMode.ON);
+    if (command.is(CommandFlag.BLOCKING)) {
+      output.endGathering();
+    }
+  }
+
+  private void refuse(ProtocolException e) {
+    session.closing(true);
+    switch (e.kind()) {
+      case MALFORMED ->
+          LOG.debug(
+              "client {} violated the protocol: {}", connection.remoteAddress(), e.getMessage());
+      case OUT_OF_MEMORY ->
+          LOG.warn(
+              "client {} is disconnected: node-memory has no room for its request",
+              connection.remoteAddress());
+      case REQUEST_TOO_LARGE -> {
+        context.traffic().queryLimitExceeded();
+        LOG.warn(
+            "client {} is disconnected: its request exceeds client-query-buffer-limit",
+            connection.remoteAddress());
+      }
+    }
+    replies.give(out -> out.error(e), session.replyMode() != ReplyMode.ON);
+    connection.closeAfterReplies();
+  }
+
+  /** Whether no request is open or paused. */
+  boolean isIdle() {
+    return replies.pending() == 0 && !heldBack && !awaitsLookahead;
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  /**
+   * A client that closes its sending side still gets its replies, except that of a blocking
+   * command, because it has most likely gone.
+   */
+  void end() {
+    resumeIfDecoded();
+    ended = true;
+    if (session.blocked()) {
+      connection.closeUnanswered();
+    } else {
+      closeIfEnded();
+    }
+  }
+
+  private void closeIfEnded() {
+    if (ended && !decoding && !stopped && decoded.isEmpty() && !session.closing()) {
+      connection.closeAfterReplies();
+    }
+  }
+
+  long waitingBytes() {
+    return received.readableBytes();
+  }
+
+  void release() {
+    decoded.clear();
+    decoder.close();
+    received.release();
+  }
+
+  /** The reply of one request, given now or later, on any thread. */
+  private final class PendingReply implements StreamTarget {
+    private boolean delivered;
+    private boolean always;
+    private ReplyQueue.@Nullable Place place;
+    private PipelineOrder.@Nullable Open open;
+    private long weight;
+
+    /** See {@link CommitGate#failures}. */
+    private long failedCommits = Long.MAX_VALUE;
+
+    @Override
+    public void deliver(Reply reply) {
+      if (!channel.eventLoop().inEventLoop()) {
+        channel.eventLoop().execute(() -> deliverLate(reply));
+        return;
+      }
+      if (delivered) {
+        throw new IllegalStateException(
+            "a request is answered twice: " + session.activity().lastCommand());
+      }
+      delivered = true;
+      if (output.failedCommits() > failedCommits) {
+        connection.closeNow();
+      } else if (channel.isActive()) {
+        write(reply);
+      }
+    }
+
+    @Override
+    public boolean writesAtOnce() {
+      return channel.eventLoop().inEventLoop();
+    }
+
+    @Override
+    public void attemptBegins() {
+      failedCommits = output.failedCommits();
+    }
+
+    @Override
+    public void deliverAlways(Reply reply) {
+      always = true;
+      deliver(reply);
+    }
+
+    @Override
+    public void deliverPart(Reply part, Consumer<Boolean> next) {
+      // never at once: the request gets its place when its handler has returned
+      connection.executeLater(
+          () -> {
+            if (!channel.isActive()) {
+              next.accept(false);
+              return;
+            }
+            try {
+              replies.givePart(Objects.requireNonNull(place), part, next);
+              output.enterGate();
+            } catch (RuntimeException | Error e) {
+              connection.fail(e);
+            }
+          });
+    }
+
+    @Override
+    public void abort(Throwable cause) {
+      LOG.warn("client {} is disconnected: its reply failed", connection.remoteAddress(), cause);
+      connection.closeNow();
+    }
+
+    private void deliverLate(Reply reply) {
+      try {
+        deliver(reply);
+      } catch (RuntimeException | Error e) {
+        connection.fail(e);
+      }
+    }
+
+    private void write(Reply reply) {
+      try {
+        if (place == null) {
+          replies.give(reply, !always && session.replyMode() != ReplyMode.ON);
+        } else {
+          session.activity().active(context.clock().millis());
+          flow.answered(weight);
+          order.end(Objects.requireNonNull(open));
+          replies.give(place, reply);
+        }
+      } catch (RuntimeException e) {
+        LOG.error("a reply could not be written, closing {}", connection.remoteAddress(), e);
+        connection.closeNow();
+        return;
+      }
+      output.enterGate();
+      if (place != null) {
+        resumeIfStopped();
+      }
+    }
+  }
+}

@@ -1,0 +1,324 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.cluster.netty.CommitGate;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.edge.session.Session;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the replies and pushed messages of one client leave: it takes them from the {@link
+ * ReplyQueue}, through the {@link CommitGate}, to the {@link ReplySender}.
+ *
+ * <p>The replies to a pipeline come from several nodes, one after the other, and sending costs as
+ * much as a SET. So the first ones wait for the rest: they are <i>gathered</i>.
+ *
+ * <p>Used only on the connection's event loop, except for pushes and {@link #unsentBytes}.
+ */
+final class ConnectionOutput {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionOutput.class);
+
+  /** Longer replies gain little by waiting for more. */
+  static final long MAX_GATHERED_BYTES = 48 << 10;
+
+  static final long MAX_GATHERING_MILLIS = 10;
+
+  private final Connection connection;
+  private final NetworkContext context;
+  private final Channel channel;
+  private final Session session;
+  private final CommitGate gate;
+  private final ReplyQueue replies;
+  private final ReplySender sender;
+  private final FlowControl flow;
+  private final Answers answers = new Answers();
+
+  /** Messages that other threads have pushed; each has a task on the event loop. */
+  private final Queue<Runnable> pushes = new ConcurrentLinkedQueue<>();
+
+  private boolean atGate;
+
+  private boolean gathers;
+
+  /** Scheduled while replies are gathered. */
+  private @Nullable ScheduledFuture<?> gatheringEnd;
+
+  /** Scheduled when pushed messages exceed the soft limit. */
+  private @Nullable ScheduledFuture<?> softLimitEnd;
+
+  private boolean closeWhenSent;
+
+  /** Whether closing does not wait for open requests. */
+  private boolean unanswered;
+
+  ConnectionOutput(
+      Connection connection,
+      NetworkContext context,
+      Channel channel,
+      CommitGate gate,
+      ReplyQueue replies,
+      ReplySender sender,
+      FlowControl flow) {
+    this.connection = connection;
+    this.context = context;
+    this.channel = channel;
+    this.session = connection.session();
+    this.gate = gate;
+    this.replies = replies;
+    this.sender = sender;
+    this.flow = flow;
+  }
+
+  /** Sends the replies written so far when their changes are committed. */
+  void enterGate() {
+    if (!atGate) {
+      atGate = true;
+      gate.enter(answers);
+    }
+  }
+
+  /** So many bytes were read from the socket; they count with the replies that wait. */
+  void handled(long requestBytes) {
+    gate.handled(requestBytes + replies.readableBytes());
+  }
+
+  /** See {@link CommitGate#failures}. */
+  long failedCommits() {
+    return gate.failures();
+  }
+
+  /** The replies written since the last flush, while they wait for the commit gate. */
+  private final class Answers implements CommitGate.Sender {
+    @Override
+    public void seal() {
+      atGate = false;
+    }
+
+    @Override
+    public void leave() {
+      if (atGate) {
+        return; // another sender has started a command of this client, which needs the next commit
+      }
+      if (mayGather()) {
+        gather();
+      } else if (channel.isActive()) {
+        cancelGatheringEnd();
+        sender.take(replies.buffer());
+        send();
+      }
+    }
+
+    @Override
+    public CommitGate.Held hold() {
+      cancelGatheringEnd();
+      ReplyQueue.Chunk chunk = sender.waitAtGate(replies.take());
+      return new CommitGate.Held() {
+        @Override
+        public void leave() {
+          sender.passGate(chunk);
+          if (channel.isActive()) {
+            send();
+          }
+        }
+
+        @Override
+        public void drop() {
+          chunk.release();
+          connection.closeNow();
+        }
+      };
+    }
+  }
+
+  /**
+   * More bytes of requests have arrived. A client that sends while it misses replies shares its
+   * connection between callers, and each of them wants its reply at once.
+   */
+  void requestsArrive() {
+    if (replies.pending() == 0) {
+      gathers = true;
+    } else {
+      endGathering();
+    }
+  }
+
+  private boolean mayGather() {
+    return gathers
+        && replies.pending() > 0
+        && replies.readableBytes() <= MAX_GATHERED_BYTES
+        && !replies.isStreaming()
+        && flow.mayRunMore();
+  }
+
+  private void gather() {
+    flow.account();
+    if (gatheringEnd == null && replies.readableBytes() > 0) {
+      gatheringEnd =
+          channel
+              .eventLoop()
+              .schedule(this::endGathering, MAX_GATHERING_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Lets the replies to the open requests leave as they come. */
+  void endGathering() {
+    gathers = false;
+    if (gatheringEnd != null) {
+      cancelGatheringEnd();
+      enterGate();
+    }
+  }
+
+  private void cancelGatheringEnd() {
+    if (gatheringEnd != null) {
+      gatheringEnd.cancel(false);
+      gatheringEnd = null;
+    }
+  }
+
+  private void send() {
+    try {
+      flush();
+    } catch (RuntimeException | Error e) {
+      connection.fail(e); // and not the other connections of this iteration
+    }
+  }
+
+  private void flush() {
+    sender.flush();
+    flow.account();
+    if (sender.bytesInChannel() > 0) {
+      flow.repliesWait();
+      sender.awaitSocket();
+    }
+    if (replies.isStreaming()) {
+      connection.executeLater(flow::continueStream);
+      connection.input().readOn();
+    }
+    if (closeWhenSent) {
+      closeIfSent();
+    } else {
+      connection.input().resumeIfStopped();
+    }
+  }
+
+  /** A slow client has read more: continue if possible. */
+  void socketIsFree() {
+    if (channel.isActive()) {
+      session.activity().active(context.clock().millis());
+      send();
+    }
+  }
+
+  void writabilityChanged() {
+    if (channel.isWritable() && sender.hasUnsent()) {
+      send();
+    }
+  }
+
+  private void closeIfSent() {
+    if ((unanswered || replies.pending() == 0)
+        && replies.readableBytes() == 0
+        && sender.isEmpty()) {
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  /** Closes the connection when the replies to all open requests are sent. */
+  void closeAfterReplies() {
+    session.closing(true);
+    closeWhenSent = true;
+    enterGate();
+  }
+
+  /** Closes the connection when the replies written so far are sent. */
+  void closeUnanswered() {
+    unanswered = true;
+    closeAfterReplies();
+  }
+
+  void push(Consumer<ReplyWriter> message) {
+    enqueue(() -> replies.push(message::accept));
+  }
+
+  void pushBehindReplies(Consumer<ReplyWriter> message) {
+    enqueue(() -> replies.pushBehindReplies(message::accept));
+  }
+
+  private void enqueue(Runnable push) {
+    pushes.add(push);
+    connection.executeLater(this::writeOldestPush);
+  }
+
+  /** Writes the messages that were pushed until now, ahead of their tasks. */
+  void writePushes() {
+    for (int i = pushes.size(); i > 0; i--) {
+      writeOldestPush();
+    }
+  }
+
+  private void writeOldestPush() {
+    Runnable push = pushes.poll();
+    if (push == null || !channel.isActive()) {
+      return;
+    }
+    PushLimit limit = context.pushLimit(session);
+    if (softLimitEnd != null && !limit.isSoftlyExceededBy(unsentBytes())) {
+      cancelSoftLimitEnd(); // the client has caught up since the last message
+    }
+    push.run();
+    endGathering();
+    enterGate();
+    long unsent = unsentBytes();
+    if (limit.isExceededBy(unsent)) {
+      disconnectSlowReader();
+    } else if (softLimitEnd == null && limit.isSoftlyExceededBy(unsent)) {
+      // as in Redis, which compares whole seconds, the limit must be exceeded for a second at least
+      long seconds = Math.max(1, limit.softSeconds());
+      softLimitEnd = channel.eventLoop().schedule(this::softLimitEnded, seconds, TimeUnit.SECONDS);
+    }
+  }
+
+  private void softLimitEnded() {
+    softLimitEnd = null;
+    if (context.pushLimit(session).isSoftlyExceededBy(unsentBytes())) {
+      disconnectSlowReader();
+    }
+  }
+
+  private void cancelSoftLimitEnd() {
+    if (softLimitEnd != null) {
+      softLimitEnd.cancel(false);
+      softLimitEnd = null;
+    }
+  }
+
+  private void disconnectSlowReader() {
+    context.traffic().outputLimitExceeded();
+    LOG.warn(
+        "client {} reads too slowly for client-output-buffer-limit and is disconnected",
+        connection.remoteAddress());
+    connection.closeNow();
+  }
+
+  /** The bytes of replies that the socket has not taken. */
+  long unsentBytes() {
+    return flow.unsentBytes() + sender.bytesInChannel();
+  }
+
+  void release() {
+    cancelSoftLimitEnd();
+    cancelGatheringEnd();
+    replies.release();
+    sender.release();
+  }
+}

@@ -1,0 +1,73 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.cluster.netty.CommitGates;
+import dev.rondo.cluster.netty.CorrectedEpoll;
+import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.storage.store.Store;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** The threads that serve clients and other nodes. */
+public final class EventLoops implements AutoCloseable {
+  private static final int MAX_QUIET_SECONDS = 5;
+
+  private final EventLoopGroup group;
+  private final EventLoopGroup gossip;
+  private final CommitGates gates;
+
+  /**
+   * @param count the number of event loops for clients and for data of other nodes; there is one
+   *     more for gossip, which must not wait for them
+   * @param store is committed at the end of their iterations
+   */
+  public EventLoops(int count, Store store) {
+    IoHandlerFactory io =
+        Epoll.isAvailable() ? CorrectedEpoll.newFactory() : NioIoHandler.newFactory();
+    this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("rondo-loop"), io);
+    this.gossip = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("rondo-gossip"), io);
+    this.gates = new CommitGates(group, gossip.next(), store::commit);
+  }
+
+  EventLoopGroup group() {
+    return group;
+  }
+
+  CommitGates gates() {
+    return gates;
+  }
+
+  /** The same loops as the cluster's logic sees them. */
+  public Iterations iterations() {
+    return gates;
+  }
+
+  /** The event loop for gossip. */
+  EventLoop gossip() {
+    return gossip.next();
+  }
+
+  /** Ends the threads; their connections must be closed before. */
+  @Override
+  public void close() {
+    var unused = gossip.shutdownGracefully(0, MAX_QUIET_SECONDS, TimeUnit.SECONDS);
+    group.shutdownGracefully(0, MAX_QUIET_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
+    gossip.terminationFuture().syncUninterruptibly();
+  }
+
+  /** All event loops, including that for gossip. */
+  public List<Executor> executors() {
+    List<Executor> all = new ArrayList<>();
+    group().forEach(all::add);
+    all.add(gossip());
+    return all;
+  }
+}

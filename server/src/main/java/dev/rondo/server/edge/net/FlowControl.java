@@ -1,0 +1,264 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.server.command.table.Command;
+import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.edge.session.Session;
+import io.netty.channel.Channel;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a client's requests may run, and whether more are received. Used only on the
+ * connection's event loop.
+ *
+ * <p>At most {@link #MAX_PENDING} requests wait for their reply, and fewer if the node is busy
+ * ({@link OpenRequests}). While more than {@link #MAX_UNSENT_BYTES} of replies are unsent, no
+ * further request runs. Requests that wait for other requests stay in the socket. Requests that
+ * wait for the client to read are received while {@link WaitingMemory} has room, because many
+ * clients send all their requests before they read the first reply.
+ */
+final class FlowControl {
+  private static final Logger LOG = LoggerFactory.getLogger(FlowControl.class);
+
+  /** The most open requests of a client. */
+  static final int MAX_PENDING = 1024;
+
+  /** The same limit for a script. Few threads run scripts, so more would only wait on the heap. */
+  static final int MAX_PENDING_BEFORE_SCRIPT = 32;
+
+  /** With more unsent bytes of replies, a client's requests wait. */
+  static final long MAX_UNSENT_BYTES = 8L << 20;
+
+  /** The same limit while {@link NetworkMemory} is scarce, or {@link WaitingMemory} has no room. */
+  static final long SMALL_BYTES = 16L << 10;
+
+  /** Smaller changes are not reported to {@link NetworkMemory}; most clients need no more. */
+  private static final long UNACCOUNTED_BYTES = 2L << 10;
+
+  /** How often a client is checked that is not read from because memory is scarce. */
+  static final long CHECK_MILLIS = 500;
+
+  /** After so many checks without progress, the client is considered stuck. */
+  static final int MAX_CHECKS = 10;
+
+  /** A reply in parts keeps an old version of its value, so a client must not pause for longer. */
+  static final long MAX_STREAM_PAUSE_SECONDS = 120;
+
+  private final NetworkContext context;
+  private final Channel channel;
+  private final Session session;
+  private final ReceivedBytes received;
+  private final ReplyQueue replies;
+  private final ReplySender sender;
+
+  /** The memory of this connection that {@link NetworkMemory} counts. */
+  private long accountedBytes;
+
+  /** What {@link OpenRequests} counts for this connection. */
+  private long openBytes;
+
+  /** Whether {@link #checkProgress} will be called. */
+  private boolean isCheckScheduled;
+
+  /** Whether {@link #checkStream} will be called. */
+  private boolean watchesStream;
+
+  FlowControl(
+      NetworkContext context,
+      Channel channel,
+      Session session,
+      ReceivedBytes received,
+      ReplyQueue replies,
+      ReplySender sender) {
+    this.context = context;
+    this.channel = channel;
+    this.session = session;
+    this.received = received;
+    this.replies = replies;
+    this.sender = sender;
+  }
+
+  /** Whether another request may run. */
+  boolean mayRunMore() {
+    return !session.closing() && replies.pending() < MAX_PENDING && hasRoomForReplies();
+  }
+
+  /** Whether a command may start beside the client's open requests. */
+  boolean mayOverlap(CommandSpec spec) {
+    return (spec.transactionRunner() == null || replies.pending() < MAX_PENDING_BEFORE_SCRIPT)
+        && context.openRequests().hasRoom(replies.pending());
+  }
+
+  /** A request has started and is not answered yet; returns what {@link #answered} needs. */
+  long opened(Command command) {
+    long weight = channel.isActive() ? OpenRequests.weigh(command, replies.pending()) : 0;
+    countOpen(weight);
+    return weight;
+  }
+
+  void answered(long weight) {
+    countOpen(-weight);
+  }
+
+  private void countOpen(long bytes) {
+    if (bytes != 0) {
+      openBytes += bytes;
+      context.openRequests().changed(bytes);
+    }
+  }
+
+  private boolean hasRoomForReplies() {
+    long bytes = unsentBytes();
+    if (bytes < SMALL_BYTES) {
+      return true;
+    }
+    account();
+    return bytes < MAX_UNSENT_BYTES
+        && !context.memory().isScarce()
+        && context.waitingMemory().hasRoom();
+  }
+
+  /** The bytes of replies that the channel has not taken. */
+  long unsentBytes() {
+    return sender.unsentBytes() + replies.heldBytes();
+  }
+
+  /**
+   * Continues or stops reading.
+   *
+   * @param requestsWait whether there are received requests that may not run yet
+   */
+  void readOn(boolean requestsWait) {
+    if (!requestsWait && mayRunMore()) {
+      channel.config().setAutoRead(true);
+      return;
+    }
+    boolean waits = waitsForClient();
+    boolean hasRoom = context.waitingMemory().hasRoom();
+    channel.config().setAutoRead(waits && hasRoom);
+    if (waits && !hasRoom && !isCheckScheduled) {
+      scheduleCheck(0, takenBytes());
+    }
+  }
+
+  /** Whether requests wait for the client, not for this node. */
+  private boolean waitsForClient() {
+    return !session.closing() && (session.blocked() || isStreamDelayed() || !hasRoomForReplies());
+  }
+
+  private boolean isStreamDelayed() {
+    return replies.isStreaming() && sender.unsentBytes() + replies.readableBytes() > 0;
+  }
+
+  /** Continues a reply in parts if the channel has taken the earlier ones. */
+  void continueStream() {
+    if (!replies.isStreaming()) {
+      return;
+    }
+    if (!isStreamDelayed()) {
+      replies.requestPart();
+    } else if (!watchesStream) {
+      watchesStream = true;
+      long taken = takenBytes();
+      var unused =
+          channel
+              .eventLoop()
+              .schedule(() -> checkStream(taken), MAX_STREAM_PAUSE_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  private void checkStream(long takenBefore) {
+    watchesStream = false;
+    if (isStreamDelayed() && takenBytes() == takenBefore) {
+      LOG.warn(
+          "client {} is disconnected: it does not read a long reply",
+          session.connection().remoteAddress());
+      session.connection().closeNow();
+    } else {
+      continueStream();
+    }
+  }
+
+  private void scheduleCheck(int checks, long takenBefore) {
+    isCheckScheduled = true;
+    var unused =
+        channel
+            .eventLoop()
+            .schedule(
+                () -> checkProgress(checks, takenBefore), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Checks a client that is not read from because memory is scarce. If it does not read either,
+   * both sides wait for each other, and other clients must free memory.
+   */
+  private void checkProgress(int checks, long takenBefore) {
+    isCheckScheduled = false;
+    if (!channel.isActive() || !waitsForClient()) {
+      return;
+    }
+    long taken = takenBytes();
+    boolean isStuck = taken == takenBefore && checks + 1 >= MAX_CHECKS;
+    if (isStuck) {
+      context.disconnectLargest();
+    }
+    if (context.waitingMemory().hasRoom()) {
+      channel.config().setAutoRead(!session.closing());
+    } else {
+      scheduleCheck(taken == takenBefore && !isStuck ? checks + 1 : 0, taken);
+    }
+  }
+
+  /** How many bytes of replies the socket has taken. */
+  private long takenBytes() {
+    return session.activity().outputBytes() - sender.bytesInChannel();
+  }
+
+  /** Reports the connection's memory outside the heap. */
+  void account() {
+    if (!channel.isActive()) {
+      return;
+    }
+    long held = sender.directBytes() + replies.directBytes() + received.directBytes();
+    long change = held - accountedBytes;
+    if (change == 0 || (held != 0 && Math.abs(change) <= UNACCOUNTED_BYTES)) {
+      return;
+    }
+    context.memory().changed(change);
+    accountedBytes = held;
+  }
+
+  /** To be called when a part of a request has arrived: it may be long while memory is scarce. */
+  void partReceived() {
+    account();
+    if (received.directBytes() > UNACCOUNTED_BYTES) {
+      closeIfNoMemoryIsLeft();
+    }
+  }
+
+  /** To be called when the socket did not accept everything. */
+  void repliesWait() {
+    closeIfNoMemoryIsLeft();
+    long ownBytes = sender.heapBytes() + replies.heldBytes() + received.readableBytes();
+    if (context.waitingMemory().isFullWithout(ownBytes)) {
+      context.disconnectLargest();
+    }
+  }
+
+  private void closeIfNoMemoryIsLeft() {
+    if (context.memory().isFullWithout(accountedBytes) && !session.closing()) {
+      LOG.warn(
+          "client {} is disconnected: node-memory leaves no more memory for network buffers",
+          session.connection().remoteAddress());
+      session.connection().closeNow();
+    }
+  }
+
+  /** To be called when the connection has ended. */
+  void close() {
+    context.memory().changed(-accountedBytes);
+    accountedBytes = 0;
+    countOpen(-openBytes);
+  }
+}

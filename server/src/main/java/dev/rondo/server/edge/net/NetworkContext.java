@@ -1,0 +1,69 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.resp.PayloadBudget;
+import dev.rondo.resp.RequestLimits;
+import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.edge.acl.Account;
+import dev.rondo.server.edge.session.ClientConnection;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.edge.session.Monitors;
+import dev.rondo.server.edge.session.Session;
+import dev.rondo.server.edge.session.Sessions;
+import dev.rondo.server.edge.session.Subscriptions;
+import java.time.InstantSource;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What all connections share.
+ *
+ * @param whenClosed is notified of each client that has disconnected
+ * @param defaultAccount the user of clients that have not logged in
+ * @param certified logs a client in as the user that its certificate names
+ */
+public record NetworkContext(
+    Dispatcher dispatcher,
+    Sessions sessions,
+    Monitors monitors,
+    Subscriptions subscriptions,
+    Consumer<Session> whenClosed,
+    ClientPause pause,
+    Traffic traffic,
+    PayloadBudget payloadBudget,
+    NetworkMemory memory,
+    WaitingMemory waitingMemory,
+    OpenRequests openRequests,
+    Supplier<RequestLimits> requestLimits,
+    Function<Session, PushLimit> pushLimits,
+    Account defaultAccount,
+    BiConsumer<Session, String> certified,
+    InstantSource clock) {
+  PushLimit pushLimit(Session session) {
+    return pushLimits.apply(session);
+  }
+
+  void certified(Session session, String name) {
+    certified.accept(session, name);
+  }
+
+  Session newSession(ClientConnection connection) {
+    Session session = new Session(sessions.nextId(), connection, clock.millis(), defaultAccount);
+    sessions.add(session);
+    return session;
+  }
+
+  /** To be called when too much waits for clients. */
+  void disconnectLargest() {
+    ClientEviction.makeRoom(sessions, waitingMemory);
+  }
+
+  void closed(Session session) {
+    sessions.remove(session);
+    sessions.disconnected();
+    monitors.remove(session);
+    subscriptions.removeAll(session);
+    whenClosed.accept(session);
+  }
+}

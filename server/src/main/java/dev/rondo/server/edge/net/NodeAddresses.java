@@ -1,0 +1,189 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.Setting;
+import dev.rondo.server.config.TlsSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where a member of a cluster listens, and under which addresses others reach it.
+ *
+ * @param bindHost where its bus listens
+ * @param bindPort where its bus listens
+ * @param bus where other nodes reach it
+ * @param client where clients reach it
+ */
+public record NodeAddresses(String bindHost, int bindPort, NodeAddress bus, NodeAddress client) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
+  private static final int MAX_PORT = 65_535;
+  private static final String LOOPBACK = "127.0.0.1";
+
+  /** An arbitrary nonzero port for route lookups. */
+  private static final int ANY_PORT = 9;
+
+  /**
+   * Linux's IPv4 routing table. Each line starts with an interface and a hexadecimal destination.
+   */
+  private static final Path ROUTES = Path.of("/proc/net/route");
+
+  private static final String ANYWHERE = "00000000";
+
+  /**
+   * The configured addresses, or else those of this machine.
+   *
+   * @throws BindException when there is no port for other nodes
+   */
+  public static NodeAddresses of(Config config) throws BindException {
+    int plainPort = config.get(NetworkSettings.PORT);
+    int port = plainPort == 0 ? config.get(TlsSettings.PORT) : plainPort;
+    int configured = config.get(ClusterSettings.BUS_PORT);
+    int busPort = configured == 0 ? port + ClusterSettings.BUS_OFFSET : configured;
+    if (port == 0 || busPort > MAX_PORT) {
+      throw new BindException(
+          "a node of a cluster needs a port that others know: port or tls-port must not be 0, and above "
+              + (MAX_PORT - ClusterSettings.BUS_OFFSET)
+              + " cluster-port must be set");
+    }
+    BindAddress first = BindAddress.parse(config.get(NetworkSettings.BIND)).get(0);
+    String announced = config.get(ClusterSettings.ANNOUNCE_IP);
+    if (announced.isEmpty()) {
+      announced =
+          first.isWildcard() ? ofThisMachine(config.get(ClusterSettings.SEEDS)) : first.host();
+    }
+    Setting<Integer> mapped =
+        plainPort == 0 ? ClusterSettings.ANNOUNCE_TLS_PORT : ClusterSettings.ANNOUNCE_PORT;
+    return new NodeAddresses(
+        first.host(),
+        busPort,
+        new NodeAddress(
+            announced,
+            ClusterSettings.announced(config, ClusterSettings.ANNOUNCE_BUS_PORT, busPort)),
+        new NodeAddress(announced, ClusterSettings.announced(config, mapped, port)));
+  }
+
+  /** Whether the list contains this node's bus, under any of this machine's addresses. */
+  public boolean isAmong(List<NodeAddress> buses) {
+    return buses.stream()
+        .anyMatch(
+            each ->
+                each.equals(bus)
+                    || ((each.port() == bus.port() || each.port() == bindPort)
+                        && isThisMachine(each.host())));
+  }
+
+  private static boolean isThisMachine(String host) {
+    InetAddress address = resolve(host);
+    return address != null && isThisMachine(address);
+  }
+
+  private static boolean isThisMachine(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      LOG.debug("cannot determine whether {} is this machine, so it is not", address, e);
+      return false;
+    }
+  }
+
+  private static @Nullable InetAddress resolve(String host) {
+    try {
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException e) {
+      LOG.debug("{} is not known yet", host, e);
+      return null;
+    }
+  }
+
+  /**
+   * The address at which other nodes most likely reach this machine. Not every local address works:
+   * those of container bridges are private to a machine, and the same on every machine.
+   */
+  private static String ofThisMachine(List<NodeAddress> seeds) {
+    List<InetAddress> known =
+        seeds.stream().map(seed -> resolve(seed.host())).filter(Objects::nonNull).toList();
+    return Stream.of(
+            known.stream().filter(seed -> !isThisMachine(seed)).map(NodeAddresses::towards),
+            known.stream().filter(NodeAddresses::isThisMachine),
+            Stream.ofNullable(onDefaultRoute()),
+            ownAddresses())
+        .flatMap(addresses -> addresses)
+        .filter(address -> address != null && isReachable(address))
+        .map(InetAddress::getHostAddress)
+        .findFirst()
+        .orElse(LOOPBACK);
+  }
+
+  /** Whether other machines can use the address as it is written. */
+  private static boolean isReachable(InetAddress address) {
+    return !address.isLoopbackAddress()
+        && !address.isAnyLocalAddress()
+        && !address.isLinkLocalAddress();
+  }
+
+  /** The local address of the route to another address; sends no packet. */
+  private static @Nullable InetAddress towards(InetAddress other) {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(other, ANY_PORT);
+      return socket.getLocalAddress();
+    } catch (SocketException | UncheckedIOException e) {
+      LOG.debug("no route to {}", other, e);
+      return null;
+    }
+  }
+
+  /** An address of the network interface that has the default route. */
+  private static @Nullable InetAddress onDefaultRoute() {
+    try (Stream<String> routes = Files.lines(ROUTES)) {
+      Optional<String> name =
+          routes
+              .map(route -> route.split("\\s+"))
+              .filter(route -> route.length > 1 && route[1].equals(ANYWHERE))
+              .map(route -> route[0])
+              .findFirst();
+      return name.isEmpty()
+          ? null
+          : addresses(NetworkInterface.getByName(name.get())).findFirst().orElse(null);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("cannot read this machine's routes", e);
+      return null;
+    }
+  }
+
+  private static Stream<InetAddress> ownAddresses() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NodeAddresses::addresses)
+          .sorted(Comparator.comparing(InetAddress::getHostAddress));
+    } catch (SocketException e) {
+      LOG.warn("cannot determine this machine's addresses; set cluster-announce-ip", e);
+      return Stream.empty();
+    }
+  }
+
+  private static Stream<InetAddress> addresses(@Nullable NetworkInterface of) {
+    return of == null
+        ? Stream.empty()
+        : of.inetAddresses().filter(address -> address instanceof Inet4Address);
+  }
+}

@@ -1,0 +1,243 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.resp.HeapUse;
+import dev.rondo.resp.ReplyBuffer;
+import dev.rondo.resp.ReplyWriter;
+import dev.rondo.server.command.replies.Reply;
+import dev.rondo.server.edge.session.Session;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replies of one connection, in the order of its requests. A reply is written to the outgoing
+ * buffer if all earlier ones were; otherwise it is kept until then. Used only on the connection's
+ * event loop.
+ */
+final class ReplyQueue {
+  /** Longer replies that have to wait are put into buffers, which count their memory exactly. */
+  private static final int MAX_UNCOPIED_BYTES = 8 << 10;
+
+  /** Encoded replies that leave together. */
+  record Chunk(ReplyBuffer buffer) {
+    void release() {
+      buffer.release();
+    }
+  }
+
+  /** The position of a request whose reply is missing, or must wait for earlier ones. */
+  static final class Place {
+
+    private boolean silent;
+    private boolean given;
+    private @Nullable ReplyBuffer early;
+
+    /** Instead of that, a short reply that another node has encoded. */
+    private @Nullable Reply encoded;
+
+    /** Whether the reply comes in parts. */
+    private boolean streams;
+
+    /** Waits until its next part may follow. */
+    private @Nullable Consumer<Boolean> nextPart;
+  }
+
+  private final ByteBufAllocator allocator;
+  private final HeapUse heapUse;
+  private final Session session;
+  private final Deque<Place> places = new ArrayDeque<>();
+
+  private long earlyBytes;
+  private long earlyDirectBytes;
+  private ReplyWriter writer;
+
+  ReplyQueue(ByteBufAllocator allocator, HeapUse heapUse, Session session) {
+    this.allocator = allocator;
+    this.heapUse = heapUse;
+    this.session = session;
+    this.writer = new ReplyWriter(newBuffer(), session.respVersion());
+  }
+
+  /** The number of requests without a reply. */
+  int pending() {
+    return places.size();
+  }
+
+  /** Writes the reply of a request that is answered at once. */
+  void give(Reply reply, boolean silent) {
+    if (silent) {
+      discard(reply);
+    } else if (places.isEmpty()) {
+      write(reply, writer);
+    } else {
+      Place place = new Place();
+      place.given = true;
+      keepApart(place, reply);
+      places.add(place);
+    }
+  }
+
+  /** Keeps a position for a request without a reply. */
+  void reserve(Place place, boolean silent) {
+    place.silent = silent;
+    places.add(place);
+  }
+
+  /** Writes the reply of a request with a position, and all later ones that waited for it. */
+  void give(Place place, Reply reply) {
+    place.given = true;
+
+    if (place.silent) {
+      discard(reply);
+    } else if (places.peek() == place) {
+      write(reply, writer);
+    } else if (reply.encodedBytes() >= 0 && reply.encodedBytes() <= MAX_UNCOPIED_BYTES) {
+      place.encoded = reply;
+      countEarly(reply.encodedBytes(), reply.encodedBytes()); // it will be outside the heap soon
+    } else {
+      keepApart(place, reply);
+    }
+    for (Place head = places.peek(); head != null && head.given; head = places.peek()) {
+      places.remove();
+      if (head.early != null) {
+        countEarly(-head.early.readableBytes(), -head.early.directBytes());
+        writer.buffer().appendAll(head.early);
+        head.early = null;
+      } else if (head.encoded != null) {
+        countEarly(-head.encoded.encodedBytes(), -head.encoded.encodedBytes());
+        write(head.encoded, writer);
+      }
+    }
+  }
+
+  /** Writes a message that is not a reply, after everything written so far. */
+  void push(Reply message) {
+    if (isStreaming()) {
+      pushBehindReplies(message);
+    } else {
+      write(message, writer);
+    }
+  }
+
+  /** See {@link dev.rondo.server.command.replies.StreamTarget#deliverPart}. */
+  void givePart(Place place, Reply part, Consumer<Boolean> next) {
+    place.streams = true;
+    place.nextPart = next;
+    if (!place.silent) {
+      write(part, writer);
+    }
+  }
+
+  /** Whether a reply in parts is being sent, which no message may interrupt. */
+  boolean isStreaming() {
+    Place head = places.peek();
+    return head != null && head.streams;
+  }
+
+  /** Requests the next part of that reply, unless it was requested. */
+  void requestPart() {
+    continueStream(places.element(), true);
+  }
+
+  private static void continueStream(Place place, boolean isConnected) {
+    Consumer<Boolean> next = place.nextPart;
+    if (next != null) {
+      place.nextPart = null;
+      next.accept(isConnected);
+    }
+  }
+
+  /**
+   * Writes a message that is not a reply, after the replies to all open requests. A command that
+   * waits for other clients has the last position; its reply is not waited for unless others are
+   * before it.
+   */
+  void pushBehindReplies(Reply message) {
+    if (places.isEmpty() || (session.blocked() && places.size() == 1)) {
+      write(message, writer);
+    } else {
+      Place place = new Place();
+      place.given = true;
+      keepApart(place, message);
+      places.add(place);
+    }
+  }
+
+  /** The bytes of all replies, both ready and waiting ones. */
+  long heldBytes() {
+    return writer.buffer().readableBytes() + earlyBytes;
+  }
+
+  /** The part of {@link #heldBytes} that lies outside the heap; large payloads do not. */
+  long directBytes() {
+    return writer.buffer().directBytes() + earlyDirectBytes;
+  }
+
+  /** The bytes that are ready to be sent. */
+  long readableBytes() {
+    return writer.buffer().readableBytes();
+  }
+
+  /** The buffer of what may leave now; to be drained at once. */
+  ReplyBuffer buffer() {
+    return writer.buffer();
+  }
+
+  /** Removes what may be sent now; later replies go to another buffer. */
+  Chunk take() {
+    Chunk chunk = new Chunk(writer.buffer());
+    writer = new ReplyWriter(newBuffer(), session.respVersion());
+    return chunk;
+  }
+
+  void release() {
+    writer.buffer().release();
+    for (Place place : places) {
+      continueStream(place, false);
+      if (place.early != null) {
+        place.early.release();
+        place.early = null;
+      }
+    }
+    places.clear();
+    earlyBytes = 0;
+    earlyDirectBytes = 0;
+  }
+
+  private void keepApart(Place place, Reply reply) {
+    ReplyBuffer early = encodeApart(reply);
+    place.early = early;
+    countEarly(early.readableBytes(), early.directBytes());
+  }
+
+  private void countEarly(long bytes, long directBytes) {
+    earlyBytes += bytes;
+    earlyDirectBytes += directBytes;
+  }
+
+  private void write(Reply reply, ReplyWriter into) {
+    into.version(session.respVersion());
+    reply.writeTo(into);
+  }
+
+  private ReplyBuffer encodeApart(Reply reply) {
+    ReplyBuffer buffer = newBuffer();
+    try {
+      write(reply, new ReplyWriter(buffer, session.respVersion()));
+    } catch (RuntimeException e) {
+      buffer.release();
+      throw e;
+    }
+    return buffer;
+  }
+
+  private ReplyBuffer newBuffer() {
+    return new ReplyBuffer(allocator, heapUse);
+  }
+
+  private void discard(Reply reply) {
+    encodeApart(reply).release();
+  }
+}

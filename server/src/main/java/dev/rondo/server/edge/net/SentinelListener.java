@@ -1,0 +1,99 @@
+package dev.rondo.server.edge.net;
+
+import dev.rondo.cluster.netty.KeepAlive;
+import dev.rondo.server.edge.sentinel.Sentinel;
+import dev.rondo.server.edge.tls.Tls;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.net.BindException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Accepts the clients of the Sentinel port. It can be closed and opened again. */
+public final class SentinelListener {
+  private final Sentinel sentinel;
+  private final ServerSockets sockets;
+  private final IntSupplier maxClients;
+  private final BooleanSupplier isProtected;
+  private final IntSupplier keepAliveSeconds;
+  private final Map<Channel, SentinelConnection> connections = new ConcurrentHashMap<>();
+  private volatile boolean isOpen;
+
+  /** The parameters are those of {@link Listener}; the clients are counted separately. */
+  public SentinelListener(
+      Sentinel sentinel,
+      EventLoops loops,
+      IntSupplier maxClients,
+      BooleanSupplier isProtected,
+      IntSupplier keepAliveSeconds) {
+    this.sentinel = sentinel;
+    this.sockets = new ServerSockets(loops.group());
+    this.maxClients = maxClients;
+    this.isProtected = isProtected;
+    this.keepAliveSeconds = keepAliveSeconds;
+  }
+
+  /**
+   * Starts listening, unless it does already. Not on an event loop.
+   *
+   * @param tls encrypts the connections; null for none
+   * @throws BindException if a required address is unavailable, or all are
+   */
+  public void open(List<BindAddress> addresses, int port, int backlog, @Nullable Tls tls)
+      throws BindException {
+    if (isOpen) {
+      return;
+    }
+    isOpen = true;
+    try {
+      sockets.listen(addresses, port, backlog, channel -> admit(channel, tls));
+    } catch (BindException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void admit(Channel channel, @Nullable Tls tls) {
+    if (isProtected.getAsBoolean() && !Addresses.isLocal(channel)) {
+      Listener.refuse(channel, tls, Listener.PROTECTED);
+      return;
+    }
+    if (connections.size() >= maxClients.getAsInt()) {
+      Listener.refuse(channel, tls, Listener.TOO_MANY);
+      return;
+    }
+    KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
+    if (tls != null) {
+      tls.acceptClient(channel, user -> {});
+    }
+    SentinelConnection connection =
+        new SentinelConnection(
+            channel,
+            sentinel.connect(
+                Addresses.host(channel.remoteAddress()), Addresses.host(channel.localAddress())));
+    channel.pipeline().addLast(connection);
+    connections.put(channel, connection);
+    channel.closeFuture().addListener(closed -> connections.remove(channel));
+    if (!isOpen) { // it was accepted just before the port closed
+      ChannelFuture unused = channel.close();
+    }
+  }
+
+  /** Publishes to each subscriber whether its master has changed. */
+  public void notifySubscribers() {
+    connections.forEach((channel, connection) -> channel.eventLoop().execute(connection::follow));
+  }
+
+  /** Stops listening, and closes all connections. Not on an event loop. */
+  public void close() {
+    isOpen = false;
+    sockets.close();
+    for (Channel channel : connections.keySet()) {
+      ChannelFuture unused = channel.close();
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package dev.rondo.server.edge.net;
+
+/** Counts bytes and connections; called on event loops, must be cheap. */
+public interface Traffic {
+  void received(int eventLoop, long bytes);
+
+  void sent(int eventLoop, long bytes);
+
+  void connected();
+
+  /** A client was rejected. */
+  void rejected();
+
+  /** A client is disconnected because of {@code client-query-buffer-limit}. */
+  void queryLimitExceeded();
+
+  /** A client is disconnected because of {@code client-output-buffer-limit}. */
+  void outputLimitExceeded();
+}

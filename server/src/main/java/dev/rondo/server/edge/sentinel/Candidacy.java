@@ -1,0 +1,22 @@
+package dev.rondo.server.edge.sentinel;
+
+/** This node among those that clients can be sent to. Thread-safe. */
+public interface Candidacy {
+  /** How well this node can serve clients. */
+  enum Fitness {
+    /** It cannot write, or is in a minority. Its view of the other nodes is unreliable. */
+    CUT_OFF,
+    /** It serves, but is catching up or stopping. */
+    SERVING,
+    /** It is in full service. */
+    READY
+  }
+
+  Fitness fitness();
+
+  /** The nodes that clients of this node can be sent to. */
+  Masters masters();
+
+  /** Notifies all nodes that they may send clients here, or with port 0, that they must not. */
+  void offer(int sentinelPort);
+}

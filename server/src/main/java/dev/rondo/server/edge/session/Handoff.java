@@ -1,0 +1,11 @@
+package dev.rondo.server.edge.session;
+
+/** The MOVING notification that a client wants before its node stops. */
+public enum Handoff {
+  /** None: it has not asked for one, or has got it. */
+  OFF,
+  /** One with the address to connect to. */
+  TO_ADDRESS,
+  /** One without an address: it connects to the address that it is configured with. */
+  TO_OWN_ADDRESS
+}

@@ -1,0 +1,59 @@
+package dev.rondo.server.edge.session;
+
+import java.util.Collection;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** All connected clients. Thread-safe. */
+public final class Sessions {
+  private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
+  private final AtomicLong lastId = new AtomicLong();
+  private final AtomicInteger connected = new AtomicInteger();
+
+  /** An id that no client had before. */
+  public long nextId() {
+    return lastId.incrementAndGet();
+  }
+
+  /**
+   * Counts a new client.
+   *
+   * @return false, without counting it, if the limit is reached
+   */
+  public boolean tryConnect(int maxClients) {
+    if (connected.incrementAndGet() <= maxClients) {
+      return true;
+    }
+    connected.decrementAndGet();
+    return false;
+  }
+
+  /** Stops counting a client that disconnected. */
+  public void disconnected() {
+    connected.decrementAndGet();
+  }
+
+  public void add(Session session) {
+    byId.put(session.id(), session);
+  }
+
+  public void remove(Session session) {
+    byId.remove(session.id());
+  }
+
+  public @Nullable Session find(long id) {
+    return byId.get(id);
+  }
+
+  /** All sessions at about this moment, in no order. */
+  public Collection<Session> all() {
+    return byId.values();
+  }
+
+  public int count() {
+    return connected.get();
+  }
+}

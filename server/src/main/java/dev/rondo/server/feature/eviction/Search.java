@@ -1,0 +1,108 @@
+package dev.rondo.server.feature.eviction;
+
+import dev.rondo.server.feature.eviction.EvictionPolicy.Order;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.ScanPage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One search for keys to evict: page by page from a random position of the ring, until there are
+ * enough candidates. Not thread-safe.
+ */
+final class Search {
+  /** After so many pages without an evictable key, a search ends. */
+  private static final int MAX_PAGES = 50;
+
+  /**
+   * An evictable key.
+   *
+   * @param latestHybridTime of the version that was found
+   * @param bytes the size of its data
+   * @param rank keys with a higher rank are evicted first; compared with keys of the same order
+   */
+  record Candidate(Key key, long latestHybridTime, long bytes, Order order, long rank) {}
+
+  final int scope;
+  private final long start;
+  private final Map<Key, Candidate> candidates = new HashMap<>();
+  private long cursor;
+  private boolean wrapped;
+  private boolean roundTheRing;
+  private int pages;
+
+  /**
+   * @param scope a database, or {@link Limits#ALL_DATABASES}
+   * @param start a position of the ring
+   */
+  Search(int scope, long start) {
+    this.scope = scope;
+    this.start = start;
+    this.cursor = start;
+  }
+
+  /** Where the next page begins. */
+  long cursor() {
+    return cursor;
+  }
+
+  boolean isAtBeginning() {
+    return pages == 0;
+  }
+
+  void add(Candidate candidate) {
+    candidates.put(candidate.key(), candidate);
+  }
+
+  /** A page was read. */
+  void passed(long nextCursor) {
+    pages++;
+    cursor = nextCursor;
+    if (nextCursor == ScanPage.END) {
+      roundTheRing = wrapped || start == ScanPage.END;
+      wrapped = true;
+    } else if (wrapped) {
+      roundTheRing = nextCursor >= start;
+    }
+  }
+
+  int size() {
+    return candidates.size();
+  }
+
+  /** Whether the search should end. */
+  boolean isOver() {
+    return roundTheRing || pages >= MAX_PAGES;
+  }
+
+  /** A search that continues where this one ended. */
+  Search continued() {
+    return new Search(scope, cursor);
+  }
+
+  /**
+   * The keys to evict: the top {@code 1/samples} of the candidates of each eviction order. On
+   * average an evicted key is thus the best of {@code samples} keys, as in Redis, and one page is
+   * enough for several evictions.
+   *
+   * @param samples the setting {@code maxmemory-samples}
+   */
+  List<Candidate> chosen(int samples) {
+    Map<Order, List<Candidate>> byOrder = new EnumMap<>(Order.class);
+    for (Candidate candidate : candidates.values()) {
+      byOrder.computeIfAbsent(candidate.order(), order -> new ArrayList<>()).add(candidate);
+    }
+    List<Candidate> chosen = new ArrayList<>();
+    List<Candidate> largest = List.of();
+    for (List<Candidate> group : byOrder.values()) {
+      group.sort(Comparator.comparingLong(Candidate::rank).reversed());
+      chosen.addAll(group.subList(0, group.size() / samples));
+      largest = group.size() > largest.size() ? group : largest;
+    }
+    return chosen.isEmpty() && !largest.isEmpty() ? largest.subList(0, 1) : chosen;
+  }
+}

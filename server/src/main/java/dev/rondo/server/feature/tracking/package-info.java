@@ -1,0 +1,17 @@
+/**
+ * Client-side caching (CLIENT TRACKING): notifies clients when a key that they have read has
+ * changed.
+ *
+ * <p>{@link dev.rondo.server.feature.tracking.TrackedKeys} records which client reads which key,
+ * before the read. It receives every change of this node's copies as a {@link
+ * dev.rondo.cluster.replica.PutListener}, and sends {@link
+ * dev.rondo.server.feature.tracking.Invalidations}. A node without a copy of a key is notified by
+ * the node that coordinates the key's writes; see {@code RemoteTracking} in {@code
+ * dev.rondo.server.routing}.
+ *
+ * <p>In this module it may use {@code acl}, {@code command} and {@code session}.
+ */
+@NullMarked
+package dev.rondo.server.feature.tracking;
+
+import org.jspecify.annotations.NullMarked;

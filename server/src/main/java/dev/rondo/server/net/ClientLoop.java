@@ -1,6 +1,0 @@
-package dev.rondo.server.net;
-
-import dev.rondo.cluster.netty.CommitGate;
-
-/** What the connections of an event loop share. */
-record ClientLoop(int number, Lookahead lookahead, CommitGate gate) {}

@@ -1,0 +1,147 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.support.json.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code rondo hotspots}: where the load of a cluster is. */
+@Command(
+    name = "hotspots",
+    description = {
+      "Shows the load of each node, and the cluster's busiest slots and keys.",
+      "Also lists the largest values written since the nodes started. Rates are estimates:",
+      "averages over about the last minute."
+    },
+    sortOptions = false)
+final class HotspotsCommand implements Callable<Integer> {
+  private static final String OPERATIONS = "operations-per-second";
+  private static final String BYTES = "bytes-per-second";
+  private static final List<String> NODES = List.of("address", OPERATIONS, BYTES);
+  private static final List<String> SLOTS = List.of("slot", "address", OPERATIONS, BYTES);
+  private static final List<String> HOT_KEYS =
+      List.of("key", "database", "address", OPERATIONS, "at-least");
+  private static final List<String> BIG_KEYS =
+      List.of("key", "database", "address", "type", "bytes", "elements");
+
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Option(
+      names = "--count",
+      defaultValue = "10",
+      description = "How many of each to show, up to 128. Default: ${DEFAULT-VALUE}")
+  private int count;
+
+  @Option(names = "--json", description = "Prints JSON, on one line.")
+  private boolean json;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final List<Map<String, Object>> nodes = new ArrayList<>();
+  private final List<Map<String, Object>> slots = new ArrayList<>();
+  private final List<Map<String, Object>> hotKeys = new ArrayList<>();
+  private final List<Map<String, Object>> bigKeys = new ArrayList<>();
+
+  @Override
+  public Integer call() throws Exception {
+    for (NodeOptions.Address address : new ClusterQueries(node).liveNodes()) {
+      ask(address);
+    }
+    keepLargest(slots, OPERATIONS);
+    keepLargest(hotKeys, OPERATIONS);
+    sortLargestFirst(bigKeys, "bytes");
+    keepOneOfEach(bigKeys);
+    keepLargest(bigKeys, "bytes");
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      Map<String, Object> all = new LinkedHashMap<>();
+      all.put("nodes", nodes);
+      all.put("slots", slots);
+      all.put("hot-keys", hotKeys);
+      all.put("big-keys", bigKeys);
+      out.println(Json.of(all));
+    } else {
+      TextTable.of(NODES, nodes).forEach(out::println);
+      show("busiest slots", SLOTS, slots, out);
+      show("hottest keys", HOT_KEYS, hotKeys, out);
+      show("biggest values", BIG_KEYS, bigKeys, out);
+    }
+    return 0;
+  }
+
+  private void ask(NodeOptions.Address address) throws IOException, InterruptedException {
+    List<String> request = List.of("HOTSPOTS", "COUNT", Integer.toString(count));
+    Map<String, RedisValue> load =
+        node.ask(address.host(), address.port(), List.of(request)).get(0).fields();
+    Map<String, Object> row = at(address);
+    for (String field : List.of(OPERATIONS, BYTES)) {
+      row.put(field, ClusterQueries.scalar(ClusterQueries.field(load, field)));
+    }
+    nodes.add(row);
+    addAll(load, "slots", address, slots);
+    addAll(load, "hot-keys", address, hotKeys);
+    addAll(load, "big-keys", address, bigKeys);
+  }
+
+  private static void addAll(
+      Map<String, RedisValue> load,
+      String part,
+      NodeOptions.Address address,
+      List<Map<String, Object>> into)
+      throws IOException {
+    for (RedisValue each : ClusterQueries.field(load, part).items()) {
+      Map<String, Object> row = at(address);
+      row.putAll(ClusterQueries.plain(each));
+      into.add(row);
+    }
+  }
+
+  private static Map<String, Object> at(NodeOptions.Address address) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("address", address.toString());
+    return row;
+  }
+
+  private void keepLargest(List<Map<String, Object>> rows, String field) {
+    sortLargestFirst(rows, field);
+    if (rows.size() > count) {
+      rows.subList(count, rows.size()).clear();
+    }
+  }
+
+  private static void sortLargestFirst(List<Map<String, Object>> rows, String field) {
+    rows.sort(
+        Comparator.comparingLong(
+                (Map<String, Object> row) -> Long.parseLong(String.valueOf(row.get(field))))
+            .reversed());
+  }
+
+  /** Keeps only the first report of a value that several replicas reported. */
+  private static void keepOneOfEach(List<Map<String, Object>> rows) {
+    Set<List<Object>> met = new HashSet<>();
+    rows.removeIf(
+        row -> !met.add(List.of(row.getOrDefault("database", 0), row.getOrDefault("key", ""))));
+  }
+
+  private static void show(
+      String title, List<String> columns, List<Map<String, Object>> rows, PrintWriter out) {
+    if (!rows.isEmpty()) {
+      out.println();
+      out.println(title);
+      TextTable.of(columns, rows).forEach(out::println);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.redis.client.ServerAddress;
+import dev.rondo.server.tools.migration.Migration;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code rondo import}: copies a running Redis, or a dump file, to a node or cluster. */
+@Command(
+    name = "import",
+    description = {
+      "Copies everything from a running Redis or Valkey, or from a dump file, to Rondo.",
+      "Changes of a running server are followed until you press Enter, so that the application",
+      "stops for a moment only. If it is interrupted, the same command resumes."
+    },
+    sortOptions = false)
+final class ImportCommand implements Callable<Integer> {
+  @Parameters(
+      index = "0",
+      paramLabel = "SOURCE",
+      description = {
+        "redis://USER:PASSWORD@HOST:PORT, rediss://... for TLS, or a dump file (.rdb).",
+        "Any master of a Redis Cluster stands for all. With /NUMBER at its end, only that",
+        "database is copied."
+      })
+  private String source = "";
+
+  @Mixin private MigrationOptions options = new MigrationOptions();
+  @Mixin private RedisOptions redis = new RedisOptions();
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final Map<String, String> environment;
+
+  ImportCommand(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    ServerAddress target = node.server(MigrationOptions.TIMEOUT);
+    Migration migration;
+    if (RedisUrl.isUrl(source)) {
+      RedisUrl url = url();
+      migration =
+          Migration.between(
+              redis.server(url, environment, MigrationOptions.TIMEOUT),
+              target,
+              options.choices(url.databases()));
+    } else {
+      migration = Migration.ofFile(Path.of(source), target, options.choices(List.of()));
+    }
+    return new MigrationRun(spec.commandLine(), migration, options).call();
+  }
+
+  private RedisUrl url() {
+    try {
+      return RedisUrl.parse(source);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.config.MemoryPlan;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The JVM's options for a node.
+ *
+ * <p>Rows are in a few large arrays, and a request leaves only garbage. So G1 with a small young
+ * generation pauses for a millisecond or two, and a node with few rows stays small.
+ */
+final class JvmOptions {
+  private static final long MB = 1L << 20;
+  private static final int PAUSE_MILLIS = 10;
+  private static final int MIN_REGIONS = 128;
+
+  /** Marking must begin so early that it ends before a bulk load has filled the heap. */
+  private static final long RESERVE_BYTES = 40 * MB;
+
+  private static final long MAX_RESERVE_PERCENT = 10;
+  private static final long MAX_REGION_MEGABYTES = 16;
+
+  /** These two and the stacks fill the fixed part of {@link MemoryPlan#runtimeBytes}. */
+  private static final int METASPACE_MEGABYTES = 64;
+
+  private static final int CODE_MEGABYTES = 64;
+
+  /** From this release on, native calls without permission are warned about. */
+  private static final int NATIVE_ACCESS_RELEASE = 22;
+
+  /**
+   * From this release on, Unsafe's memory access without permission is warned about, later refused.
+   */
+  private static final int UNSAFE_ACCESS_RELEASE = 23;
+
+  /** From this release on, a higher G1ConfidencePercent means a smaller margin (JDK-8337269). */
+  private static final int INVERTED_CONFIDENCE_RELEASE = 24;
+
+  private JvmOptions() {}
+
+  static List<String> of(MemoryPlan plan, JvmFeatures java) {
+    List<String> options = new ArrayList<>();
+    options.add("-Xmx" + plan.heapBytes() / MB + "m");
+    options.add("-XX:MaxDirectMemorySize=" + plan.directBytes() / MB + "m");
+    // Netty counts its direct memory apart from the JVM: the same bound for it
+    options.add("-Dio.netty.maxDirectMemory=" + plan.directBytes());
+    options.add("-XX:MaxMetaspaceSize=" + METASPACE_MEGABYTES + "m");
+    // Otherwise loading classes starts a collection, which shrinks the empty heap. Whenever it
+    // grows again, the young generation moves to pages that the system has yet to provide.
+    options.add("-XX:MetaspaceSize=" + METASPACE_MEGABYTES + "m");
+    options.add("-XX:ReservedCodeCacheSize=" + CODE_MEGABYTES + "m");
+    // keeps optimised code together; the default does that only in a much larger cache
+    options.add("-XX:+SegmentedCodeCache");
+
+    if (!java.isCollectorChosen()) {
+      options.addAll(collector(plan, java));
+    }
+    // lent memory is taken back when the heap is full, not because it was unused for a while
+    options.add("-XX:SoftRefLRUPolicyMSPerMB=1000000");
+    // Netty would record the stacks of sampled buffers
+    options.add("-Dio.netty.leakDetection.level=disabled");
+    // the first client would wait while Netty starts the flight recorder
+    options.add("-Dio.netty.jfr.enabled=false");
+    // the JVM writes its counters to a mapped file, also in pauses that all threads wait for, and
+    // such a write waits while the system writes that page to a busy disk
+    options.add("-XX:+PerfDisableSharedMem");
+    // after an OutOfMemoryError the node's state may be inconsistent
+    options.add("-XX:+ExitOnOutOfMemoryError");
+    // clients of the admin page must not block its threads: seconds for a request, for a response
+    options.add("-Dsun.net.httpserver.maxReqTime=10");
+    options.add("-Dsun.net.httpserver.maxRspTime=30");
+    if (java.release() >= NATIVE_ACCESS_RELEASE) {
+      options.add("--enable-native-access=ALL-UNNAMED");
+    }
+    if (java.release() >= UNSAFE_ACCESS_RELEASE) {
+      options.add("--sun-misc-unsafe-memory-access=allow");
+    }
+    return options;
+  }
+
+  private static List<String> collector(MemoryPlan plan, JvmFeatures java) {
+    List<String> options = new ArrayList<>();
+    options.add("-XX:+UseG1GC");
+    options.add("-XX:MaxGCPauseMillis=" + PAUSE_MILLIS);
+    // a fixed size: requests under way survive each collection, so more collections are no shorter
+    options.add("-XX:NewSize=" + plan.youngBytes() / MB + "m");
+    options.add("-XX:MaxNewSize=" + plan.youngBytes() / MB + "m");
+    // what survives two collections is a page of rows, which is not worth copying again
+    options.add("-XX:MaxTenuringThreshold=2");
+    // rows may fill nine tenths of the heap, which is no reason to mark it all the time
+    options.add(
+        "-XX:G1ReservePercent="
+            + Math.min(MAX_RESERVE_PERCENT, 1 + 100 * RESERVE_BYTES / plan.heapBytes()));
+    options.add("-XX:G1HeapWastePercent=1");
+    // the margin for a varying load would keep G1 marking for minutes after a bulk load
+    options.add(
+        "-XX:G1ConfidencePercent=" + (java.release() >= INVERTED_CONFIDENCE_RELEASE ? 99 : 1));
+    // a node unloads no classes, and looking for them is most of the pause that ends marking
+    options.add("-XX:-ClassUnloadingWithConcurrentMark");
+    // garbage between pages of rows would otherwise stay until a full collection
+    options.add("-XX:+UnlockExperimentalVMOptions");
+    options.add("-XX:G1MixedGCLiveThresholdPercent=95");
+    // large regions, because each wastes up to a page of rows
+    long region = Long.highestOneBit(Math.max(1, plan.heapBytes() / MIN_REGIONS / MB));
+    options.add("-XX:G1HeapRegionSize=" + Math.min(region, MAX_REGION_MEGABYTES) + "m");
+    if (java.hasHugePages()) {
+      // Look-ups touch the heap at random. It gets huge pages only if it is mapped in one piece;
+      // unlike -Xms, this share yields to a smaller -Xmx of the operator. Pages take memory when
+      // they are first used.
+      options.add("-XX:+UseTransparentHugePages");
+      options.add("-XX:InitialRAMPercentage=100");
+    }
+    return options;
+  }
+}

@@ -1,0 +1,138 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.edge.tls.TlsContexts;
+import dev.rondo.server.redis.client.NoAnswerException;
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.client.ServerAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options for connecting to a node, and the methods that send it requests. */
+final class NodeOptions {
+  /** A command fails without the named node, and on a busy machine its own start is slow, too. */
+  private static final long PATIENT_MILLIS = 30_000;
+
+  /** Other nodes are asked in turn, and one that hangs must not delay a report for long. */
+  private static final long QUICK_MILLIS = 2_000;
+
+  @Option(
+      names = "--host",
+      defaultValue = "127.0.0.1",
+      description = "The node's address. Default: ${DEFAULT-VALUE}")
+  private String host = "127.0.0.1";
+
+  @Option(
+      names = "--port",
+      defaultValue = "${env:RONDO_PORT:-6379}",
+      description = "Its port. Default: RONDO_PORT, or 6379")
+  private int port;
+
+  @Option(names = "--user", defaultValue = "", description = "User to log in as. Default: default")
+  private String user = "";
+
+  @Option(
+      names = "--password",
+      defaultValue = "${env:RONDO_REQUIREPASS:-}",
+      description = "The user's password. Default: RONDO_REQUIREPASS, or none")
+  private String password = "";
+
+  @Option(names = "--tls", description = "Connect with TLS.")
+  private boolean tls;
+
+  @Option(
+      names = "--cacert",
+      defaultValue = "${env:RONDO_TLS_CA_CERT_FILE}",
+      description =
+          "Certificates of the authorities that sign nodes' certificates. Default:"
+              + " RONDO_TLS_CA_CERT_FILE, or those that Java knows")
+  private @Nullable Path authorities;
+
+  @Option(
+      names = "--cert",
+      defaultValue = "${env:RONDO_TLS_CERT_FILE}",
+      description = "Certificate to present. Default: RONDO_TLS_CERT_FILE, or none")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--key",
+      defaultValue = "${env:RONDO_TLS_KEY_FILE}",
+      description = "Its private key. Default: RONDO_TLS_KEY_FILE, or none")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--timeout",
+      description =
+          "Timeout in milliseconds. Default: "
+              + PATIENT_MILLIS
+              + "; "
+              + QUICK_MILLIS
+              + " for ping and for other nodes")
+  private @Nullable Long timeoutMillis;
+
+  /** Where a node is reached. */
+  record Address(String host, int port) {
+    @Override
+    public String toString() {
+      return AddressText.text(host, Integer.toString(port));
+    }
+  }
+
+  /** The node that the options name. */
+  Address address() {
+    return new Address(host, port);
+  }
+
+  /** Sends requests to the node, each as its words, and gives the answers. */
+  List<RedisValue> ask(List<List<String>> requests) throws IOException, InterruptedException {
+    return askWithin(PATIENT_MILLIS, address(), requests);
+  }
+
+  /** As {@link #ask(List)}, but to any node of the same cluster, and with less patience. */
+  List<RedisValue> ask(String otherHost, int otherPort, List<List<String>> requests)
+      throws IOException, InterruptedException {
+    return askWithin(QUICK_MILLIS, new Address(otherHost, otherPort), requests);
+  }
+
+  private List<RedisValue> askWithin(long defaultMillis, Address node, List<List<String>> requests)
+      throws IOException, InterruptedException {
+    Duration timeout = Duration.ofMillis(timeoutMillis == null ? defaultMillis : timeoutMillis);
+    try {
+      return ask(node.host(), node.port(), requests, timeout);
+    } catch (NoAnswerException e) {
+      throw new IOException(e.getMessage() + "; --timeout allows more", e);
+    }
+  }
+
+  /** As above, with a given timeout. */
+  List<RedisValue> ask(
+      String otherHost, int otherPort, List<List<String>> requests, Duration timeout)
+      throws IOException, InterruptedException {
+    try (RedisConnection connection = connect(new Address(otherHost, otherPort), timeout)) {
+      return connection.ask(requests.stream().map(RedisConnection::words).toList());
+    }
+  }
+
+  /** Opens a connection to a node, and logs in there. */
+  RedisConnection connect(Address other, Duration timeout) throws IOException {
+    return RedisConnection.open(server(timeout).at(other.host(), other.port()));
+  }
+
+  /** The node's address, credentials and TLS settings. */
+  ServerAddress server(Duration timeout) throws IOException {
+    ServerAddress.Encryption encryption =
+        tls
+            ? new ServerAddress.Encryption(TlsContexts.client(authorities, certificate, key), false)
+            : null;
+    return new ServerAddress(host, port, user, password, encryption, (int) timeout.toMillis());
+  }
+
+  /** The exception for an unexpected reply. */
+  IOException unexpected(String answer) {
+    return new IOException(host + ":" + port + ": unexpected answer: " + answer);
+  }
+}

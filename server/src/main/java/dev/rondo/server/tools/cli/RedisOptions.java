@@ -1,0 +1,76 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.edge.tls.TlsContexts;
+import dev.rondo.server.redis.client.ServerAddress;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options by which {@code rondo import} and {@code rondo export} reach the other server. */
+final class RedisOptions {
+  /** The variable that redis-cli takes passwords from. */
+  private static final String PASSWORD_VARIABLE = "REDISCLI_AUTH";
+
+  @Option(
+      names = "--askpass",
+      description =
+          "Ask for the password of the redis:// address. Without a password there,"
+              + " the environment variable REDISCLI_AUTH is used.")
+  private boolean asksPassword;
+
+  @Option(
+      names = "--redis-cacert",
+      paramLabel = "FILE",
+      description =
+          "For rediss://: certificates of the authorities that sign the server's certificate."
+              + " Default: those that Java knows")
+  private @Nullable Path authorities;
+
+  @Option(
+      names = "--redis-cert",
+      paramLabel = "FILE",
+      description = "For rediss://: certificate to present.")
+  private @Nullable Path certificate;
+
+  @Option(names = "--redis-key", paramLabel = "FILE", description = "Its private key.")
+  private @Nullable Path key;
+
+  /** The server that a URL names, with the password from a prompt, the URL or the environment. */
+  ServerAddress server(RedisUrl url, Map<String, String> environment, Duration timeout)
+      throws IOException {
+    ServerAddress.Encryption encryption =
+        url.isEncrypted()
+            ? new ServerAddress.Encryption(
+                TlsContexts.client(authorities, certificate, key), authorities == null)
+            : null;
+    return new ServerAddress(
+        url.host(),
+        url.port(),
+        url.user(),
+        password(url, environment),
+        encryption,
+        (int) timeout.toMillis());
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // newer versions of Java read standard input then
+  private String password(RedisUrl url, Map<String, String> environment) throws IOException {
+    if (asksPassword) {
+      Console console = System.console();
+      char[] typed =
+          console == null
+              ? null
+              : console.readPassword("Password of %s:%d: ", url.host(), url.port());
+      if (typed == null) {
+        throw new IOException("--askpass needs a terminal");
+      }
+      return new String(typed);
+    }
+    return url.password().isEmpty()
+        ? environment.getOrDefault(PASSWORD_VARIABLE, "")
+        : url.password();
+  }
+}

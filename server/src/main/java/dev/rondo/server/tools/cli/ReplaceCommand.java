@@ -1,0 +1,34 @@
+package dev.rondo.server.tools.cli;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code rondo replace}. */
+@Command(
+    name = "replace",
+    description = {
+      "Replaces a node that is down and will not come back.",
+      "The new node must have been started with the cluster's seeds and an empty data directory."
+    },
+    sortOptions = false)
+final class ReplaceCommand implements Callable<Integer> {
+  @Mixin private RingChangeOptions change = new RingChangeOptions();
+
+  @Parameters(paramLabel = "LOST-NODE-ID", description = "The node that is down.")
+  private String lost = "";
+
+  @Parameters(paramLabel = "NEW-NODE-ID", description = "The node that waits to join.")
+  private String fresh = "";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() throws Exception {
+    return change.run(List.of("CLUSTER", "REPLACE", lost, fresh), spec.commandLine().getOut());
+  }
+}

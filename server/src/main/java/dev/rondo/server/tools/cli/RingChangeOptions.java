@@ -1,0 +1,70 @@
+package dev.rondo.server.tools.cli;
+
+import dev.rondo.server.redis.client.RedisValue;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The common part of all commands that change the ring: starting the change, and waiting for its
+ * end.
+ */
+final class RingChangeOptions {
+  private static final long POLL_MILLIS = 500;
+  private static final String MYSELF = "myself";
+
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Option(names = "--wait", description = "Shows the progress, and ends when the change is done.")
+  private boolean wait;
+
+  /** A node's id; {@value #MYSELF} is the node that is asked. */
+  String idOf(String name) throws IOException, InterruptedException {
+    return name.equals(MYSELF)
+        ? node.ask(List.of(List.of("CLUSTER", "MYID"))).get(0).toString()
+        : name;
+  }
+
+  boolean waits() {
+    return wait;
+  }
+
+  /** Queries for the node that carries out the change. */
+  ClusterQueries questions() {
+    return new ClusterQueries(node);
+  }
+
+  /** Starts the change on a node, and returns the exit code. */
+  Integer run(List<String> request, PrintWriter out) throws IOException, InterruptedException {
+    RedisValue answer = node.ask(List.of(request)).get(0);
+    if (!(answer instanceof RedisValue.Text text)) {
+      throw node.unexpected(answer.toString());
+    }
+    out.println(text.value());
+    if (wait) {
+      waitForEnd(out);
+    }
+    return 0;
+  }
+
+  private void waitForEnd(PrintWriter out) throws IOException, InterruptedException {
+    ClusterQueries questions = questions();
+    String last = "";
+    CountDownLatch never = new CountDownLatch(1);
+    Optional<PlanProgress> progress = PlanProgress.ask(questions);
+    while (progress.isPresent() && !never.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      String line = progress.get().line();
+      if (!line.equals(last)) {
+        out.println(line);
+        out.flush();
+        last = line;
+      }
+      progress = PlanProgress.ask(questions);
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.rondo.server.tools.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.storage.key.Key;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * A key that marks an incomplete migration in the target. From it, the next attempt knows that the
+ * target's keys came from the same source, and may be deleted if the source no longer has them.
+ */
+final class Marker {
+  private static final String NAME = "rondo:import";
+  private static final Key KEY = new Key(0, NAME.getBytes(UTF_8));
+
+  private Marker() {}
+
+  static boolean is(Key key) {
+    return key.equals(KEY);
+  }
+
+  /** What the marker says, if there is one. */
+  static Optional<String> read(Server target) throws IOException {
+    target.select(0);
+    RedisValue text = target.of(KEY).call("GET", NAME);
+    return text instanceof RedisValue.Nil ? Optional.empty() : Optional.of(text.toString());
+  }
+
+  static void write(Server target, String text) throws IOException {
+    target.select(0);
+    target.of(KEY).call("SET", NAME, text);
+  }
+
+  static void delete(Server target) throws IOException {
+    target.select(0);
+    target.of(KEY).call("DEL", NAME);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.rondo.server.tools.migration;
+
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.rdb.RdbPayload;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What INFO says of a server.
+ *
+ * @param fields all lines of the default sections
+ */
+record ServerInfo(Map<String, String> fields) {
+  /** Higher than any RDB version, because Rondo's RESTORE decides support by the value's type. */
+  private static final int ANY_RDB_VERSION = Integer.MAX_VALUE;
+
+  static ServerInfo ask(RedisConnection connection) throws IOException {
+    Map<String, String> fields = new HashMap<>();
+    for (String line : connection.call("INFO").toString().lines().toList()) {
+      int colon = line.indexOf(':');
+      if (colon > 0) {
+        fields.put(line.substring(0, colon), line.substring(colon + 1));
+      }
+    }
+    return new ServerInfo(Map.copyOf(fields));
+  }
+
+  private String text(String field) {
+    return fields.getOrDefault(field, "");
+  }
+
+  boolean isRondo() {
+    return fields.containsKey("rondo_version");
+  }
+
+  /** Whether keys are sharded across masters that each serve only their own keys. */
+  boolean isRedisCluster() {
+    return !isRondo() && text("cluster_enabled").equals("1");
+  }
+
+  /** Changes when the server is started again. */
+  String runId() {
+    return text("run_id");
+  }
+
+  /** How many bytes were written to the replication stream. */
+  long replicationOffset() {
+    String offset = text("master_repl_offset");
+    return offset.isEmpty() ? 0 : Long.parseLong(offset);
+  }
+
+  /** Name and version, for the output. */
+  String product() {
+    if (isRondo()) {
+      return "Rondo " + text("rondo_version");
+    }
+    String valkey = text("valkey_version");
+    return valkey.isEmpty() ? "Redis " + text("redis_version") : "Valkey " + valkey;
+  }
+
+  /** Whether the server is at least Redis {@code major}.{@code minor}, or works like it. */
+  boolean isAtLeast(int major, int minor) {
+    String[] parts = text("redis_version").split("\\.", -1);
+    try {
+      int ownMajor = Integer.parseInt(parts[0]);
+      int ownMinor = parts.length > 1 ? Integer.parseInt(parts[1]) : 0;
+      return ownMajor > major || (ownMajor == major && ownMinor >= minor);
+    } catch (NumberFormatException e) {
+      return false;
+    }
+  }
+
+  /** Whether RESTORE accepts an RDB version. Valkey has its own from that of Redis 7.4 on. */
+  boolean accepts(int version) {
+    int own = rdbVersion();
+    return own == RdbPayload.VALKEY_9_VERSION
+        ? version == own || version < RdbPayload.REDIS_7_4_VERSION
+        : version <= own;
+  }
+
+  /** The highest RDB version that the server's RESTORE accepts. */
+  int rdbVersion() {
+    if (isRondo()) {
+      return ANY_RDB_VERSION;
+    }
+    if (text("valkey_version").matches("(9|\\d\\d+)\\..*")) {
+      return RdbPayload.VALKEY_9_VERSION;
+    }
+    if (isAtLeast(7, 4)) {
+      return 12;
+    }
+    if (isAtLeast(7, 0)) {
+      return isAtLeast(7, 2) ? 11 : 10;
+    }
+    return isAtLeast(5, 0) ? 9 : 8;
+  }
+}

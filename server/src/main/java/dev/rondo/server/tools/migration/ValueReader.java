@@ -1,0 +1,157 @@
+package dev.rondo.server.tools.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.server.redis.client.RedisConnection;
+import dev.rondo.server.redis.client.RedisValue;
+import dev.rondo.server.redis.rdb.RdbPayload;
+import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the present values of keys with their expiries. Requests are pipelined, but only one value
+ * is in memory here. Not thread-safe.
+ */
+final class ValueReader {
+  private static final int MAX_ASKED_KEYS = 250;
+
+  /** The approximate limit on server memory used by replies to in-flight requests. */
+  private static final long ASKED_BYTES = 16 << 20;
+
+  /**
+   * Hashes of Redis 8.10 that share their field names with others; their payloads differ between
+   * versions, so the fields are read instead. They never expire.
+   */
+  private static final int FIRST_TEMPLATE_HASH = 29;
+
+  private static final int LAST_TEMPLATE_HASH = 32;
+
+  private static final byte[] DUMP = "DUMP".getBytes(UTF_8);
+  private static final byte[] EXPIRY = "PEXPIRETIME".getBytes(UTF_8);
+  private static final byte[] TIME_LEFT = "PTTL".getBytes(UTF_8);
+  private static final byte[] TIME = "TIME".getBytes(UTF_8);
+  private static final byte[] FIELDS = "HGETALL".getBytes(UTF_8);
+
+  private final Server server;
+  private final boolean reportsExactExpiry;
+  private final RdbPayload payloads = new RdbPayload();
+  private long meanBytes = 1;
+
+  /** Receives values. */
+  interface Receiver {
+    /**
+     * Receives a key.
+     *
+     * @param payload as DUMP gives it; null when there is no such key
+     * @param expireAtMillis {@link Entry#NO_EXPIRY} for none
+     */
+    void accept(Key key, byte @Nullable [] payload, long expireAtMillis) throws IOException;
+  }
+
+  ValueReader(Server server) {
+    this.server = server;
+    this.reportsExactExpiry = reportsExactExpiry(server);
+  }
+
+  /** Whether a server reports expiries exactly; otherwise they are computed from the time left. */
+  static boolean reportsExactExpiry(Server server) {
+    return server.info().isAtLeast(7, 0);
+  }
+
+  /**
+   * Reads keys, in any order. Fails if one belongs to another master of a cluster.
+   *
+   * @return how many bytes were read
+   */
+  long read(List<Key> keys, Receiver receiver) throws IOException {
+    Map<Integer, List<Key>> byDatabase = new LinkedHashMap<>();
+    for (Key key : keys) {
+      byDatabase.computeIfAbsent(key.database(), database -> new ArrayList<>()).add(key);
+    }
+    long bytes = 0;
+    for (Map.Entry<Integer, List<Key>> database : byDatabase.entrySet()) {
+      server.select(database.getKey());
+      List<Key> all = database.getValue();
+      for (int from = 0, to; from < all.size(); from = to) {
+        to = (int) Math.min(all.size(), from + askedKeys());
+        long read = readAsked(all.subList(from, to), receiver);
+        meanBytes = Math.max(1, read / (to - from));
+        bytes += read;
+      }
+    }
+    return bytes;
+  }
+
+  private long askedKeys() {
+    return Math.max(1, Math.min(MAX_ASKED_KEYS, ASKED_BYTES / meanBytes));
+  }
+
+  private long readAsked(List<Key> keys, Receiver receiver) throws IOException {
+    for (Key key : keys) {
+      RedisConnection connection = server.of(key);
+      if (!reportsExactExpiry) {
+        connection.send(TIME);
+      }
+      connection.send(reportsExactExpiry ? EXPIRY : TIME_LEFT, key.bytes());
+      connection.send(DUMP, key.bytes());
+    }
+    server.flush();
+    long bytes = 0;
+    Map<Key, Long> templateHashes = new LinkedHashMap<>();
+    for (Key key : keys) {
+      RedisConnection connection = server.of(key);
+      long nowMillis = reportsExactExpiry ? 0 : millis(connection.read());
+      RedisValue expiry = connection.read();
+      RedisValue value = connection.read();
+
+      byte[] payload = value.orThrow() instanceof RedisValue.Nil ? null : value.bytes();
+      long millis = expiry.number();
+      long expireAtMillis = millis < 0 ? Entry.NO_EXPIRY : nowMillis + millis;
+      if (payload != null && isTemplateHash(payload)) {
+        templateHashes.put(key, expireAtMillis);
+      } else {
+        bytes += key.bytes().length + (payload == null ? 0 : payload.length);
+        receiver.accept(key, payload, expireAtMillis);
+      }
+    }
+    return templateHashes.isEmpty() ? bytes : bytes + readFields(templateHashes, receiver);
+  }
+
+  private long readFields(Map<Key, Long> expiries, Receiver receiver) throws IOException {
+    for (Key key : expiries.keySet()) {
+      server.of(key).send(FIELDS, key.bytes());
+    }
+    server.flush();
+    long bytes = 0;
+    for (Map.Entry<Key, Long> each : expiries.entrySet()) {
+      List<RedisValue> parts = server.of(each.getKey()).read().items();
+      List<HashValue.Field> fields = new ArrayList<>();
+      for (int i = 0; i + 1 < parts.size(); i += 2) {
+        byte[] name = parts.get(i).bytes();
+        fields.add(new HashValue.Field(name, parts.get(i + 1).bytes(), Entry.NO_EXPIRY));
+      }
+      byte[] payload = fields.isEmpty() ? null : payloads.dump(new HashValue(fields));
+      bytes += payload == null ? 0 : payload.length;
+      receiver.accept(each.getKey(), payload, each.getValue());
+    }
+    return bytes;
+  }
+
+  private static boolean isTemplateHash(byte[] payload) {
+    return payload[0] >= FIRST_TEMPLATE_HASH && payload[0] <= LAST_TEMPLATE_HASH;
+  }
+
+  /** The server's time: seconds and microseconds. */
+  private static long millis(RedisValue time) throws IOException {
+    List<RedisValue> parts = time.items();
+    return Long.parseLong(parts.get(0).toString()) * 1000
+        + Long.parseLong(parts.get(1).toString()) / 1000;
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * {@code rondo import} and {@code rondo export}: copy all keys of one server that speaks Redis's
+ * protocol to another, while clients write to the first.
+ *
+ * <p>There is one way to copy a key, whatever has happened to it: DUMP reads its present value, and
+ * RESTORE writes it ({@link dev.rondo.server.tools.migration.KeyCopier}). A replication stream, or
+ * keyspace events, only report which keys have changed ({@link
+ * dev.rondo.server.tools.migration.DirtyKeys}). So nothing is applied twice, and every interruption
+ * is repaired by copying again.
+ *
+ * <p>{@link dev.rondo.server.tools.migration.Migration} is the entry; it runs a {@link
+ * dev.rondo.server.tools.migration.LiveMigration} for each server that has keys, or a {@link
+ * dev.rondo.server.tools.migration.FileMigration} for a dump file.
+ *
+ * <p>In this module it may use {@code backup}, {@code client} and {@code rdb}.
+ */
+@NullMarked
+package dev.rondo.server.tools.migration;
+
+import org.jspecify.annotations.NullMarked;

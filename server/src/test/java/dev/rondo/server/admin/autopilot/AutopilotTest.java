@@ -1,0 +1,146 @@
+package dev.rondo.server.admin.autopilot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.doctor.Layouts;
+import dev.rondo.server.admin.doctor.Survey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AutopilotTest {
+  private final List<String> done = new ArrayList<>();
+  private final AtomicBoolean isAboutToStop = new AtomicBoolean();
+  private int wantedPods = 3;
+
+  private final Pods pods =
+      new Pods() {
+        @Override
+        public int wanted() throws IOException {
+          if (wantedPods < 0) {
+            throw new IOException("no answer");
+          }
+          return wantedPods;
+        }
+
+        @Override
+        public void scale(int expected, int wanted) {
+          assertThat(expected).isEqualTo(wantedPods);
+          wantedPods = wanted;
+        }
+
+        @Override
+        public int numberOf(String name) {
+          return Integer.parseInt(name.substring("rondo-".length()));
+        }
+      };
+
+  private static void repeat(int times, Consumer<Layout> tick, int self, String nodes) {
+    Collections.nCopies(times, Layouts.of(self, nodes)).forEach(tick);
+  }
+
+  private StopRequest stop(Supplier<Layout> layouts) {
+    return new StopRequest(
+        () -> new Survey(layouts.get(), Map.of(), Set.of(), 0),
+        isAboutToStop,
+        () -> done.add("leave"),
+        pods,
+        3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 0u 1d 2u 1j, replace 2 4",
+    "3, 0u 1d 2u 1j, ''",
+    "1, 0u 1d 2u 3j, ''",
+    "1, 0u 1u 2u 1j, ''",
+    "1, 0u 0d 0u 0j, ''",
+    "1, 0u 1u 2u 3x 3j, forget 4"
+  })
+  void keeperReplacesALostNodeByItsOnlyNamesake(int self, String nodes, String expected) {
+    Replacements replacements =
+        new Replacements(
+            (lost, fresh) -> done.add("replace " + lost.actor() + " " + fresh.actor()),
+            lost -> done.add("forget " + lost.actor()));
+    repeat(Replacements.PATIENCE - 1, replacements::tick, self, nodes);
+    assertThat(done).isEmpty();
+    repeat(1, replacements::tick, self, nodes);
+    assertThat(String.join(";", done)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a restart, 3, 1, 0u 1u 2u, stops",
+    "another is down, 3, 1, 0u 1d 2u, waits",
+    "another catches up, 3, 1, 0u 1c 2u, waits",
+    "another is empty, 3, 1, 0u 1d 2u 1j, waits",
+    "the empty one, 3, 4, 0u 1d 2u 1j, stops",
+    "the last one, 3, 1, 0u 1d 2d, stops",
+    "no node is ever spare, 2, 1, 0u 1u, stops",
+    "uninstalled, 0, 1, 0u 1d 2u, stops",
+    "removed, 3, 5, 0u 1u 2u 3u 4u, leaves",
+    "removed next, 3, 4, 0u 1u 2u 3u 4u, waits",
+    "the ring cannot shrink, 2, 3, 0u 1u 2u, stops",
+    "Kubernetes is silent, -1, 4, 0u 1u 2u 3u, stops"
+  })
+  void nodeStopsWhenTheClusterCanDoWithoutIt(
+      String story, int wanted, int self, String nodes, String expected) {
+    wantedPods = wanted;
+    boolean stops = stop(() -> Layouts.of(self, nodes)).obstacle(false).isEmpty();
+    assertThat(stops ? "stops" : done.isEmpty() ? "waits" : "leaves").as(story).isEqualTo(expected);
+  }
+
+  @Test
+  void nodeGivesWayToOneThatAnnouncesItsStopAtTheSameTime() {
+    assertThat(
+            stop(() -> Layouts.of(1, isAboutToStop.get() ? "0u 1c 2u" : "0u 1u 2u"))
+                .obstacle(false))
+        .isPresent();
+    assertThat(isAboutToStop).isFalse();
+    assertThat(stop(() -> Layouts.of(1, "0u 1u 2u")).obstacle(false)).isEmpty();
+    assertThat(isAboutToStop).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, 0u 1u 2u 3d 4d, 5, 3",
+    "3, 0u 1d 2u, 3, 3",
+    "1, 0u 1d 2d, 3, 3",
+    "0, 0u 1d 2d, 0, 0"
+  })
+  void removedPodsComeBackToLeave(int wanted, String nodes, int raised, int lowered) {
+    wantedPods = wanted;
+    MissingPods missing = new MissingPods(pods, 3, done::add);
+    repeat(2 * MissingPods.PATIENCE, missing::tick, 1, nodes);
+    repeat(MissingPods.PATIENCE, missing::tick, 1, nodes.replace('d', 'c'));
+    assertThat(wantedPods).isEqualTo(raised);
+    repeat(MissingPods.PATIENCE, missing::tick, 1, nodes.replace('d', 'u'));
+    assertThat(wantedPods).isEqualTo(lowered);
+  }
+
+  @Test
+  void laterChoiceOfAnOperatorStays() {
+    MissingPods missing = new MissingPods(pods, 3, done::add);
+    repeat(MissingPods.PATIENCE, missing::tick, 1, "0u 1u 2u 3d");
+    wantedPods = 6;
+    repeat(MissingPods.PATIENCE, missing::tick, 1, "0u 1u 2u 3u");
+    assertThat(wantedPods).isEqualTo(6);
+  }
+
+  @Test
+  void nodeThatCannotLeaveInTimeKeepsItsPod() {
+    assertThat(stop(() -> Layouts.of(5, "0u 1d 2u 3u 4u")).obstacle(true)).isPresent();
+    assertThat(wantedPods).isEqualTo(5);
+    assertThat(done).isEmpty();
+  }
+}

@@ -1,0 +1,78 @@
+package dev.rondo.server.admin.capacity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import org.junit.jupiter.api.Test;
+
+final class BigKeysTest {
+  private static final int LARGE = (int) BigKeys.MIN_BYTES;
+  private static final VectorClock CLOCK = VectorClock.EMPTY.increment(1);
+  private static final Dot DOT = new Dot(1, 1, 1);
+
+  private final BigKeys keys = new BigKeys();
+
+  private static Key key(String name) {
+    return new Key(0, name.getBytes(UTF_8));
+  }
+
+  private static Entry string(int bytes) {
+    return new Entry(
+        DataType.STRING, CLOCK, Entry.NO_EXPIRY, 0, SingleElement.of(DOT, new byte[bytes]));
+  }
+
+  @Test
+  void remembersLargeValuesTheLargestFirst() {
+    keys.put(key("small"), string(100));
+    keys.put(key("large"), string(LARGE));
+    keys.put(key("larger"), string(2 * LARGE));
+    ElementEdits members = new ElementEdits();
+    for (int i = 0; i < 100; i++) {
+      byte[] member = new byte[LARGE / 10];
+      member[0] = (byte) i;
+      members.put(member, new byte[0]);
+    }
+    keys.put(
+        key("set"),
+        new Entry(DataType.SET, CLOCK, Entry.NO_EXPIRY, 0, MapElements.of(members, DOT)));
+    assertThat(keys.largest(10))
+        .extracting(BigKeys.BigKey::key)
+        .containsExactly(key("set"), key("larger"), key("large"));
+    assertThat(keys.largest(1).get(0).elements()).isEqualTo(100);
+    assertThat(keys.largest(1).get(0).type()).isEqualTo(DataType.SET);
+    assertThat(keys.largest(2).get(1).bytes()).isBetween(2L * LARGE, 2L * LARGE + 1000);
+  }
+
+  @Test
+  void forgetsWhatBecameSmallOrWasRemoved() {
+    for (String name : new String[] {"shrinks", "goes", "expires", "stays"}) {
+      keys.put(key(name), string(LARGE));
+    }
+    keys.put(key("shrinks"), string(1));
+    keys.removed(key("goes"));
+    keys.put(key("expires"), string(LARGE).unloaded());
+    assertThat(keys.largest(10))
+        .extracting(BigKeys.BigKey::key)
+        .containsExactlyInAnyOrder(key("expires"), key("stays"));
+    keys.flushed();
+    assertThat(keys.largest(10)).isEmpty();
+  }
+
+  @Test
+  void isBounded() {
+    for (int i = 0; i < 10 * BigKeys.MAX_KEYS; i++) {
+      keys.put(key("k" + i), string(LARGE + i % 100));
+      assertThat(keys.largest(10_000)).hasSizeLessThanOrEqualTo(BigKeys.MAX_KEYS);
+    }
+    keys.put(key("largest"), string(2 * LARGE));
+    assertThat(keys.largest(1).get(0).key()).isEqualTo(key("largest"));
+  }
+}

@@ -1,0 +1,273 @@
+package dev.rondo.server.admin.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.ring.Ring.SlotRange;
+import dev.rondo.server.admin.doctor.Layout.Node;
+import dev.rondo.server.admin.doctor.Layout.State;
+import dev.rondo.server.support.json.Json;
+import dev.rondo.server.support.json.JsonReader;
+import dev.rondo.storage.key.Slots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class VerdictTest {
+  private static final String FACTS =
+      """
+      {"version":"0.1.0","uptime-millis":5,"is-serving":true,"keys":7,"clients":1,\
+      "disk":{"data-bytes":1,"free-bytes":900,"reserved-bytes":10,"is-full":false,"is-writable":true},\
+      "memory":{"stored-bytes":1,"cache-bytes":2,"limit-bytes":0,"reads":3,"disk-reads":0},\
+      "hints":[{"target":"0000000000000002","count":1,"bytes":9,"is-overflown":false}],\
+      "repair":{"slots-done":1,"slots":2,"is-urgent":false,"differences":0,"age-millis":4,"interval-millis":5},\
+      "move":{"slots-done":1,"slots":2,"still-millis":600000},\
+      "backup-millis":0,"is-bus-open":false,"settings":{"databases":"16"}}""";
+
+  private Level level = Level.Named.QUORUM;
+  private Layout.@Nullable Change change;
+  private boolean isUpgrading;
+  private Map<NodeId, Facts> facts = Map.of();
+  private Set<NodeId> silent = Set.of();
+
+  private static List<NodeId> ids(String digits) {
+    return digits.chars().mapToObj(digit -> new NodeId(digit - '0')).toList();
+  }
+
+  /** Equal ranges; each string names the replicas of one. */
+  private static List<SlotRange> ranges(String... replicas) {
+    int size = Slots.COUNT / replicas.length;
+    return IntStream.range(0, replicas.length)
+        .mapToObj(i -> new SlotRange(i * size, (i + 1) * size - 1, ids(replicas[i])))
+        .toList();
+  }
+
+  /**
+   * Nodes 1 to 3 are in one data centre, and the others in a second one.
+   *
+   * @param states a letter for each node: up, down, catching up, joining, or up with an older
+   *     version
+   */
+  private Verdict verdict(String states, String... replicas) {
+    List<Node> nodes = new ArrayList<>();
+    for (int i = 1; i <= states.length(); i++) {
+      char letter = states.charAt(i - 1);
+      State state =
+          List.of(State.UP, State.DOWN, State.CATCHING_UP, State.JOINING, State.UP)
+              .get("udcjo".indexOf(letter));
+      nodes.add(
+          new Node(
+              new NodeId(i),
+              "n" + i,
+              i <= 3 ? "east" : "west",
+              "",
+              state,
+              0,
+              letter != 'o',
+              "",
+              null));
+    }
+    Layout layout =
+        new Layout(
+            new NodeId(1),
+            nodes,
+            replicas.length == 0 ? List.of() : ranges(replicas),
+            List.of(level),
+            change,
+            isUpgrading);
+    return Verdict.of(new Survey(layout, facts, silent, 0));
+  }
+
+  private static String mayStop(Verdict verdict) {
+    return verdict.nodes().stream()
+        .map(node -> node.mayStop() ? "y" : "n")
+        .collect(Collectors.joining());
+  }
+
+  @Test
+  void onlyNodesThatShareSlotsWithALostOneAreNeeded() {
+    Verdict verdict = verdict("uuduuu", "123", "456");
+
+    assertThat(verdict.safe()).isFalse();
+    assertThat(mayStop(verdict)).isEqualTo("nnyyyy");
+    assertThat(verdict.findings())
+        .extracting(Finding::text)
+        .contains("The quorum of 8,192 slots has no replica to spare.");
+  }
+
+  @Test
+  void fiveReplicasSurviveASecondFailure() {
+    Verdict verdict = verdict("uuduu", "12345");
+
+    assertThat(verdict.safe()).isTrue();
+    assertThat(verdict.status()).isEqualTo(Verdict.Status.WARNING);
+    assertThat(mayStop(verdict)).isEqualTo("yyyyy");
+  }
+
+  @Test
+  void aNodeThatCatchesUpOrIsSilentIsNotReliedOn() {
+    assertThat(mayStop(verdict("uuc", "123"))).isEqualTo("nny");
+
+    silent = Set.of(new NodeId(2));
+    assertThat(mayStop(verdict("uuu", "123"))).isEqualTo("nyn");
+  }
+
+  @Test
+  void levelsDecideWhatAQuorumIs() {
+    assertThat(verdict("uuduuu", "123456").safe()).isTrue();
+
+    level = Level.Named.LOCAL_QUORUM;
+    assertThat(mayStop(verdict("uuduuu", "123456"))).isEqualTo("nnyyyy");
+    assertThat(verdict("uuuddd", "123456").status()).isEqualTo(Verdict.Status.CRITICAL);
+
+    level = Level.Named.ONE;
+    assertThat(verdict("uud", "123").safe()).isFalse();
+
+    level = Level.Named.ALL;
+    assertThat(verdict("uuu", "123").findings())
+        .singleElement()
+        .extracting(Finding::remedy)
+        .asString()
+        .contains("below ALL");
+  }
+
+  private void factsOfAll(String before, String after) {
+    Facts each = JsonReader.read(FACTS.replace(before, after), Facts.class);
+    facts = ids("123").stream().collect(Collectors.toMap(id -> id, id -> each));
+  }
+
+  @Test
+  void minReplicasToWriteRaisesTheQuorum() {
+    factsOfAll("\"settings\"", "\"min-replicas\":1,\"settings\"");
+    assertThat(verdict("uuu", "123").safe()).isTrue();
+
+    factsOfAll("\"settings\"", "\"min-replicas\":2,\"settings\"");
+    assertThat(verdict("uuu", "123").safe()).isFalse();
+    assertThat(mayStop(verdict("uuu", "123"))).isEqualTo("nnn");
+    assertThat(verdict("uud", "123").findings().get(0).finding()).isEqualTo("min-replicas-unmet");
+  }
+
+  @Test
+  void namesAnOpenTransactionAndABusyScriptOverSlots() {
+    String facts =
+        "\"open-transaction\":{\"id\":\"6-7\",\"ledger-slot\":7,\"age-millis\":9000,\"reason\":\"cut\"},"
+            + "\"spread-script\":{\"name\":\"abc\",\"runs\":%d},\"settings\"";
+    factsOfAll("\"settings\"", facts.formatted(600));
+    assertThat(verdict("uuu", "123").findings())
+        .extracting(Finding::text)
+        .anyMatch(text -> text.endsWith("the transaction 6-7, which began 9 s ago in slot 7: cut."))
+        .anyMatch(text -> text.contains("ran the script abc 600 times in a minute"));
+
+    factsOfAll("\"settings\"", facts.formatted(599));
+    assertThat(verdict("uuu", "123").findings())
+        .extracting(Finding::text)
+        .noneMatch(text -> text.contains("abc"));
+  }
+
+  @Test
+  void namesTheCopiesThatARecoveryMisses() {
+    String recovery =
+        "\"recovery\":{\"counts\":%s,\"unmerged\":[\"0000000000000003\"]},\"settings\"";
+    factsOfAll("\"settings\"", recovery.formatted(false));
+    assertThat(verdict("cud", "123").findings())
+        .extracting(Finding::text)
+        .contains(
+            "n1 may have lost writes, and does not count until it has merged the copies of n3.")
+        .noneMatch(text -> text.contains("is catching up"));
+
+    factsOfAll("\"settings\"", recovery.formatted(true));
+    assertThat(verdict("uud", "123").findings())
+        .extracting(Finding::finding)
+        .contains("recovery-incomplete");
+  }
+
+  @Test
+  void aClusterThatRefusesWritesIsFailing() {
+    factsOfAll("\"disk-reads\":0", "\"disk-reads\":0,\"full-databases\":1");
+    Verdict full = verdict("uuu", "123");
+    assertThat(full.safe()).isFalse();
+    assertThat(full.summary()).isEqualTo("Failing: writes are refused.");
+    assertThat(mayStop(full)).isEqualTo("yyy");
+
+    factsOfAll("\"is-writable\":true", "\"is-writable\":false");
+    assertThat(verdict("ccc", "123").summary()).isEqualTo("Failing: writes are refused.");
+  }
+
+  @Test
+  void aNodeWithoutARingLetsNoNodeStop() {
+    Verdict verdict = verdict("ju");
+
+    assertThat(verdict.status()).isEqualTo(Verdict.Status.CRITICAL);
+    assertThat(mayStop(verdict)).isEqualTo("nn");
+  }
+
+  @Test
+  void aChangeOfTheRingNeedsItsNodesAndBothQuorums() {
+    change = new Layout.Change("join", ids("4"), ids("1234"), ranges("124"));
+
+    assertThat(verdict("uuuj", "123").status()).isEqualTo(Verdict.Status.OK);
+    assertThat(mayStop(verdict("uuuj", "123"))).isEqualTo("nnnn");
+    assertThat(verdict("uuud", "123").safe()).isFalse();
+
+    facts = Map.of(new NodeId(1), JsonReader.read(FACTS, Facts.class));
+    assertThat(verdict("uuuj", "123").findings())
+        .extracting(Finding::text)
+        .containsExactly("The change of the ring (join) has made no progress for 10 minutes.");
+  }
+
+  @Test
+  void anOlderVersionIsAdvice() {
+    Verdict verdict = verdict("uoo", "123");
+
+    assertThat(verdict.status()).isEqualTo(Verdict.Status.OK);
+    assertThat(mayStop(verdict)).isEqualTo("yyy");
+    assertThat(verdict.findings()).extracting(Finding::finding).containsExactly("older-version");
+  }
+
+  @Test
+  void aRingWithoutALeaseNameIsAnIncompleteUpgrade() {
+    isUpgrading = true;
+
+    assertThat(verdict("uuu", "123").findings())
+        .extracting(Finding::text)
+        .containsExactly("The upgrade is not complete.");
+  }
+
+  @Test
+  void factsKeepTheirFormAndIgnoreNewFields() {
+    assertThat(Json.of(JsonReader.read(FACTS, Facts.class))).isEqualTo(FACTS);
+    assertThat(Json.of(JsonReader.read("{\"later\":[1,{}]," + FACTS.substring(1), Facts.class)))
+        .isEqualTo(FACTS);
+  }
+
+  @Test
+  void incompleteFactsAreRefused() {
+    Stream.concat(
+            IntStream.range(0, FACTS.length()).mapToObj(length -> FACTS.substring(0, length)),
+            Stream.of("{}", "[".repeat(100_000), FACTS.replace("7", "\"7\"")))
+        .forEach(
+            text ->
+                assertThatThrownBy(() -> JsonReader.read(text, Facts.class))
+                    .isInstanceOf(IllegalArgumentException.class));
+  }
+
+  @Test
+  void theManualExplainsEveryFinding() throws IOException {
+    String manual = Files.readString(Path.of("../docs/DOCTOR.md"));
+
+    for (Check check : Check.values()) {
+      assertThat(manual).contains("\n### " + Json.name(check) + "\n");
+    }
+  }
+}

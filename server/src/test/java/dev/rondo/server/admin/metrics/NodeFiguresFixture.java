@@ -1,0 +1,144 @@
+package dev.rondo.server.admin.metrics;
+
+import dev.rondo.server.admin.metrics.NodeFigures.Clients;
+import dev.rondo.server.admin.metrics.NodeFigures.Database;
+import dev.rondo.server.admin.metrics.NodeFigures.Limits;
+import dev.rondo.server.admin.metrics.NodeFigures.Node;
+import dev.rondo.server.admin.metrics.NodeFigures.StoredData;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.edge.acl.AccessLog.Reason;
+import dev.rondo.server.edge.tls.TlsReport;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.HashFields;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.store.StoreStatistics;
+import dev.rondo.storage.version.Dot;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Figures with a different number in every place. */
+final class NodeFiguresFixture {
+  private static final long MB = 1L << 20;
+
+  private NodeFiguresFixture() {}
+
+  static NodeFigures figures() {
+    return figures(null);
+  }
+
+  static NodeFigures figures(@Nullable TlsReport certificates) {
+    CommandStatistics commands = new CommandStatistics();
+    commands.completed("get", 2_000, false);
+    commands.completed("get", 3_000, true);
+    commands.completed("config|set", 70_000, false);
+    commands.rejected("set");
+    ErrorStatistics errors = new ErrorStatistics();
+    errors.count("WRONGTYPE no");
+    errors.count("ERR no");
+    errors.count("ERR no");
+    return new NodeFigures(
+        node(),
+        1_700_000_090_123_456L,
+        new Clients(11, 12, 0, 13, 14, 15, 0, 0, 0, 0, 16, 17, 18),
+        new Limits(10_000, 10, "7.2.5"),
+        new StoredData(90 * MB, 100 * MB, "allkeys-lru", true, 301, 302),
+        new ProcessFigures(
+            100 * MB, 200 * MB, 400 * MB, 50 * MB, 60 * MB, 600 * MB, 24_000 * MB, 1.25, 0.5),
+        new ServerFigures(
+            101,
+            102,
+            103,
+            104,
+            105,
+            106,
+            107,
+            108,
+            109,
+            110,
+            303,
+            111.6,
+            2_048,
+            3_072,
+            500 * MB,
+            304,
+            305,
+            306,
+            1_700_000_080_000L,
+            307,
+            0),
+        store(),
+        new NodeFigures.Saves(true, 1_700_000_089_000L, false, 3_456, 1_700_000_088_000L, 7, 1),
+        commands.figures(),
+        errors.figures(),
+        Map.of(Reason.AUTH, 401L, Reason.COMMAND, 402L, Reason.KEY, 403L, Reason.CHANNEL, 404L),
+        Config.defaults().get(MonitoringSettings.LATENCY_TRACKING_INFO_PERCENTILES),
+        List.of(
+            new Database(0, 1_000, 900, 60_000, sample()),
+            new Database(3, 5, 0, 0, new KeySample()),
+            new Database(4, 0, 0, 0, sample())),
+        List.of(new NodeFigures.EventLoop(5, 51, 52), new NodeFigures.EventLoop(6, 56, 56)),
+        certificates);
+  }
+
+  private static KeySample sample() {
+    KeySample sample = new KeySample();
+    Dot dot = new Dot(1, 1, 1);
+    for (int length : List.of(0, 5, 7, 3000)) {
+      sample.add(entry(DataType.STRING, SingleElement.of(dot, new byte[length])));
+    }
+    ElementEdits fields = new ElementEdits();
+    fields.put(new byte[1], HashFields.encode(new byte[1], 1_800_000_000_000L));
+    sample.add(entry(DataType.HASH, MapElements.of(fields, dot)));
+    return sample;
+  }
+
+  private static Entry entry(DataType type, Elements elements) {
+    return new Entry(type, VectorClock.EMPTY, Entry.NO_EXPIRY, 0, elements);
+  }
+
+  static Node node() {
+    return new Node(
+        "1.2.3",
+        "Linux 6.1 amd64",
+        "0123456789abcdef0123456789abcdef01234567",
+        4_242,
+        6379,
+        0,
+        List.of("*", "-::*"),
+        "",
+        1_699_900_000_000L,
+        "epoll",
+        2,
+        "/usr/bin/java",
+        "/etc/rondo.conf",
+        false,
+        false);
+  }
+
+  static StoreStatistics store() {
+    return new StoreStatistics(
+        201,
+        202,
+        20 * MB,
+        10 * MB,
+        30 * MB,
+        2 * MB,
+        900 * MB,
+        1_005,
+        206,
+        3,
+        207,
+        208,
+        209,
+        210,
+        1_700_000_089_000L,
+        true);
+  }
+}

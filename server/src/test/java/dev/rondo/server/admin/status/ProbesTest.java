@@ -1,0 +1,80 @@
+package dev.rondo.server.admin.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.admin.doctor.Layout;
+import dev.rondo.server.admin.doctor.Layouts;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ProbesTest {
+  private final ExecutorService loop = Executors.newSingleThreadExecutor();
+  private Service service = Service.FULL;
+  private boolean isDiskWritable = true;
+  private Layout layout = Layouts.of(1, "0c 1u 2u");
+  private final Probes probes =
+      new Probes(() -> service, () -> isDiskWritable, () -> layout, List.of(loop));
+
+  @AfterEach
+  void stop() {
+    loop.shutdown();
+  }
+
+  private List<String> passing() {
+    return probes.byPath().entrySet().stream()
+        .filter(probe -> probe.getValue().get().healthy())
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void aNodeWithAFullDiskStaysReady() {
+    assertThat(passing()).containsExactly("/health", "/live", "/ready");
+
+    isDiskWritable = false;
+
+    assertThat(passing()).containsExactly("/live", "/ready");
+  }
+
+  @Test
+  void aNodeThatMissesOtherNodesStaysLive() {
+    service = new Service(true, false, "reads only");
+    assertThat(passing()).containsExactly("/live", "/ready");
+
+    service = new Service(false, false, "nothing");
+    assertThat(passing()).containsExactly("/live");
+  }
+
+  @Test
+  void aNodeIsNotLiveWhileAnEventLoopHangs() {
+    Semaphore release = new Semaphore(0);
+    loop.execute(release::acquireUninterruptibly);
+    boolean wasLive = probes.live().healthy();
+    release.release();
+
+    assertThat(wasLive).isFalse();
+    assertThat(probes.live().healthy()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0u 1d 2u, true",
+    "0c 1u 2u, false",
+    "0j 0d 1u 2u, false",
+    "0c 1c 2c, true",
+    "3j 0u 1u 2u, true"
+  })
+  void aDisruptionBudgetCountsOnlyNodesThatQuorumsCanRelyOn(String nodes, boolean counts) {
+    layout = Layouts.of(1, nodes);
+    assertThat(probes.up().healthy()).isEqualTo(counts);
+    assertThat(probes.ready().healthy()).isTrue();
+  }
+}

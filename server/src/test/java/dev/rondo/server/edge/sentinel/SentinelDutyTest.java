@@ -1,0 +1,122 @@
+package dev.rondo.server.edge.sentinel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.NodeId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SentinelDutyTest implements Candidacy, SentinelDuty.Ports {
+  private static final int PORT = 26_379;
+
+  private Masters masters = Nodes.masters(1, 2, 3);
+  private Fitness fitness = Fitness.CUT_OFF;
+  private boolean isPortFree = true;
+  private boolean isOpen;
+  private int offered;
+  private int notifications;
+  private int disconnections;
+
+  private final SentinelDuty duty =
+      new SentinelDuty(
+          new Sentinel(new NodeId(1), List.of("m"), () -> "", () -> "8.4.0", masters),
+          this,
+          this,
+          PORT);
+
+  private void spend(int ticks, Fitness as) {
+    fitness = as;
+    for (int i = 0; i < ticks; i++) {
+      duty.tick();
+    }
+  }
+
+  @Test
+  void aStartingNodeKeepsItsPortClosedAndItsClientsConnected() {
+    spend(1000, Fitness.CUT_OFF);
+
+    assertThat(isOpen).isFalse();
+    assertThat(disconnections).isZero();
+  }
+
+  @Test
+  void aNodeIsOfferedWhileItHasBeenReadyForSomeTime() {
+    spend(SentinelDuty.SETTLE_TICKS - 1, Fitness.READY);
+    assertThat(isOpen).isTrue();
+    assertThat(offered).isZero();
+
+    spend(1, Fitness.READY);
+    assertThat(offered).isEqualTo(PORT);
+
+    spend(1, Fitness.SERVING);
+    spend(SentinelDuty.SETTLE_TICKS - 1, Fitness.READY);
+    assertThat(offered).isZero();
+  }
+
+  @Test
+  void aPortThatIsTakenIsNotOffered() {
+    isPortFree = false;
+    spend(1000, Fitness.READY);
+
+    assertThat(offered).isZero();
+  }
+
+  @Test
+  void aNodeThatIsCutOffPublishesNothingAndDisconnectsClientsForSomeTime() {
+    spend(SentinelDuty.SETTLE_TICKS, Fitness.READY);
+    masters = Nodes.masters(1);
+
+    spend(SentinelDuty.DISCONNECT_TICKS - 1, Fitness.CUT_OFF);
+    assertThat(isOpen).isFalse();
+    assertThat(List.of(offered, notifications, disconnections)).containsOnly(0);
+
+    spend(1000, Fitness.CUT_OFF);
+    assertThat(disconnections)
+        .isEqualTo(SentinelDuty.LAST_DISCONNECT_TICK / SentinelDuty.DISCONNECT_TICKS);
+  }
+
+  @Test
+  void subscribersAreNotifiedOnceOfEachChange() {
+    spend(5, Fitness.READY);
+    masters = Nodes.masters(1, 2);
+    spend(5, Fitness.SERVING);
+
+    assertThat(notifications).isEqualTo(1);
+  }
+
+  @Override
+  public Fitness fitness() {
+    return fitness;
+  }
+
+  @Override
+  public Masters masters() {
+    return masters;
+  }
+
+  @Override
+  public void offer(int sentinelPort) {
+    offered = sentinelPort;
+  }
+
+  @Override
+  public boolean open() {
+    isOpen = isPortFree;
+    return isOpen;
+  }
+
+  @Override
+  public void close() {
+    isOpen = false;
+  }
+
+  @Override
+  public void notifySubscribers() {
+    notifications++;
+  }
+
+  @Override
+  public void disconnectClients() {
+    disconnections++;
+  }
+}

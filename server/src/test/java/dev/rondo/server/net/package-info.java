@@ -1,5 +1,0 @@
-/** Tests of client connections without sockets: the test controls channels, gate and store. */
-@NullMarked
-package dev.rondo.server.net;
-
-import org.jspecify.annotations.NullMarked;

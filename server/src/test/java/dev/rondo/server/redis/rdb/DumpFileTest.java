@@ -1,0 +1,152 @@
+package dev.rondo.server.redis.rdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.server.redis.rdb.RestoredValue.HashValue;
+import dev.rondo.server.redis.rdb.RestoredValue.StreamValue;
+import dev.rondo.server.redis.rdb.RestoredValue.StringValue;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files made by hand; MigrationTest reads one of a real Redis. */
+class DumpFileTest {
+  /** Database 3 with a string that expires. */
+  private static final String STRING = "\u00fe\u0003\u00fc\u0001\0\0\0\0\0\0p\0\u0001k\u0001v";
+
+  @TempDir Path directory;
+
+  private Path write(String content) throws IOException {
+    byte[] bytes = (content + "\u00ff").getBytes(ISO_8859_1);
+    long crc = Crc64.continued(0, bytes, 0, bytes.length);
+    ByteBuffer file = ByteBuffer.allocate(bytes.length + 8).order(ByteOrder.LITTLE_ENDIAN);
+    return Files.write(directory.resolve("dump.rdb"), file.put(bytes).putLong(crc).array());
+  }
+
+  /** The keys of a file, with their expiries, and their payloads. */
+  private static List<byte[]> read(Path path, List<String> keys) throws IOException {
+    List<byte[]> payloads = new ArrayList<>();
+    DumpFile.open(path)
+        .read(
+            new DumpFile.Receiver() {
+              @Override
+              public void key(Key key, byte[] payload, long expireAtMillis) {
+                keys.add(key + " " + (expireAtMillis == Entry.NO_EXPIRY ? "" : expireAtMillis));
+                payloads.add(payload);
+              }
+
+              @Override
+              public void functions(byte[] payload) {
+                keys.add("functions");
+              }
+            },
+            bytes -> {});
+    return payloads;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REDIS0006", "REDIS0012", "VALKEY080"})
+  void readsKeysWithDatabaseAndExpiry(String header) throws IOException {
+    List<String> keys = new ArrayList<>();
+    List<byte[]> payloads = read(write(header + STRING), keys);
+
+    assertThat(keys).containsExactly("3/k " + 0x7000000000000001L);
+    StringValue value = (StringValue) new RdbPayload().restore(payloads.get(0));
+    assertThat(value.bytes()).asString(ISO_8859_1).isEqualTo("v");
+  }
+
+  @Test
+  void readsExpiringFieldsOfValkey() throws IOException {
+    String never = "\u00ff".repeat(8);
+    String hash = "\u0016\u0001h\u0002\u0001a\u0001x\u0005\0\0\0\0\0\0\0\u0001b\u0001y" + never;
+    List<String> keys = new ArrayList<>();
+    List<byte[]> payloads = read(write("VALKEY080\u00fe\0" + hash), keys);
+
+    assertThat(keys).containsExactly("0/h ");
+    HashValue value = (HashValue) new RdbPayload().restore(payloads.get(0));
+    assertThat(value.fields().stream().map(HashValue.Field::expireAtMillis))
+        .containsExactly(5L, Entry.NO_EXPIRY);
+  }
+
+  @Test
+  void refusesDamagedAndOtherFiles() throws IOException {
+    byte[] whole = Files.readAllBytes(write("REDIS0011" + STRING));
+    Path cut = Files.write(directory.resolve("cut"), java.util.Arrays.copyOf(whole, 20));
+    assertThatThrownBy(() -> DumpFile.open(cut)).hasMessageContaining("is damaged");
+    whole[12]++;
+    Path flipped = Files.write(directory.resolve("flipped"), whole);
+    assertThatThrownBy(() -> DumpFile.open(flipped)).hasMessageContaining("checksum is wrong");
+    Path text = Files.writeString(directory.resolve("text"), "some other file");
+    assertThatThrownBy(() -> DumpFile.open(text)).hasMessageContaining("is not a dump file");
+    Path newer = write("REDIS0099");
+    assertThatThrownBy(() -> DumpFile.open(newer)).hasMessageContaining("version 99");
+    assertThatThrownBy(() -> DumpFile.open(directory.resolve("none")))
+        .hasMessageContaining("there is no file");
+  }
+
+  /**
+   * Written by Redis 8.8: a library, a stream after XNACK and XADD IDMP, a hash, a string and
+   * arrays.
+   */
+  @Test
+  void readsFileOfRedis88() throws IOException {
+    Path file = directory.resolve("dump.rdb");
+    try (InputStream hex =
+        Objects.requireNonNull(getClass().getResourceAsStream("redis-8.8.dump"))) {
+      Files.write(
+          file,
+          HexFormat.of().parseHex(new String(hex.readAllBytes(), ISO_8859_1).replace("\n", "")));
+    }
+    List<String> keys = new ArrayList<>();
+    List<byte[]> payloads = read(file, keys);
+
+    assertThat(keys)
+        .map(key -> key.split(" ", -1)[0])
+        .containsExactlyInAnyOrder("functions", "0/s", "0/h", "0/k", "0/arr", "0/a2");
+    RdbPayload codec = new RdbPayload();
+    StreamValue stream =
+        (StreamValue)
+            codec.restore(codec.dump(codec.restore(payloads.get(keys.indexOf("0/s ") - 1))));
+    assertThat(stream.entries()).hasSize(3);
+    assertThat(stream.groups().get(0).pending())
+        .map(each -> new String(each.getValue().consumer(), ISO_8859_1))
+        .containsExactly("", "c");
+    assertThatThrownBy(() -> codec.restore(payloads.get(keys.indexOf("0/arr ") - 1)))
+        .isInstanceOf(UnsupportedRdbTypeException.class);
+  }
+
+  @Test
+  void passesDataOfModulesAndHints() throws IOException {
+    String module = "\u0007\u0001m\u0009\u0002\u0007\u0005\u0001x\u0004" + "\0".repeat(8) + "\0";
+    String hints = "\u00f4\u0001\u0001\0\u00f7\u0009\u0002\u0001\0\u00f8\u0005\u00f9\u0005";
+    List<String> keys = new ArrayList<>();
+    read(write("REDIS0012" + hints + module + STRING), keys);
+    assertThat(keys).containsExactly("0/m ", "3/k " + 0x7000000000000001L);
+  }
+
+  @Test
+  void writesExpiringFieldsForValkey() {
+    HashValue hash =
+        new HashValue(
+            List.of(
+                new HashValue.Field(new byte[] {'a'}, new byte[] {'x'}, 5),
+                new HashValue.Field(new byte[] {'b'}, new byte[] {'y'}, Entry.NO_EXPIRY)));
+    assertThat(HexFormat.of().formatHex(new RdbPayload(80).dump(hash)))
+        .startsWith("1602" + "016101780500000000000000" + "01620179ffffffffffffffff" + "5000");
+  }
+}

@@ -1,0 +1,37 @@
+package dev.rondo.server.support.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.files.ForcedPaths;
+import dev.rondo.storage.files.Inventory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class WholeFileTest {
+  @TempDir private Path directory;
+
+  @Test
+  void savedLibrariesAreOnTheDiskUnderTheirName() throws IOException {
+    WholeFile libraries = WholeFile.libraries(directory);
+    assertThat(libraries.load()).isNull();
+    assertThat(ForcedPaths.of(() -> libraries.save(new byte[] {7}))).endsWith(directory);
+    assertThat(WholeFile.libraries(directory).load()).containsExactly(7);
+  }
+
+  @Test
+  void onlyFilesWithDataAreMissed() throws IOException {
+    WholeFile.users(directory).save(new byte[1]);
+    WholeFile.lastBackup(directory).save(new byte[1]);
+    Files.write(directory.resolve("RING"), new byte[1]); // by an earlier release
+    assertThat(WholeFile.ring(directory).load()).hasSize(1);
+    for (String name : List.of("USERS", "LAST_BACKUP", "RING")) {
+      Files.delete(directory.resolve(name));
+    }
+    assertThat(new Inventory(directory).missing())
+        .containsExactly(directory.resolve("RING"), directory.resolve("USERS"));
+  }
+}

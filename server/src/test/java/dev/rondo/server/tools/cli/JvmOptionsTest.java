@@ -1,0 +1,73 @@
+package dev.rondo.server.tools.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.config.MemoryPlan;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class JvmOptionsTest {
+  private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
+
+  private static JvmFeatures plain(int release) {
+    return new JvmFeatures(release, false, false);
+  }
+
+  @Test
+  void usesHugePagesWhereTheSystemHasThem() {
+    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, true, false)))
+        .contains("-XX:+UseTransparentHugePages");
+  }
+
+  @Test
+  void leavesTheCollectorToAnOperatorWhoNamesOne() {
+    JvmFeatures java = JvmFeatures.detect(Map.of("RONDO_JAVA_OPTS", "-Xss1m -XX:+UseG1GC"));
+    assertThat(JvmOptions.of(PLAN, java)).noneMatch(option -> option.endsWith("GC"));
+  }
+
+  @Test
+  void boundsEveryKindOfMemory() {
+    assertThat(JvmOptions.of(PLAN, plain(17)))
+        .containsExactly(
+            "-Xmx3169m",
+            "-XX:MaxDirectMemorySize=128m",
+            "-Dio.netty.maxDirectMemory=134217728",
+            "-XX:MaxMetaspaceSize=64m",
+            "-XX:MetaspaceSize=64m",
+            "-XX:ReservedCodeCacheSize=64m",
+            "-XX:+SegmentedCodeCache",
+            "-XX:+UseG1GC",
+            "-XX:MaxGCPauseMillis=10",
+            "-XX:NewSize=99m",
+            "-XX:MaxNewSize=99m",
+            "-XX:MaxTenuringThreshold=2",
+            "-XX:G1ReservePercent=2",
+            "-XX:G1HeapWastePercent=1",
+            "-XX:G1ConfidencePercent=1",
+            "-XX:-ClassUnloadingWithConcurrentMark",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:G1MixedGCLiveThresholdPercent=95",
+            "-XX:G1HeapRegionSize=16m",
+            "-XX:SoftRefLRUPolicyMSPerMB=1000000",
+            "-Dio.netty.leakDetection.level=disabled",
+            "-Dio.netty.jfr.enabled=false",
+            "-XX:+PerfDisableSharedMem",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-Dsun.net.httpserver.maxReqTime=10",
+            "-Dsun.net.httpserver.maxRspTime=30");
+  }
+
+  @Test
+  void allowsNativeAccessWhereTheJvmAsksForIt() {
+    assertThat(JvmOptions.of(PLAN, plain(21))).doesNotContain("--enable-native-access=ALL-UNNAMED");
+    assertThat(JvmOptions.of(PLAN, plain(22))).contains("--enable-native-access=ALL-UNNAMED");
+    assertThat(JvmOptions.of(PLAN, plain(25)))
+        .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+  }
+
+  @Test
+  void keepsTheMarginOfG1SmallInEveryRelease() {
+    assertThat(JvmOptions.of(PLAN, plain(23))).contains("-XX:G1ConfidencePercent=1");
+    assertThat(JvmOptions.of(PLAN, plain(24))).contains("-XX:G1ConfidencePercent=99");
+  }
+}

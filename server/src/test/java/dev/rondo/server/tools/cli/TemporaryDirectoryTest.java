@@ -1,0 +1,25 @@
+package dev.rondo.server.tools.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TemporaryDirectoryTest {
+  @TempDir Path directory;
+
+  @Test
+  void keepsAFitDirectoryAndLeavesNothingInIt() {
+    assertThat(TemporaryDirectory.option(directory, directory.resolve("data"))).isEmpty();
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void usesTheDataDirectoryInsteadOfAnUnfitOne() {
+    Path unfit = directory.resolve("missing");
+    assertThat(TemporaryDirectory.option(unfit, directory.resolve("data")))
+        .contains("-Djava.io.tmpdir=" + directory.resolve("data/tmp"));
+    assertThat(TemporaryDirectory.option(unfit, directory.resolve("my data"))).isEmpty();
+  }
+}

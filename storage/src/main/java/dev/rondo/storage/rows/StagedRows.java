@@ -1,0 +1,223 @@
+package dev.rondo.storage.rows;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.DatabaseMap;
+import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.change.TreeMove;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.pages.TreePages;
+import dev.rondo.storage.store.Mutation;
+import dev.rondo.storage.store.ScanPage;
+import dev.rondo.storage.store.StoreTransaction;
+import dev.rondo.storage.table.PageKeys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction's view of the rows. Its changes stay here until it has succeeded; then {@link
+ * #operations} are to be published. Runs with the locks of all its rows.
+ */
+final class StagedRows implements StoreTransaction.Rows {
+  /** The rows that the transaction has not changed. */
+  interface Base {
+    /** A row with its contents. */
+    StoredRow row(Key physical);
+
+    /** See {@link RowLookup#remains}. */
+    StoredRow remains(Key physical, StoredRow row);
+
+    /** Rows of a physical database, tombstones included. */
+    long rows(int id);
+
+    /** Those of them with elements. */
+    long live(int id);
+
+    /** Where large collections are kept. */
+    TreePages pages();
+
+    /** Accepts a change, or throws. */
+    void admit(RowChange change);
+
+    ScanPage scan(int logical, int id, long cursor, int maxRows, PageScanner.Overlay changed);
+  }
+
+  private final Base base;
+  private final boolean exclusive;
+  private final Map<Key, StoredRow> changed = new HashMap<>();
+  private final Map<Integer, Long> rowsAdded = new HashMap<>();
+  private final Map<Integer, Long> liveAdded = new HashMap<>();
+  private final List<BatchOperation> operations = new ArrayList<>();
+  private DatabaseMap map;
+  private boolean mapChanged;
+  private boolean flushed;
+
+  StagedRows(Base base, DatabaseMap map, boolean exclusive) {
+    this.base = base;
+    this.map = map;
+    this.exclusive = exclusive;
+  }
+
+  @Override
+  public @Nullable Entry read(Key key) {
+    return readable(key, find(physical(key))).entryOrNull();
+  }
+
+  @Override
+  public StoreTransaction.Held hold(Key key) {
+    Key physical = physical(key);
+    StoredRow row = readable(key, find(physical));
+    if (TreePages.needsPages(row) && changed.containsKey(physical)) {
+      throw new IllegalStateException("a row that the transaction has changed cannot be held");
+    }
+    return base.pages().hold(physical, row);
+  }
+
+  @Override
+  public <T extends @Nullable Object> T mutate(Key key, Mutation<T> mutation) {
+    Key physical = physical(key);
+    StoredRow before = find(physical);
+    if (mutation.needsVersion()) {
+      before = readable(key, before);
+    }
+    Mutation.Outcome<T> outcome = mutation.apply(before.entryOrNull());
+    RowChange change = change(physical, base.remains(physical, before), outcome);
+    if (change != null) {
+      base.admit(change);
+      operations.add(change);
+      changed.put(physical, change.after());
+      rowsAdded.merge(physical.database(), (long) change.rowsAdded(), Long::sum);
+      liveAdded.merge(physical.database(), (long) change.liveAdded(), Long::sum);
+    }
+    return outcome.result();
+  }
+
+  private @Nullable RowChange change(Key physical, StoredRow before, Mutation.Outcome<?> outcome) {
+    Entry entry = outcome.entry();
+    if (entry != null
+        && canMove(entry)
+        && !operations.isEmpty()
+        && operations.get(operations.size() - 1) instanceof RowChange last
+        && last.kind() == RowChange.Kind.REMOVE
+        && last.before().entry().elements() == entry.elements()) {
+      RowChange move =
+          new TreeMove(
+                  base.pages().newMove(),
+                  last.key(),
+                  physical,
+                  Objects.requireNonNull(EntryDelta.between(last.before().entry(), entry)),
+                  entry.createdMillis())
+              .ofTarget(before, entry.elements(), base.pages());
+      base.admit(move);
+      last.supersede(); // the record of the move includes the removal
+      return move;
+    }
+    return base.pages().change(physical, before, outcome);
+  }
+
+  @Override
+  public boolean canMove(Entry entry) {
+    return PageKeys.isMovable(entry.elements().collection());
+  }
+
+  private static StoredRow readable(Key key, StoredRow row) {
+    if (row.isUnreadable()) {
+      throw StoreException.unreadable(key);
+    }
+    return row;
+  }
+
+  private Key physical(Key key) {
+    return key.inDatabase(map.physical(key.database()));
+  }
+
+  private StoredRow find(Key physical) {
+    StoredRow mine = changed.get(physical);
+    return mine != null ? mine : base.row(physical);
+  }
+
+  private long rows(int id) {
+    return base.rows(id) + rowsAdded.getOrDefault(id, 0L);
+  }
+
+  @Override
+  public void flush(int database, long upTo) {
+    requireExclusive();
+    if (upTo != 0) {
+      if (upTo <= map.flushedUpTo(database)) {
+        return;
+      }
+      map = map.withFlushedUpTo(database, upTo);
+      mapChanged = true;
+    }
+    if (rows(map.physical(database)) == 0) {
+      return;
+    }
+    int fresh = map.unused().nextSetBit(0);
+    if (fresh < 0) {
+      throw StoreException.overloaded("too many databases were flushed at once");
+    }
+    map = map.flush(database, fresh);
+    mapChanged = true;
+    flushed = true;
+  }
+
+  @Override
+  public void swap(int one, int other) {
+    requireExclusive();
+    if (map.physical(one) != map.physical(other)) {
+      map = map.swap(one, other);
+      mapChanged = true;
+    }
+  }
+
+  @Override
+  public long size(int database) {
+    int id = map.physical(database);
+    return base.live(id) + liveAdded.getOrDefault(id, 0L);
+  }
+
+  @Override
+  public ScanPage scan(int database, long cursor, int maxRows) {
+    requireExclusive();
+    return base.scan(database, map.physical(database), cursor, maxRows, changed::forEach);
+  }
+
+  private void requireExclusive() {
+    if (!exclusive) {
+      throw new IllegalStateException("only an exclusive transaction may do this");
+    }
+  }
+
+  /**
+   * Ends the transaction, and returns all operations to write, in order. If flushes left no rows at
+   * all, one removal of everything replaces purging row by row, and the ids of dropped databases
+   * are free again.
+   */
+  List<BatchOperation> operations() {
+    operations.forEach(base.pages()::publishing);
+    if (!mapChanged) {
+      return operations;
+    }
+    List<BatchOperation> all = new ArrayList<>(operations);
+    if (flushed && isEverythingEmpty()) {
+      all.add(new BatchOperation.MapDatabases(map.purged(map.dropped())));
+      all.add(new BatchOperation.RemoveEverything());
+    } else {
+      all.add(new BatchOperation.MapDatabases(map));
+    }
+    return all;
+  }
+
+  private boolean isEverythingEmpty() {
+    return IntStream.range(0, DatabaseMap.IDS).allMatch(id -> map.logical(id) < 0 || rows(id) == 0);
+  }
+}
