@@ -38,6 +38,8 @@
     <rondo.build.directory>${project.basedir}/target</rondo.build.directory>
     <!-- tests tagged so are left out; -Pslow runs them all -->
     <rondo.excluded.tags>slow</rondo.excluded.tags>
+    <!-- whether tests run all their seeds, rounds and pairings -->
+    <rondo.slow>false</rondo.slow>
     <!-- set by other build steps (coverage and the like) when they need a word with the test JVM -->
     <argLine></argLine>
     <!-- test processes: one for each core of a small machine -->
@@ -423,6 +425,9 @@
           <excludedGroups>${rondo.excluded.tags}</excludedGroups>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <reportsDirectory>${project.basedir}/target/surefire-reports</reportsDirectory>
+          <systemPropertyVariables>
+            <rondo.slow>${rondo.slow}</rondo.slow>
+          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -476,6 +481,7 @@
       <id>slow</id>
       <properties>
         <rondo.excluded.tags/>
+        <rondo.slow>true</rondo.slow>
       </properties>
     </profile>
   </profiles>

@@ -61,6 +61,15 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+
+    <!-- how long tests search -->
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-storage</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

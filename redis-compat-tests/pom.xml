@@ -73,6 +73,21 @@
       <artifactId>jedis</artifactId>
       <scope>test</scope>
     </dependency>
+
+    <!-- how long tests search -->
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-storage</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

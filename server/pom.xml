@@ -158,6 +158,15 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+
+    <!-- how long tests search -->
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-storage</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -103,6 +103,9 @@ public final class Claims {
 
     int ticksLeft;
 
+    /** False if no claimant has other keys, so that a long line is not searched at each turn. */
+    boolean mayGiveWay;
+
     /** Whether a thread is passing the key on. */
     boolean isPassing;
 
@@ -313,6 +316,7 @@ public final class Claims {
       return () -> waiter.done().failure(busy());
     }
     (claim == null ? line.requests : line.claimants).add(waiter);
+    line.mayGiveWay |= waiter.hasOtherKeys();
     awaited.add(line);
     return () -> {};
   }
@@ -345,7 +349,11 @@ public final class Claims {
       next.add(() -> first.done().success(isGranted));
       if (isGranted) {
         claim.take(line);
-        answer(line.claimants, other -> other.givesWayTo(claim), done -> done.success(false), next);
+        if (line.mayGiveWay) {
+          answer(
+              line.claimants, other -> other.givesWayTo(claim), done -> done.success(false), next);
+          line.mayGiveWay = line.claimants.stream().anyMatch(Waiter::hasOtherKeys);
+        }
       }
     }
     line.isPassing = !next.isEmpty();

@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class CommitModelTest {
   @ParameterizedTest
-  @CsvSource({"xy/r, 3", "xy/r r/x, 1", "xy/r yx/, 0"})
+  @CsvSource({"xy/r, 2", "xy/r r/x, 1", "xy/r yx/, 0"})
   void isStrictlySerializable(String works, int plainRequests) {
     assertThat(counterexample(works, plainRequests, null)).isEmpty();
   }
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource("xy/r yr/x, 1")
+  @CsvSource({"xy/r, 3", "xy/r yr/x, 1"})
   void isStrictlySerializableInLargerBounds(String works, int plainRequests) {
     assertThat(counterexample(works, plainRequests, null)).isEmpty();
   }

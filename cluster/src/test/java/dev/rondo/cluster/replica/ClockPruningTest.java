@@ -7,6 +7,7 @@ import dev.rondo.cluster.keyspace.Change;
 import dev.rondo.cluster.vectorclock.ClockPruning;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.cluster.vectorclock.Versioning;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * time, with clocks that are shortened; beside it the same history with clocks that never are.
  */
 class ClockPruningTest {
-  private static final int HISTORIES = 400;
+  private static final int HISTORIES = Effort.of(80, 400);
   private static final long HOUR = 3_600_000;
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 

@@ -3,6 +3,7 @@ package dev.rondo.cluster.ring;
 import static dev.rondo.cluster.ring.Rings.ALLOCATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,12 +25,12 @@ class RingReportTest {
   private static final Set<Integer> ROWS = Set.of(3, 4, 5, 6, 8, 10, 16, 32, 64, 100, 200);
 
   @Test
-  void twoHundredJoins() throws IOException {
+  void manyJoins() throws IOException {
     StringBuilder table = new StringBuilder();
     table.append("nodes  primaries      held    moved/best   moved/best   arcs   bytes  millis\n");
     table.append("        min   max  max/mean    primaries     replicas\n");
     Ring ring = ALLOCATOR.create(Rings.nodes(2, Rings::equal), REPLICAS);
-    for (int count = 3; count <= 200; count++) {
+    for (int count = 3; count <= Effort.of(30, 200); count++) {
       long start = System.nanoTime();
       Ring next = ALLOCATOR.join(ring, Rings.equal(count - 1));
       double millis = (System.nanoTime() - start) / 1e6;

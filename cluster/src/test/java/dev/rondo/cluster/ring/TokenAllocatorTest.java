@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +49,7 @@ class TokenAllocatorTest {
       IntFunction<RingNode> kind) {
     Ring ring = ALLOCATOR.create(Rings.nodes(3, kind), 3);
     check(ring, MOST_HELD);
-    while (ring.nodes().size() < most) {
+    while (ring.nodes().size() < Effort.of(most / 2, most)) {
       RingNode joining = kind.apply(ring.nodes().size());
       Ring next = ALLOCATOR.join(ring, joining);
       check(next, MOST_HELD);

@@ -1,9 +1,6 @@
 package dev.rondo.compat.differential;
 
 import dev.rondo.compat.support.RedisUnderTest;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,14 +13,12 @@ final class Campaign {
   private final SequenceGenerator generator;
   private final RedisUnderTest reference;
   private final RedisUnderTest subject;
-  private final InstantSource clock;
 
-  Campaign(Terms terms, RedisUnderTest reference, RedisUnderTest subject, InstantSource clock) {
+  Campaign(Terms terms, RedisUnderTest reference, RedisUnderTest subject) {
     this.terms = terms;
     this.generator = terms.generator();
     this.reference = reference;
     this.subject = subject;
-    this.clock = clock;
   }
 
   /**
@@ -45,15 +40,14 @@ final class Campaign {
   /**
    * Runs the sequences of {@code seed}, {@code seed + 1} and so on.
    *
-   * @param limit when to stop even if fewer than {@code sequences} were run
    * @param maxKinds when to stop looking for further kinds of difference
    */
-  Report run(long seed, int sequences, Duration limit, int maxKinds) {
-    Instant end = clock.instant().plus(limit);
+  Report run(long seed, int sequences, int maxKinds) {
+
     Map<String, String> differences = new LinkedHashMap<>();
     int done = 0;
     try (Lockstep lockstep = new Lockstep(reference, subject, terms.normalization())) {
-      while (done < sequences && differences.size() < maxKinds && clock.instant().isBefore(end)) {
+      while (done < sequences && differences.size() < maxKinds) {
         long sequenceSeed = seed + done++;
         Optional<Difference> found = lockstep.run(generator.generate(sequenceSeed));
         if (found.isPresent() && !differences.containsKey(found.get().signature())) {

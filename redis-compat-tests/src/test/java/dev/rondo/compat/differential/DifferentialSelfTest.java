@@ -7,8 +7,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
-import java.time.Duration;
-import java.time.InstantSource;
+import dev.rondo.storage.Effort;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,7 +22,6 @@ class DifferentialSelfTest {
 
   private static final Pattern CALLS =
       Pattern.compile("cmdstat_([a-z_]+)[|a-z-]*:calls=(\\d+).*,failed_calls=(\\d+)");
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @Test
   void twoEqualServersDoNotDiffer() {
@@ -31,7 +29,7 @@ class DifferentialSelfTest {
         RedisUnderTest subject = ServerKind.REDIS.start()) {
       Campaign.Report report =
           campaign(reference, subject)
-              .run(1, Integer.getInteger("rondo.differential.self", 400), Duration.ofHours(1), 5);
+              .run(1, Integer.getInteger("rondo.differential.self", Effort.of(100, 400)), 5);
 
       assertThat(report.differences()).as("%s", report).isEmpty();
     }
@@ -46,7 +44,7 @@ class DifferentialSelfTest {
   void aServerThatDiffersIsFoundOutInFewSteps(String option, String value, String command) {
     try (RedisUnderTest reference = ServerKind.REDIS.start();
         RedisUnderTest subject = ServerKind.REDIS.start(("--" + option + " " + value).split(" "))) {
-      Campaign.Report report = campaign(reference, subject).run(1, 2_000, LIMIT, 1);
+      Campaign.Report report = campaign(reference, subject).run(1, 2_000, 1);
 
       assertThat(report.differences()).hasSize(1);
       assertThat(report.toString()).contains("shortened from");
@@ -80,9 +78,8 @@ class DifferentialSelfTest {
           new Campaign(
                   new Terms(keepingStatistics, Normalization.OF_ONE_NODE, false),
                   reference,
-                  subject,
-                  InstantSource.system())
-              .run(1, 3000, Duration.ofHours(1), 1);
+                  subject)
+              .run(1, 3000, 1);
       assertThat(report.sequences()).as("%s", report).isEqualTo(3000);
       Set<String> succeeded =
           CALLS
@@ -112,10 +109,6 @@ class DifferentialSelfTest {
   }
 
   private static Campaign campaign(RedisUnderTest reference, RedisUnderTest subject) {
-    return new Campaign(
-        Terms.ofOneNode(ReferenceVersion.of(reference)),
-        reference,
-        subject,
-        InstantSource.system());
+    return new Campaign(Terms.ofOneNode(ReferenceVersion.of(reference)), reference, subject);
   }
 }

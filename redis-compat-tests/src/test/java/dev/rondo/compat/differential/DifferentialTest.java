@@ -1,5 +1,6 @@
 package dev.rondo.compat.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.rondo.compat.support.RedisProcess;
@@ -7,7 +8,6 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
-import java.time.Duration;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -30,8 +30,6 @@ class DifferentialTest {
 
   private static final int ORDINARY_SEQUENCES = 500;
   private static final int ORDINARY_SEQUENCES_ON_CLUSTER = 300;
-  private static final Duration ORDINARY_LIMIT = Duration.ofSeconds(90);
-  private static final Duration LONG_LIMIT = Duration.ofHours(6);
 
   @Test
   void rondoAnswersLikeRedis(TestReporter reporter) {
@@ -64,7 +62,7 @@ class DifferentialTest {
   private static void compareOneNode(RedisUnderTest redis, TestReporter reporter) {
     try (RedisUnderTest rondo = ServerKind.RONDO.start()) {
       Terms terms = Terms.ofOneNode(version(redis, reporter));
-      run(new Campaign(terms, redis, rondo, InstantSource.system()), ORDINARY_SEQUENCES, reporter);
+      run(new Campaign(terms, redis, rondo), ORDINARY_SEQUENCES, reporter);
     }
   }
 
@@ -73,7 +71,7 @@ class DifferentialTest {
       RedisUnderTest redis, SharedServers cluster, TestReporter reporter) {
     Terms terms = Terms.ofCluster(version(redis, reporter));
     run(
-        new Campaign(terms, redis, cluster.get(ServerKind.CLUSTER), InstantSource.system()),
+        new Campaign(terms, redis, cluster.get(ServerKind.CLUSTER)),
         ORDINARY_SEQUENCES_ON_CLUSTER,
         reporter);
   }
@@ -97,16 +95,16 @@ class DifferentialTest {
             "rondo.differential.seed",
             wanted == null ? ORDINARY_SEED : InstantSource.system().millis() * 1_000_000L);
     reporter.publishEntry("rondo.differential.seed", Long.toString(seed));
+    int sequences = wanted == null ? ordinarySequences : wanted;
     Campaign.Report report =
-        campaign.run(
-            seed,
-            wanted == null ? ordinarySequences : wanted,
-            wanted == null ? ORDINARY_LIMIT : LONG_LIMIT,
-            Integer.getInteger("rondo.differential.kinds", 10));
+        campaign.run(seed, sequences, Integer.getInteger("rondo.differential.kinds", 10));
+
     reporter.publishEntry("sequences", Integer.toString(report.sequences()));
     publish(reporter, "replies compared", report.replies());
     if (!report.differences().isEmpty()) {
       fail("seed %d, %s", seed, report);
     }
+    assertThat(report.sequences()).isEqualTo(sequences);
+    assertThat(report.replies()).isGreaterThanOrEqualTo(sequences);
   }
 }

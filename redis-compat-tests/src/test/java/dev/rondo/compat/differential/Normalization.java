@@ -198,7 +198,7 @@ final class Normalization {
               words("COMMAND", "COUNT"),
               (a, b) -> isPositive(a) && isPositive(b)),
           rule(
-              "The flags, categories and subcommands of a command are sets.",
+              "The flags, categories and subcommands of a command are sets. Rondo adds to CONFIG.",
               words("COMMAND", "INFO"),
               same(reply -> reply.mapChildren(Normalization::commandInfo))),
           rule(
@@ -529,9 +529,18 @@ final class Normalization {
     if (parts.size() == 10) {
       parts.set(2, sorted(parts.get(2)));
       parts.set(6, sorted(parts.get(6)));
-      parts.set(9, sorted(parts.get(9).mapChildren(Normalization::commandInfo)));
+      parts.set(9, sorted(subcommandsOfRedis(parts.get(9))));
     }
     return info.withChildren(parts);
+  }
+
+  private static Reply subcommandsOfRedis(Reply subcommands) {
+    Set<String> own = Set.of("config|share", "config|shared", "config|unshare");
+    return subcommands.withChildren(
+        subcommands.children().stream()
+            .filter(info -> !own.contains(info.children().get(0).string()))
+            .map(Normalization::commandInfo)
+            .toList());
   }
 
   private static Reply documentedCommands(Reply reply) {

@@ -100,7 +100,7 @@ public final class RedisProcess extends ServerProcess {
   }
 
   @Override
-  boolean worthAnretryGuard(String output) {
+  boolean worthAnotherAttempt(String output) {
     return output.contains("Address already in use");
   }
 

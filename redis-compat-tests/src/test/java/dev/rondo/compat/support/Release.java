@@ -20,8 +20,8 @@ public enum Release {
   private static final String BUILD =
       """
       mkdir -p "$2" && git -C .. archive "$1" | tar -x -C "$2" && cd "$2" &&
-      cp ../../../.mvn/jvm.config .mvn &&
-      ./mvnw -B -ntp -q -Pfast -Dmaven.test.skip=true -pl server -am package &&
+      cp ../../../.mvn/jvm.config .mvn && rm -r ./*/src/test &&
+      ./mvnw -B -ntp -q -Pfast -DskipTests -pl server -am package &&
       mv server/target/rondo/lib lib
       """;
 

@@ -252,7 +252,7 @@ public final class RondoProcess extends ServerProcess {
   }
 
   @Override
-  boolean worthAnretryGuard(String output) {
+  boolean worthAnotherAttempt(String output) {
     return false;
   }
 }

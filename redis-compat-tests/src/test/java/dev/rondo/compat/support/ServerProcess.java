@@ -60,7 +60,7 @@ abstract class ServerProcess implements RedisUnderTest {
   abstract Optional<Integer> readyPort(String output);
 
   /** Whether an attempt that ended with this output is worth repeating: the port was taken. */
-  abstract boolean worthAnretryGuard(String output);
+  abstract boolean worthAnotherAttempt(String output);
 
   /** What in the output of a whole run makes it a failure, whatever the tests say. */
   Optional<String> complaint(String output) {
@@ -74,7 +74,7 @@ abstract class ServerProcess implements RedisUnderTest {
       if (attemptOutput.isEmpty()) {
         return;
       }
-      if (attempt == START_ATTEMPTS || !worthAnretryGuard(attemptOutput)) {
+      if (attempt == START_ATTEMPTS || !worthAnotherAttempt(attemptOutput)) {
         throw new IllegalStateException(
             name + " did not start: " + commandLine() + "\n" + attemptOutput);
       }

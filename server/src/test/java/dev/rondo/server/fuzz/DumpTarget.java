@@ -51,7 +51,8 @@ final class DumpTarget implements FuzzTarget {
   @Override
   public List<byte[]> seeds() throws IOException {
     List<byte[]> seeds = new ArrayList<>();
-    for (String payloads : List.of("rdb/collections.payloads", "rdb/streams.payloads")) {
+    for (String payloads :
+        List.of("redis/rdb/collections.payloads", "redis/rdb/streams.payloads")) {
       for (String line : Inputs.lines(payloads)) {
         byte[] payload = HexFormat.of().parseHex(line.split(" ?[|~] ", -1)[1]);
         seeds.add(Inputs.of(VALUE, withoutEnd(payload, FOOTER_BYTES)));
@@ -61,7 +62,8 @@ final class DumpTarget implements FuzzTarget {
     seeds.add(Inputs.of(VALUE, withoutEnd(new RdbPayload().dumpString(counter), FOOTER_BYTES)));
     byte[] functions = FunctionPayload.dump(List.of(Bytes.of("#!lua name=l\n")));
     seeds.add(Inputs.of(FUNCTIONS, withoutEnd(functions, FOOTER_BYTES)));
-    byte[] dump = HexFormat.of().parseHex(String.join("", Inputs.lines("rdb/redis-8.8.dump")));
+    byte[] dump =
+        HexFormat.of().parseHex(String.join("", Inputs.lines("redis/rdb/redis-8.8.dump")));
     seeds.add(Inputs.of(FILE, withoutEnd(dump, Long.BYTES)));
     return seeds;
   }

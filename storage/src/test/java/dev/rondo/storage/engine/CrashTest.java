@@ -3,6 +3,7 @@ package dev.rondo.storage.engine;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
@@ -180,7 +181,7 @@ class CrashTest {
     Path path = directory.resolve("data");
     TestStore store = TestStore.open(settings(path), ExpiryRules.NONE);
     try {
-      for (int round = 0; round < 60; round++) {
+      for (int round = 0; round < Effort.of(12, 60); round++) {
         for (int i = random.nextInt(120); i >= 0; i--) {
           change(store);
         }
@@ -240,7 +241,7 @@ class CrashTest {
   void aPowerFailureTakesTheLastCommitsAndNothingElse() throws IOException {
     Path path = directory.resolve("data");
     try (TestStore store = TestStore.open(settings(path), ExpiryRules.NONE)) {
-      for (int round = 0; round < 30; round++) {
+      for (int round = 0; round < Effort.of(8, 30); round++) {
         for (int i = 0; i < 40; i++) {
           change(store);
         }

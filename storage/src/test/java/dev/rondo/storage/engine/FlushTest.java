@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.store.StoreTransaction;
@@ -122,7 +123,7 @@ class FlushTest {
 
   @Test
   void manyFlushesOneAfterTheOther() {
-    for (int i = 0; i < 10_000; i++) {
+    for (int i = 0; i < Effort.of(1_000, 10_000); i++) {
       store.set(key(i % 3, "k"), Integer.toString(i));
       if (i % 7 == 0) {
         store.commit();

@@ -3,6 +3,7 @@ package dev.rondo.storage.engine;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
@@ -145,7 +146,7 @@ class MerkleLeavesTest {
     for (int i = 0; i < 20_000; i++) {
       store.set(tagged(i % 3, "a", i), "v");
     }
-    for (int round = 0; round < 10; round++) {
+    for (int round = 0; round < Effort.of(3, 10); round++) {
       store.store.parts().leaves.forgetAll();
       AtomicBoolean running = new AtomicBoolean(true);
       long writerSeed = random.nextLong();

@@ -3,6 +3,7 @@ package dev.rondo.storage.engine;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rows.PageScanner;
 import dev.rondo.storage.rows.SlotCounter;
@@ -208,7 +209,7 @@ class ScanTest {
               }
             });
     writer.start();
-    for (int round = 0; round < 30; round++) {
+    for (int round = 0; round < Effort.of(4, 30); round++) {
       assertThat(new HashSet<>(keys(store.scan(0, 50)))).containsAll(stable);
     }
     running.set(false);

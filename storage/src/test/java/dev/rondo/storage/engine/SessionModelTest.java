@@ -3,6 +3,7 @@ package dev.rondo.storage.engine;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.entry.Entry;
@@ -48,7 +49,7 @@ class SessionModelTest {
     Long only = Long.getLong("rondo.seed");
     return only != null
         ? LongStream.of(only)
-        : LongStream.range(0, Long.getLong("rondo.rounds", 4));
+        : LongStream.range(0, Long.getLong("rondo.rounds", Effort.of(1, 4)));
   }
 
   private void open(Path path) {

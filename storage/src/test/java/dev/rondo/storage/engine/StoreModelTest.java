@@ -3,6 +3,7 @@ package dev.rondo.storage.engine;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reopening with nothing in memory, with a cache so small that it forgets all the time.
  */
 class StoreModelTest {
-  private static final int STEPS = 6000;
+  private static final int STEPS = Effort.of(1_200, 6000);
   private static final int DATABASES = 4;
   private static final int KEYS = 60;
 

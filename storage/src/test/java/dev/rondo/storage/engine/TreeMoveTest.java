@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
@@ -179,7 +180,7 @@ class TreeMoveTest {
 
   @Test
   void crashesLoseNoElementAndLeaveNoPage() throws IOException {
-    for (int round = 0; round < Integer.getInteger("rondo.rounds", 10); round++) {
+    for (int round = 0; round < Integer.getInteger("rondo.rounds", Effort.of(4, 10)); round++) {
       for (int i = random.nextInt(25); i >= 0; i--) {
         change();
       }

@@ -3,6 +3,7 @@ package dev.rondo.storage.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EntryMergeTest {
-  private static final int HISTORIES = 3_000;
+  private static final int HISTORIES = Effort.of(500, 3_000);
   private static final int TRIPLES = 60;
 
   private final long firstSeed = System.nanoTime();

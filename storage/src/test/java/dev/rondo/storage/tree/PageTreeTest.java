@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.Effort;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import java.util.ArrayList;
@@ -106,7 +107,7 @@ class PageTreeTest {
 
   @Test
   void behavesLikeAMap() {
-    for (int round = 0; round < 30; round++) {
+    for (int round = 0; round < Effort.of(5, 30); round++) {
       long seed = System.nanoTime();
       try {
         behavesLikeAMap(new Random(seed));
