@@ -2,7 +2,6 @@ package dev.rondo.server.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,14 +138,6 @@ public final class Setting<T> {
    */
   public @Nullable String ignoredBecause() {
     return ignored;
-  }
-
-  /**
-   * The environment variable that sets it: {@code RONDO_} and the name in capitals, dashes as
-   * underscores.
-   */
-  public String environmentName() {
-    return ConfigSources.ENVIRONMENT_PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
   @Override
