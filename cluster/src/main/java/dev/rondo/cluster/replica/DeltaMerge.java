@@ -33,7 +33,7 @@ final class DeltaMerge extends RowWrite<Boolean> {
   }
 
   @Override
-  Outcome<Boolean> version(@Nullable Entry stored) {
+  Outcome<Boolean> computeOutcome(@Nullable Entry stored) {
     if (isNothingNew(stored)) {
       return Outcome.keep(true);
     }
@@ -48,9 +48,9 @@ final class DeltaMerge extends RowWrite<Boolean> {
   }
 
   @Override
-  @Nullable Outcome<Boolean> versionOfHead(Entry version) {
+  @Nullable Outcome<Boolean> computeOutcomeFromHead(Entry head) {
     Entry merged =
-        isNothingNew(version) || !continues(version) ? null : HeadFields.afterMerge(version, delta);
+        isNothingNew(head) || !continues(head) ? null : HeadFields.afterMerge(head, delta);
     return merged == null ? null : Outcome.put(true, merged);
   }
 

@@ -51,31 +51,32 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
       }
 
       @Override
-      Outcome<T> version(@Nullable Entry stored) {
+      Outcome<T> computeOutcome(@Nullable Entry stored) {
         return merge.apply(stored);
       }
     };
   }
 
   /** Makes the new version from the stored one. */
-  abstract Outcome<T> version(@Nullable Entry stored);
+  abstract Outcome<T> computeOutcome(@Nullable Entry stored);
 
-  /** Whether {@link #versionOfHead} is worth trying. */
+  /** Whether {@link #computeOutcomeFromHead} is worth trying. */
   boolean mayUseHead() {
     return false;
   }
 
   /**
-   * As {@link #version}, with only the {@link HeadFields} of an entry; null if they are not enough.
+   * As {@link #computeOutcome}, with only the {@link HeadFields} of an entry; null if they are not
+   * enough.
    */
-  @Nullable Outcome<T> versionOfHead(Entry version) {
+  @Nullable Outcome<T> computeOutcomeFromHead(Entry head) {
     return null;
   }
 
-  /** As {@link #apply}, by {@link #versionOfHead}. */
-  final @Nullable Outcome<T> applyToHead(Entry version) {
-    outcome = versionOfHead(version);
-    before = version;
+  /** As {@link #apply}, by {@link #computeOutcomeFromHead}. */
+  final @Nullable Outcome<T> applyToHead(Entry head) {
+    outcome = computeOutcomeFromHead(head);
+    before = head;
     return outcome;
   }
 
@@ -91,7 +92,7 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
 
   @Override
   public final Outcome<T> apply(@Nullable Entry stored) {
-    outcome = version(stored);
+    outcome = computeOutcome(stored);
     before = stored;
     expired =
         observed && stored != null && changes() && isExpired(stored) && !isExpired(written())

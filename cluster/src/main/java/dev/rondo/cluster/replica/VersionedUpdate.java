@@ -94,7 +94,7 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @Override
-  Outcome<T> version(@Nullable Entry stored) {
+  Outcome<T> computeOutcome(@Nullable Entry stored) {
     requireUnmarked(stored);
     Entry current = stored != null && stored.isLive(nowMillis) ? stored : null;
     Change<T> change = change(current);
@@ -159,9 +159,9 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   }
 
   @Override
-  @Nullable Outcome<T> versionOfHead(Entry version) {
-    requireUnmarked(version);
-    Entry view = version.isLive(nowMillis) ? HeadFields.view(version, update.fields()) : null;
+  @Nullable Outcome<T> computeOutcomeFromHead(Entry head) {
+    requireUnmarked(head);
+    Entry view = head.isLive(nowMillis) ? HeadFields.view(head, update.fields()) : null;
     if (view == null) {
       return null;
     }
@@ -169,15 +169,15 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     if (!(change.effect() instanceof Change.Edit edit) || edit.type() != DataType.HASH) {
       return null;
     }
-    long time = timeAfter(version);
-    VectorClock next = versioning.advance(seenByEdit(version), time, nowMillis);
-    Elements edited = HeadFields.edit(version, view, edit.edits(), dotOf(next, time));
+    long time = timeAfter(head);
+    VectorClock next = versioning.advance(seenByEdit(head), time, nowMillis);
+    Elements edited = HeadFields.edit(head, view, edit.edits(), dotOf(next, time));
     if (edited == null) {
       return null;
     }
     effective = true;
     expiredFields = 0;
-    return Outcome.put(change.result(), withContents(version, next, edited));
+    return Outcome.put(change.result(), withContents(head, next, edited));
   }
 
   private Outcome<T> outcome(@Nullable Entry stored, @Nullable Entry current, Change<T> change) {
