@@ -1,11 +1,10 @@
 package dev.rondo.server.support.json;
 
-import java.lang.reflect.RecordComponent;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.List;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import java.util.Locale;
-import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Writes JSON (RFC 8259) on one line: maps, public records, lists, numbers and booleans; everything
@@ -13,45 +12,32 @@ import java.util.Map;
  * omitted if it is null. The constant {@code NODE_DOWN} becomes {@code node-down}.
  */
 public final class Json {
-  private static final char FIRST_PRINTABLE = ' ';
+  static final Gson GSON =
+      new GsonBuilder()
+          .setFieldNamingStrategy(field -> fieldName(field.getName()))
+          .registerTypeAdapterFactory(new TextAdapters())
+          .serializeSpecialFloatingPointValues()
+          .disableHtmlEscaping()
+          .create();
+
+  private static final Pattern CAPITAL = Pattern.compile("[A-Z]");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(u202[89]|[btnfr\\\\])");
 
   private Json() {}
 
   public static String of(Object value) {
-    StringBuilder text = new StringBuilder();
-    write(value, text);
-    return text.toString();
+    return ESCAPE
+        .matcher(GSON.toJson(value))
+        .replaceAll(escape -> Matcher.quoteReplacement(respell(escape.group())));
   }
 
-  private static void write(Object value, StringBuilder text) {
-    if (value instanceof Map<?, ?> map) {
-      text.append('{');
-      Iterator<? extends Map.Entry<?, ?>> entries = map.entrySet().iterator();
-      while (entries.hasNext()) {
-        Map.Entry<?, ?> entry = entries.next();
-        writeString(String.valueOf(entry.getKey()), text);
-        text.append(':');
-        write(entry.getValue(), text);
-        text.append(entries.hasNext() ? "," : "");
-      }
-      text.append('}');
-    } else if (value instanceof List<?> list) {
-      text.append('[');
-      Iterator<?> items = list.iterator();
-      while (items.hasNext()) {
-        write(items.next(), text);
-        text.append(items.hasNext() ? "," : "");
-      }
-      text.append(']');
-    } else if (value instanceof Record record) {
-      write(fields(record), text);
-    } else if (value instanceof Enum<?> constant) {
-      writeString(name(constant), text);
-    } else if (value instanceof Number || value instanceof Boolean) {
-      text.append(value);
-    } else {
-      writeString(value.toString(), text);
-    }
+  /** Older nodes read control characters only as numbers, and write line separators unescaped. */
+  private static String respell(String escape) {
+    return switch (escape.charAt(1)) {
+      case '\\' -> escape;
+      case 'u' -> Character.toString(Integer.parseInt(escape.substring(2), 16));
+      default -> "\\u%04x".formatted((int) escape.translateEscapes().charAt(0));
+    };
   }
 
   /** The text of a constant. */
@@ -59,38 +45,7 @@ public final class Json {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  static String name(RecordComponent component) {
-    StringBuilder name = new StringBuilder();
-    for (int i = 0; i < component.getName().length(); i++) {
-      char c = component.getName().charAt(i);
-      name.append(Character.isUpperCase(c) ? "-" : "").append(Character.toLowerCase(c));
-    }
-    return name.toString();
-  }
-
-  private static Map<String, Object> fields(Record record) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    for (Shape.Field field : Shape.of(record.getClass()).fields()) {
-      Object value = field.of(record);
-      if (value != null) {
-        fields.put(field.name(), value);
-      }
-    }
-    return fields;
-  }
-
-  private static void writeString(String value, StringBuilder text) {
-    text.append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      if (c == '"' || c == '\\') {
-        text.append('\\').append(c);
-      } else if (c < FIRST_PRINTABLE) {
-        text.append("\\u%04x".formatted((int) c));
-      } else {
-        text.append(c);
-      }
-    }
-    text.append('"');
+  static String fieldName(String component) {
+    return CAPITAL.matcher(component).replaceAll("-$0").toLowerCase(Locale.ROOT);
   }
 }
