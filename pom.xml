@@ -57,6 +57,8 @@
     <!-- 4.2.19 and 4.2.20 came out without the linux-x86_64 epoll jar -->
     <netty.version>4.2.18.Final</netty.version>
     <gson.version>2.13.2</gson.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <picocli.version>4.7.7</picocli.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -155,6 +157,16 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.strings;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.syntax.Arguments;
@@ -53,7 +54,7 @@ record Condition(Kind kind, byte[] operand) {
 
   /** What DIGEST answers for a value. */
   static String digestOf(byte[] value) {
-    return HexFormat.of().toHexDigits(Xxh3.hash(value));
+    return HexFormat.of().toHexDigits(Hashing.xxh3_64().hashBytesToLong(value));
   }
 
   /** Whether it needs the key's value. */

@@ -1,53 +1,20 @@
 package dev.rondo.server.edge.tls;
 
-import static dev.rondo.server.edge.tls.Der.INTEGER;
-import static dev.rondo.server.edge.tls.Der.OCTETS;
-import static dev.rondo.server.edge.tls.Der.SEQUENCE;
-import static dev.rondo.server.edge.tls.Der.content;
-import static dev.rondo.server.edge.tls.Der.element;
-import static dev.rondo.server.edge.tls.Der.join;
-
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 
-/**
- * Private keys in the forms in which OpenSSL writes them as PEM. Java reads PKCS #8 alone, so the
- * older forms for RSA (RFC 8017) and elliptic curves (RFC 5915) are wrapped into it.
- */
+/** Reads private keys in the forms in which OpenSSL writes them as PEM. */
 final class PrivateKeys {
 
   private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS", "DSA");
-
-  /** The first optional field of a key for an elliptic curve: which curve it is. */
-  private static final int CURVE = 0xA0;
-
-  /** The identifier of RSA keys, and an empty parameter. */
-  private static final byte[] RSA = {
-    0x06,
-    0x09,
-    0x2A,
-    (byte) 0x86,
-    0x48,
-    (byte) 0x86,
-    (byte) 0xF7,
-    0x0D,
-    0x01,
-    0x01,
-    0x01,
-    0x05,
-    0x00
-  };
-
-  /** The identifier of keys for elliptic curves. */
-  private static final byte[] ELLIPTIC = {
-    0x06, 0x07, 0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x02, 0x01
-  };
+  private static final String UNSUPPORTED =
+      "its key is encrypted by a method that is not supported; 'openssl pkcs8 -topk8 -v2 aes256' converts it";
 
   private PrivateKeys() {}
 
@@ -63,20 +30,30 @@ final class PrivateKeys {
             .filter(each -> each.label().endsWith("PRIVATE KEY"))
             .findFirst()
             .orElseThrow(() -> new IOException("it has no private key in PEM format"));
+    String encryption = block.header("DEK-Info");
+    if (encryption != null && !encryption.matches("(DES-EDE3|AES-128|AES-192|AES-256)-CBC,.*")) {
+      throw new IOException(UNSUPPORTED);
+    }
+    if (!block.label().matches("(ENCRYPTED |RSA |EC )?PRIVATE KEY")) {
+      throw new IOException("its key has an unknown format: " + block.label());
+    }
     try {
-      String encryption = block.header("DEK-Info");
       byte[] der =
           encryption == null
               ? block.bytes()
-              : EncryptedKeys.decryptTraditional(encryption, block.bytes(), password);
-      return switch (block.label()) {
-        case "PRIVATE KEY" -> key(new PKCS8EncodedKeySpec(der));
-        case "ENCRYPTED PRIVATE KEY" -> key(EncryptedKeys.decryptPkcs8(der, password));
-        case "RSA PRIVATE KEY" -> key(wrap(RSA, der));
-        case "EC PRIVATE KEY" -> key(wrap(join(ELLIPTIC, curve(der)), der));
-        default -> throw new IOException("its key has an unknown format: " + block.label());
-      };
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
+              : OpenSslKeys.decryptTraditional(encryption, block.bytes(), password);
+      return key(
+          new PKCS8EncodedKeySpec(
+              switch (block.label()) {
+                case "ENCRYPTED PRIVATE KEY" -> OpenSslKeys.decryptPkcs8(der, password);
+                case "RSA PRIVATE KEY" -> OpenSslKeys.rsaToPkcs8(der);
+                case "EC PRIVATE KEY" -> OpenSslKeys.ellipticToPkcs8(der);
+                default -> der;
+              }));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IOException(UNSUPPORTED, e);
+    } catch (GeneralSecurityException | IOException | RuntimeException e) {
+      // Bouncy Castle reports malformed ASN.1 by several unchecked exceptions
       throw new IOException(
           password.isEmpty()
               ? "its private key cannot be read; is a password missing?"
@@ -95,20 +72,5 @@ final class PrivateKeys {
       }
     }
     throw unknown;
-  }
-
-  /** PKCS #8: version 0, the algorithm, the key in its own format. */
-  private static PKCS8EncodedKeySpec wrap(byte[] algorithm, byte[] key) {
-    byte[] version = {INTEGER, 1, 0};
-    return new PKCS8EncodedKeySpec(
-        element(SEQUENCE, join(version, element(SEQUENCE, algorithm), element(OCTETS, key))));
-  }
-
-  /** Extracts the curve identifier, which follows the version and the key bytes. */
-  private static byte[] curve(byte[] key) {
-    ByteBuffer fields = content(ByteBuffer.wrap(key), SEQUENCE);
-    content(fields, INTEGER);
-    content(fields, OCTETS);
-    return Der.bytes(fields, CURVE);
   }
 }

@@ -2,7 +2,6 @@ package dev.rondo.server.command.strings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HexFormat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,6 +43,6 @@ final class Xxh3Test {
     for (int i = 0; i < length; i++) {
       input[i] = (byte) ((i * 131 + length) % 251);
     }
-    assertThat(HexFormat.of().toHexDigits(Xxh3.hash(input))).isEqualTo(digest);
+    assertThat(Condition.digestOf(input)).isEqualTo(digest);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,5 +85,16 @@ class PrivateKeysTest {
         .isTrue();
     assertThatThrownBy(() -> PrivateKeys.read(files.read("key"), "wrong"))
         .hasMessage("its private key cannot be read; is the password right?");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ec -aes128", "pkcs8 -topk8 -v2 aes256", "pkcs8 -topk8 -v2 des3 -v2prf hmacWithSHA1"})
+  void readsAKeyWhosePasswordIsNotAscii(String conversion) throws IOException {
+    TestCertificates files = new TestCertificates(directory);
+    Files.writeString(directory.resolve("password"), "grün€");
+    files.openssl("ecparam -name prime256v1 -genkey -noout -out plain");
+    files.openssl(conversion + " -in plain -passout file:password -out key");
+
+    assertThat(PrivateKeys.read(files.read("key"), "grün€").getAlgorithm()).isEqualTo("EC");
   }
 }
