@@ -14,7 +14,7 @@ import dev.rondo.cluster.transport.MessageCodec;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.nio.ByteBuffer;
@@ -105,7 +105,7 @@ final class RepairClient {
         read -> {
           ReplyCallback.requireOk(read.status());
           byte[] row = read.row();
-          return row == null ? null : EntryCodec.decodeRowOrOffer(row);
+          return row == null ? null : OfferCodec.decodeRowOrOffer(row);
         },
         done);
   }

@@ -11,7 +11,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanPage;
 import dev.rondo.storage.store.SlotLeaves;
@@ -133,7 +133,7 @@ final class RepairService {
     }
     Entry entry;
     try {
-      entry = EntryCodec.decodeRowOrOffer(repairRow.row());
+      entry = OfferCodec.decodeRowOrOffer(repairRow.row());
     } catch (StoreException corrupt) {
       LOG.warn("node {} sent an entry that cannot be decoded", from, corrupt);
       answer.accept(Status.FAILED);

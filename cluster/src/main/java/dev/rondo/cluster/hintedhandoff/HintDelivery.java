@@ -12,7 +12,7 @@ import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Hint;
 import dev.rondo.storage.store.HintStore;
@@ -232,7 +232,7 @@ public final class HintDelivery {
     if (placement.contains(target)) {
       return Outcome.LATE; // the target has a newer ring, which this node will receive
     }
-    boolean isHere = placement.contains(state.self()) || EntryCodec.isOffer(row);
+    boolean isHere = placement.contains(state.self()) || OfferCodec.isOffer(row);
     Stream.concat(placement.replicas().stream(), placement.others().stream())
         .distinct()
         .filter(node -> !node.equals(state.self()))

@@ -13,7 +13,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanPage;
 import java.util.HashMap;
@@ -172,7 +172,7 @@ final class RowIntake {
                   ReplyCallback.requireOk(read.status());
                   byte[] row = read.row();
                   count(row == null ? 0 : row.length, row == null ? 0 : 1);
-                  return Optional.ofNullable(row).map(EntryCodec::decodeRowOrOffer);
+                  return Optional.ofNullable(row).map(OfferCodec::decodeRowOrOffer);
                 })));
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -62,7 +63,7 @@ final class RowPage {
         Entry entry =
             kind == ReadKind.VERSION
                 ? EntryCodec.decodeVersion(ByteCursor.wrap(next.bytes())).entry()
-                : EntryCodec.decodeRowOrOffer(next.bytes());
+                : OfferCodec.decodeRowOrOffer(next.bytes());
         rows.add(new Row(next.key(), entry));
       }
     } catch (BufferUnderflowException | StoreException e) {

@@ -4,6 +4,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ public record IncomingRow(Key key, @Nullable Entry entry, @Nullable EntryDelta d
   public static IncomingRow decode(Key key, byte[] bytes) {
     return EntryDeltaCodec.isDelta(bytes)
         ? new IncomingRow(key, null, EntryDeltaCodec.decode(bytes))
-        : new IncomingRow(key, EntryCodec.decodeRowOrOffer(bytes), null);
+        : new IncomingRow(key, OfferCodec.decodeRowOrOffer(bytes), null);
   }
 
   /** Later than every write that the row has seen. */

@@ -4,10 +4,11 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.entry.RangeLimits;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
 import dev.rondo.storage.key.Key;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ public final class RowEncoding {
 
   /** Encodes an offer of a large entry, and any other entry whole. */
   public byte[] encodeOrOffer(Entry entry) {
-    return isLarge(entry) ? EntryCodec.encodeOffer(entry) : encode(entry);
+    return isLarge(entry) ? OfferCodec.encode(entry) : encode(entry);
   }
 
   /** Fails with TOO_LARGE instead of exhausting the heap with the pages of a collection. */
@@ -58,7 +59,7 @@ public final class RowEncoding {
    */
   public byte[] encode(Entry entry) {
     requireFitsMemory(entry);
-    return EntryCodec.encodeStored(StoredRow.of(entry.inMemory()));
+    return StoredRowCodec.encode(StoredRow.of(entry.inMemory()));
   }
 
   /** The entry as other replicas receive it, whole or as an offer; empty when there is none. */

@@ -6,7 +6,7 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ public record CloneOffer(long number, Entry version) {
   private static final int HEADER_BYTES = 1 + Long.BYTES;
 
   public byte[] encode() {
-    byte[] offer = EntryCodec.encodeOffer(version);
+    byte[] offer = OfferCodec.encode(version);
     return ByteBuffer.allocate(HEADER_BYTES + offer.length)
         .put(MARK)
         .putLong(number)
@@ -45,7 +45,7 @@ public record CloneOffer(long number, Entry version) {
     }
     return new CloneOffer(
         ByteBuffer.wrap(row).getLong(1),
-        EntryCodec.decodeRowOrOffer(Arrays.copyOfRange(row, HEADER_BYTES, row.length)));
+        OfferCodec.decodeRowOrOffer(Arrays.copyOfRange(row, HEADER_BYTES, row.length)));
   }
 
   /**

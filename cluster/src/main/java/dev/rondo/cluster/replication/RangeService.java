@@ -9,7 +9,7 @@ import dev.rondo.cluster.transport.Message.Status;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.entry.RangeReader;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
@@ -111,7 +111,7 @@ public final class RangeService {
             new RangeReader(tree, local.encoding().rangeLimits()),
             nanoClock.getAsLong()))) {
       done.success(
-          new Message.RangesReply(request.id(), Status.OK, number, EntryCodec.encodeOffer(entry)));
+          new Message.RangesReply(request.id(), Status.OK, number, OfferCodec.encode(entry)));
     } else {
       held.close();
       done.success(reply(request, Status.OVERLOADED, NOTHING));

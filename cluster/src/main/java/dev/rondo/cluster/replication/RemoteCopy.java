@@ -13,7 +13,7 @@ import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.ElementRange;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.function.Function;
@@ -75,7 +75,7 @@ public final class RemoteCopy implements RangeSource {
 
   @Override
   public void open(Completion<Entry> done) {
-    ask(NO_RANGES, 1, EntryCodec::decodeRowOrOffer, done);
+    ask(NO_RANGES, 1, OfferCodec::decodeRowOrOffer, done);
   }
 
   @Override

@@ -21,6 +21,7 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.List;
@@ -148,7 +149,7 @@ public final class ReplicaClient {
             row ->
                 kind == ReadKind.VERSION
                     ? EntryCodec.decodeVersion(ByteCursor.wrap(row)).entry()
-                    : EntryCodec.decodeRowOrOffer(row));
+                    : OfferCodec.decodeRowOrOffer(row));
   }
 
   /** Merges an entry into a copy, on this node or another. */

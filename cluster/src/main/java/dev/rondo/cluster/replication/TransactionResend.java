@@ -5,8 +5,8 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.Completion;
-import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,7 +56,7 @@ final class TransactionResend {
                 present -> {
                   if (present.isEmpty()) {
                     done.failure(ClusterException.unavailable("the row is gone"));
-                  } else if (!EntryCodec.isOffer(present.get())) {
+                  } else if (!OfferCodec.isOffer(present.get())) {
                     done.success(new KeyedRow(sent.key(), present.get()));
                   } else if (EntryDeltaCodec.isDelta(sent.bytes())) {
                     client.missing(
@@ -72,7 +72,7 @@ final class TransactionResend {
   }
 
   private void prepareLarge(KeyedRow sent, byte[] missed, Completion<KeyedRow> done) {
-    if (EntryCodec.isOffer(missed)) {
+    if (OfferCodec.isOffer(missed)) {
       client.writeOwn(to, sent.key(), Written.to(Completions.map(done, fetched -> sent)));
     } else {
       done.success(new KeyedRow(sent.key(), missed));

@@ -5,8 +5,9 @@ import dev.rondo.cluster.forward.FieldWriter;
 import dev.rondo.cluster.replica.RowEncoding;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
@@ -60,7 +61,7 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot) {
       Entry entry = held.entry();
       if (entry != null && entry.elements() instanceof TreeElements tree) {
         PageExport export = new PageExport();
-        out.bytes(EntryCodec.encodeStored(StoredRow.of(entry.with(tree.exportedBy(export)))));
+        out.bytes(StoredRowCodec.encode(StoredRow.of(entry.with(tree.exportedBy(export)))));
         byte[] pages = bytes < MAX_BYTES ? export.ends() : new byte[0];
         out.bytes(pages);
         bytes += pages.length;
@@ -80,7 +81,7 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot) {
     boolean isWanted = read.needsElements() || entry.elements().weightBytes() <= SMALL_BYTES;
     return entry.isLoaded() && (entry.isTombstone() || (hasRoom && isWanted))
         ? encoding.encode(entry)
-        : EntryCodec.encodeOffer(entry);
+        : OfferCodec.encode(entry);
   }
 
   /**
@@ -109,8 +110,8 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot) {
   }
 
   private static Entry decode(byte[] row, LongFunction<PageSource> pages) {
-    return EntryCodec.isOffer(row)
-        ? EntryCodec.decodeRowOrOffer(row)
-        : EntryCodec.decodeStored(ByteCursor.wrap(row), pages).entry();
+    return OfferCodec.isOffer(row)
+        ? OfferCodec.decodeRowOrOffer(row)
+        : StoredRowCodec.decode(ByteCursor.wrap(row), pages).entry();
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.version.VectorClock;
 import java.util.HexFormat;
@@ -35,6 +35,6 @@ class CloneOfferTest {
 
     assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo(hex);
     assertThat(CloneOffer.decode(HexFormat.of().parseHex(hex))).isEqualTo(offer);
-    assertThat(CloneOffer.decode(EntryCodec.encodeOffer(offer.version()))).isNull();
+    assertThat(CloneOffer.decode(OfferCodec.encode(offer.version()))).isNull();
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.commit.LogCodec;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.files.Inventory;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.log.LogFrame;
@@ -50,7 +51,7 @@ final class FileTarget implements FuzzTarget {
             new Decoder(
                 "LogCodec.decode", CORRUPT, bytes -> LogCodec.decode(ByteCursor.wrap(bytes), ROWS)),
             new Decoder("EntryCodec.decode", CORRUPT, FileTarget::row),
-            new Decoder("EntryCodec.decodeWithBody", CORRUPT, FileTarget::headAndBody),
+            new Decoder("HeadCodec.decodeWithBody", CORRUPT, FileTarget::headAndBody),
             new Decoder(
                 "HintCodec.decode",
                 CORRUPT,
@@ -93,7 +94,7 @@ final class FileTarget implements FuzzTarget {
     ByteCursor both = ByteCursor.wrap(bytes);
     if (both.hasRemaining()) {
       ByteCursor head = both.part(Math.min(Byte.toUnsignedInt(both.get()), both.remaining()));
-      EntryCodec.decodeWithBody(head, both, false);
+      HeadCodec.decodeWithBody(head, both, false);
     }
   }
 

@@ -32,7 +32,7 @@ final class MessageTarget implements FuzzTarget {
               "cluster.transaction.LedgerEntry.decode", MALFORMED + "|" + CORRUPT + "|" + ILLEGAL),
           Decoder.of("cluster.antientropy.RowList.decode", CORRUPT),
           Decoder.of("cluster.replication.CloneOffer.decode", CORRUPT),
-          Decoder.of("storage.entry.EntryCodec.decodeRowOrOffer", CORRUPT),
+          Decoder.of("storage.entry.OfferCodec.decodeRowOrOffer", CORRUPT),
           Decoder.of("storage.entry.EntryDeltaCodec.decode", CORRUPT),
           Decoder.of("storage.entry.ElementRange.decode", CORRUPT),
           Decoder.of(

@@ -4,9 +4,9 @@ import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.entry.StringSplice;
 import dev.rondo.storage.entry.TreeElements;
@@ -283,7 +283,7 @@ public final class RowChange implements BatchOperation {
   /** The new row as the table gets it, if this {@link #hasValue}; must not be changed. */
   public byte[] value() {
     if (value == null) {
-      value = after.body() == null ? EntryCodec.encodeShort(after) : EntryCodec.encodeHead(after);
+      value = after.body() == null ? HeadCodec.encodeShortRow(after) : HeadCodec.encode(after);
     }
     return value;
   }

@@ -13,7 +13,9 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
+import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
 import dev.rondo.storage.entry.StringSplice;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
@@ -98,8 +100,8 @@ public final class LogCodec {
     switch (change.kind()) {
       case PUT -> {
         StoredRow row = StoredRow.of(change.entry());
-        int size = EntryCodec.sizeOfStored(row);
-        EntryCodec.encodeStored(row, record(PUT, key, size, into));
+        int size = StoredRowCodec.sizeOf(row);
+        StoredRowCodec.encode(row, record(PUT, key, size, into));
       }
       case ROW, HEAD, BODY_MOVE -> encodeValue(change, into.room(sizeOfValue(change)));
       case DELTA ->
@@ -108,7 +110,7 @@ public final class LogCodec {
       case PATCH -> encodePatch(change, into);
       case ATTACH -> {
         StoredRow row = StoredRow.of(change.after().entry());
-        EntryCodec.encodeStored(row, record(ATTACH, key, EntryCodec.sizeOfStored(row), into));
+        StoredRowCodec.encode(row, record(ATTACH, key, StoredRowCodec.sizeOf(row), into));
       }
       case MOVE -> encode(change.move(), into);
       case REMOVE -> encodeKey(REMOVE, key, into.room(sizeOfKey(key)));
@@ -141,7 +143,7 @@ public final class LogCodec {
   private static void encode(Key key, StringSplice splice, LogFrame into) {
     byte[] base = EntryCodec.encodeVersion(splice.base());
     record(SPLICE, key, base.length, into).put(base);
-    byte[] middle = EntryCodec.encodeStored(StoredRow.of(splice.middle()));
+    byte[] middle = StoredRowCodec.encode(StoredRow.of(splice.middle()));
     into.room(3 * Integer.BYTES + middle.length)
         .putInt(splice.keptFirst())
         .putInt(splice.keptLast())
@@ -287,7 +289,7 @@ public final class LogCodec {
       receiver.row(key, value);
     } else { // format 6 leaves out the place in the expiry index
       StoredRow indexed = new StoredRow(row.entry(), Math.max(0, endMillis), body);
-      receiver.row(key, ByteCursor.wrap(EntryCodec.encodeHead(indexed)));
+      receiver.row(key, ByteCursor.wrap(HeadCodec.encode(indexed)));
     }
   }
 

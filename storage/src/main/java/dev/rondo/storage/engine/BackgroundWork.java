@@ -58,7 +58,7 @@ final class BackgroundWork {
   private void checkDisk() {
     parts.backpressure.secondPassed();
     parts.guard.check();
-    long logBytes = parts.memory.current().replayCost(); // at least half of them
+    long logBytes = parts.memory.generations().current().replayCost(); // at least half of them
     if (logBytes > MIN_FREED_LOG_BYTES && logBytes > parts.guard.roomBytes() / 2) {
       parts.writer.writeSoon();
     }
@@ -110,7 +110,7 @@ final class BackgroundWork {
     return new StoreStatistics(
         parts.lookup.hits(),
         parts.lookup.misses(),
-        parts.memory.heapBytes() + parts.pages.weightBytes(),
+        parts.memory.limiter().heapBytes() + parts.pages.weightBytes(),
         table.bufferBytes(),
         table.cacheBytes(),
         table.readerBytes(),

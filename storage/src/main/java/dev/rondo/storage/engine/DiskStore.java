@@ -547,12 +547,12 @@ public final class DiskStore implements Store {
 
   @Override
   public long idleMillis(Key key) {
-    return parts.memory.idleMillis(parts.databases.physical(key));
+    return parts.memory.idleTimes().idleMillis(parts.databases.physical(key));
   }
 
   @Override
   public void setIdleMillis(Key key, long idleMillis) {
-    parts.memory.setIdleMillis(parts.databases.physical(key), idleMillis);
+    parts.memory.idleTimes().setIdleMillis(parts.databases.physical(key), idleMillis);
   }
 
   @Override
@@ -623,7 +623,7 @@ public final class DiskStore implements Store {
     while (parts.memory.isChanged(physical)) {
       parts.writer.writeAll();
     }
-    parts.memory.readAgain(physical);
+    parts.memory.invalidate(physical);
   }
 
   /** Changes {@link StoreSettings#lentBytes}; rows give memory back within some seconds. */

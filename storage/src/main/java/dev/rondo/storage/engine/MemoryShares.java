@@ -40,8 +40,9 @@ final class MemoryShares {
 
   /** Applies the present shares; called regularly. */
   void share(RowMemory rows) {
-    rows.resize(ofRows());
+    rows.limiter().resize(ofRows());
     pages.resize(
-        Math.max(keptBytes / MIN_PAGES_SHARE, (keptBytes - rows.weightBytes()) / PAGE_FACTOR));
+        Math.max(
+            keptBytes / MIN_PAGES_SHARE, (keptBytes - rows.limiter().weightBytes()) / PAGE_FACTOR));
   }
 }

@@ -306,7 +306,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
 
   private void undo(BatchOperation operation) {
     if (operation instanceof RowChange change) {
-      memory.undo(change);
+      memory.changes().undo(change);
     } else if (operation instanceof BatchOperation.RemoveEverything removal) {
       removal.undo();
     } else if (operation instanceof BatchOperation.SettleSlots settling) {

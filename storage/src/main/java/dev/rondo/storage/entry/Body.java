@@ -89,7 +89,7 @@ public record Body(long id, int recordBytes, boolean isLarge, byte[] patch) {
     }
     return entry.isTombstone()
         || (entry.elements().weightBytes() <= MAX_WHOLE_WEIGHT_BYTES
-            && EntryCodec.sizeOfStored(StoredRow.of(entry)) <= MAX_WHOLE_ROW_BYTES);
+            && StoredRowCodec.sizeOf(StoredRow.of(entry)) <= MAX_WHOLE_ROW_BYTES);
   }
 
   /**

@@ -1,5 +1,10 @@
 package dev.rondo.storage.entry;
 
+import static dev.rondo.storage.entry.RowFlags.CONFLICTING;
+import static dev.rondo.storage.entry.RowFlags.FIELDS_END;
+import static dev.rondo.storage.entry.RowFlags.has;
+import static dev.rondo.storage.entry.RowHeader.SENT;
+
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
@@ -15,13 +20,13 @@ public final class BodyCodec {
 
   /** How many bytes {@link #encode} writes. */
   public static int sizeOf(long id, Entry entry) {
-    return Math.addExact(Varint.sizeOf(id), EntryCodec.sizeOfBody(entry));
+    return Math.addExact(Varint.sizeOf(id), sizeOfRow(entry));
   }
 
   /** Encodes the contents of a loaded entry that is no tree. */
   public static void encode(long id, Entry entry, ByteCursor into) {
     Varint.write(id, into);
-    EntryCodec.encodeBody(entry, into);
+    encodeRow(entry, into);
   }
 
   /** As the other method, in an array of its own. */
@@ -43,7 +48,7 @@ public final class BodyCodec {
   /** Moves to the end of a body; throws {@link BufferUnderflowException} if it is cut short. */
   public static void skip(ByteCursor from) {
     var unusedId = decodeId(from);
-    var unused = EntryCodec.decodeBody(from, VectorClock.EMPTY, true);
+    var unused = decodeRow(from, VectorClock.EMPTY, true);
   }
 
   /** The row of a head, with the contents of its body and its patch. */
@@ -60,14 +65,14 @@ public final class BodyCodec {
    *
    * @param clock that of the head
    * @param latest the latest hybrid time of the contents, by the head
-   * @param borrows see {@link EntryCodec#decodeWithBody}
+   * @param borrows see {@link HeadCodec#decodeWithBody}
    */
   static Elements contents(
       ByteCursor from, VectorClock clock, long latest, byte[] patch, boolean borrows) {
     var unused = decodeId(from);
     Elements elements;
     try {
-      elements = Patch.apply(patch, EntryCodec.decodeBody(from, clock, borrows));
+      elements = Patch.apply(patch, decodeRow(from, clock, borrows));
     } catch (BufferUnderflowException tooShort) {
       throw StoreException.corrupt("body or patch ends early");
     }
@@ -78,5 +83,52 @@ public final class BodyCodec {
       throw StoreException.corrupt("a body does not fit its head");
     }
     return elements;
+  }
+
+  /** How many bytes {@link #encodeRow} writes. */
+  private static int sizeOfRow(Entry entry) {
+    int times = has(RowFlags.ofContents(entry), FIELDS_END) ? 16 : 8;
+    return Math.toIntExact(
+        3 + ClockCodec.sizeOf(entry.clock()) + times + ContentsCodec.sizeOf(entry));
+  }
+
+  /** Encodes the row in a body: that of an entry with contents, without its expiry. */
+  private static void encodeRow(Entry entry, ByteCursor into) {
+    if (entry.isTombstone()) {
+      throw new IllegalArgumentException("a tombstone has no body");
+    }
+    int flags = RowFlags.ofContents(entry);
+    long latest = entry.elements().latestHybridTime();
+    into.put((byte) SENT).put((byte) entry.type().code()).put((byte) flags);
+    ClockCodec.encode(entry.clock(), into);
+    into.putLong(latest);
+    if (has(flags, FIELDS_END)) {
+      into.putLong(entry.fieldsEndMillis());
+    }
+    ContentsCodec.encode(entry, latest, into);
+  }
+
+  /**
+   * Decodes only the contents of the row in a body, which has no expiry.
+   *
+   * @param ofHead the clock of its head
+   * @param borrows see {@link HeadCodec#decodeWithBody}
+   */
+  private static Elements decodeRow(ByteCursor from, VectorClock ofHead, boolean borrows) {
+    int version = from.get();
+    DataType type = DataType.ofCode(from.get());
+    int flags = from.get() & 0xFF;
+    if (version != SENT || has(flags, ~(CONFLICTING | FIELDS_END))) {
+      throw StoreException.corrupt("not the row of a body");
+    }
+    // the contents use only the actors of the clock, which seldom change
+    int start = from.position();
+    VectorClock clock =
+        ClockCodec.skipActorsOf(ofHead, from) ? ofHead : ClockCodec.decode(from.position(start));
+    long latest = from.getLong();
+    if (has(flags, FIELDS_END)) {
+      var unused = from.getLong(); // the head has it
+    }
+    return ContentsCodec.decode(type, flags, clock, latest, from, borrows);
   }
 }

@@ -38,10 +38,7 @@ public final class EntryDeltaCodec {
   /** How many bytes {@link #encode} writes. */
   public static int sizeOf(EntryDelta delta) {
     int size =
-        2
-            + EntryCodec.sizeOfClock(delta.seen())
-            + EntryCodec.sizeOfClock(delta.clock())
-            + 2 * Long.BYTES;
+        2 + ClockCodec.sizeOf(delta.seen()) + ClockCodec.sizeOf(delta.clock()) + 2 * Long.BYTES;
     return size
         + Varint.sizeOf(delta.changed().size())
         + sizeOfElements(delta.changed().entrySet());
@@ -67,8 +64,8 @@ public final class EntryDeltaCodec {
   /** Writes a delta; the buffer must have {@link #sizeOf} bytes left. */
   public static void encode(EntryDelta delta, ByteCursor into) {
     into.put(VERSION).put((byte) delta.type().code());
-    EntryCodec.encodeClock(delta.seen(), into);
-    EntryCodec.encodeClock(delta.clock(), into);
+    ClockCodec.encode(delta.seen(), into);
+    ClockCodec.encode(delta.clock(), into);
     into.putLong(delta.expireAtMillis()).putLong(delta.expiryHybridTime());
     Varint.write(delta.changed().size(), into);
     if (!delta.changed().isEmpty()) {
@@ -97,8 +94,8 @@ public final class EntryDeltaCodec {
         throw StoreException.corrupt("delta of unknown version " + bytes[0]);
       }
       DataType type = DataType.ofCode(from.get());
-      VectorClock seen = EntryCodec.decodeClock(from);
-      VectorClock clock = EntryCodec.decodeClock(from);
+      VectorClock seen = ClockCodec.decode(from);
+      VectorClock clock = ClockCodec.decode(from);
       long expireAtMillis = from.getLong();
       long expiryHybridTime = from.getLong();
       int count = Varint.readCount(from, MIN_ELEMENT_BYTES);

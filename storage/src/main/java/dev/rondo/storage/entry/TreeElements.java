@@ -162,7 +162,7 @@ public final class TreeElements extends MapElements {
     return with(collection, elements.from(source), byValue == null ? null : byValue.from(source));
   }
 
-  /** As {@link PageTree#exportedBy}, for {@link EntryCodec#encodeStored}. */
+  /** As {@link PageTree#exportedBy}, for {@link StoredRowCodec#encode}. */
   public TreeElements exportedBy(PageExport export) {
     return with(
         EXPORTED, elements.exportedBy(export), byValue == null ? null : byValue.exportedBy(export));

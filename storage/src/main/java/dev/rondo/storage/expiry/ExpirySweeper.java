@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.memory.PendingExpiries;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.pages.TreePages;
 import dev.rondo.storage.rows.RowLookup;
@@ -162,11 +163,11 @@ public final class ExpirySweeper {
 
   /** Rows whose places in the index are not in the table. */
   private void sweepChanged(long now) {
-    List<RowMemory.Due> due;
+    List<PendingExpiries.Due> due;
     do {
-      due = memory.takeDue(now, BATCH_ROWS);
+      due = memory.expiries().takeDue(now, BATCH_ROWS);
       List<Expired> expired = new ArrayList<>();
-      for (RowMemory.Due place : due) {
+      for (PendingExpiries.Due place : due) {
         Expired purged = sweepRow(place.key(), place.millis(), now);
         if (purged != null) {
           expired.add(purged);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Allocates runs of bytes, <i>cells</i>, in large pages, so that the collector sees few objects. A
- * page has cells of one size. Each cell has the name of its row as its <i>owner</i>, so that it can
+ * page has cells of one size. Each cell has the hash of its row as its <i>owner</i>, so that it can
  * be moved or evicted.
  *
  * <p>Thread-safe. A cell is allocated, used and freed under the latch of its owner.
@@ -337,9 +337,9 @@ final class Cells {
   }
 
   private static void pass(CellPage page, int cell, IntConsumer owner) {
-    int name = page.owner(cell);
-    if (name >= 0) {
-      owner.accept(name);
+    int rowHash = page.owner(cell);
+    if (rowHash >= 0) {
+      owner.accept(rowHash);
     }
   }
 

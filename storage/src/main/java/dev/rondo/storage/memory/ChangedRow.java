@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A copy of a row as it was when its generation ended, for the table's writer. Not thread-safe. */
 public final class ChangedRow {
-  private final int name;
+  private final int rowHash;
   private final byte[] rowKey;
   private final byte[] value;
   private final boolean hasNewContents;
@@ -25,9 +25,9 @@ public final class ChangedRow {
   private @Nullable StoredRow row;
 
   /** Under the row's latch. */
-  ChangedRow(int name, Head head, Generation generation) {
+  ChangedRow(int rowHash, Head head, Generation generation) {
     Contents contents = generation.rows.contents;
-    this.name = name;
+    this.rowHash = rowHash;
     this.rowKey = head.copyRowKey();
     this.value = head.copyValue();
     this.hasNewContents = head.is(Head.NEW_CONTENTS);
@@ -39,8 +39,8 @@ public final class ChangedRow {
     this.trees = generation.trees.isEmpty() ? null : generation.trees.get(key());
   }
 
-  int name() {
-    return name;
+  int rowHash() {
+    return rowHash;
   }
 
   public byte[] rowKey() {

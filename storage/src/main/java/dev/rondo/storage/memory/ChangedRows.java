@@ -58,11 +58,11 @@ public final class ChangedRows {
   public void seek(byte[] from, int lastSlot) {
     long position = from.length == 0 ? 0 : RowKey.position(from);
     group.clear();
-    lastRange = ChangedNames.rangeOf(ScanPage.cursorAt(lastSlot, 0));
-    if (range != ChangedNames.rangeOf(position) || entries.length == 0) {
-      enter(ChangedNames.rangeOf(position));
+    lastRange = ChangedHashes.rangeOf(ScanPage.cursorAt(lastSlot, 0));
+    if (range != ChangedHashes.rangeOf(position) || entries.length == 0) {
+      enter(ChangedHashes.rangeOf(position));
     }
-    long first = ChangedNames.groupAt(position) << RowTable.NAME_BITS;
+    long first = ChangedHashes.groupAt(position) << RowTable.ROW_HASH_BITS;
     int found = Arrays.binarySearch(entries, first);
     nextEntry = found < 0 ? -found - 1 : found;
     for (Row row = peek();
@@ -77,7 +77,7 @@ public final class ChangedRows {
     entries = new long[0];
     nextEntry = 0;
     for (int i = 0; i < generations.size() && range <= lastRange; i++) {
-      entries = ChangedNames.merge(entries, generations.get(i).names.sorted(range));
+      entries = ChangedHashes.merge(entries, generations.get(i).rowHashes.sorted(range));
     }
   }
 
@@ -99,13 +99,13 @@ public final class ChangedRows {
   }
 
   private void readGroup() {
-    long wanted = ChangedNames.groupOf(entries[nextEntry]);
+    long wanted = ChangedHashes.groupOf(entries[nextEntry]);
     for (long previous = -1;
-        nextEntry < entries.length && ChangedNames.groupOf(entries[nextEntry]) == wanted;
+        nextEntry < entries.length && ChangedHashes.groupOf(entries[nextEntry]) == wanted;
         previous = entries[nextEntry++]) {
       if (entries[nextEntry] != previous) {
         rows.visit(
-            ChangedNames.nameOf(entries[nextEntry]), (head, index, place) -> add(head, wanted));
+            ChangedHashes.rowHashOf(entries[nextEntry]), (head, index, place) -> add(head, wanted));
       }
     }
     group.sort(ORDER.reversed());
@@ -115,8 +115,8 @@ public final class ChangedRows {
     byte[] rowKey = head.copyRowKey();
     long position = RowKey.position(rowKey);
     if (!head.is(Head.SUPERSEDED)
-        && ChangedNames.rangeOf(position) == range
-        && ChangedNames.groupAt(position) == wanted) {
+        && ChangedHashes.rangeOf(position) == range
+        && ChangedHashes.groupAt(position) == wanted) {
       group.add(new Row(rowKey, head.row()));
     }
     return true;

@@ -5,7 +5,7 @@ import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.entry.StoredRow;
 import java.util.Collections;
 import java.util.Iterator;
@@ -245,12 +245,12 @@ final class Contents {
     }
     ByteCursor version = head.value();
     // a touch of an older format's row writes its first body, and so needs the contents for longer
-    boolean lends = borrows && EntryCodec.isHead(version);
+    boolean lends = borrows && HeadCodec.isHead(version);
     ByteCursor body =
         lends
             ? BORROWED.get().clear().put(page, Cells.offset(address), length(handle)).flip()
             : ByteCursor.wrap(page, Cells.offset(address), length(handle));
-    return EntryCodec.decodeWithBody(version, body, lends);
+    return HeadCodec.decodeWithBody(version, body, lends);
   }
 
   /** The memory of some contents, in bytes. */

@@ -40,7 +40,7 @@ public final class EndedGeneration {
   /** The sources and targets of moves, which {@link #peek} leaves out if this is called first. */
   public List<ChangedRow> moved() {
     if (moved == null) {
-      generation.moved.forEach(key -> take(rows.nameOf(key)));
+      generation.moved.forEach(key -> take(rows.rowHashOf(key)));
       moved = List.copyOf(taken);
       taken.clear();
       moved.forEach(this::note);
@@ -50,17 +50,17 @@ public final class EndedGeneration {
 
   /** The next row, about in the order of the table; null at the end. */
   public @Nullable ChangedRow peek() {
-    while (taken.isEmpty() && (nextEntry < entries.length || nextRange < ChangedNames.RANGES)) {
+    while (taken.isEmpty() && (nextEntry < entries.length || nextRange < ChangedHashes.RANGES)) {
       if (nextEntry < entries.length) {
-        int[] names = new int[Math.min(Store.PREFETCHED_KEYS, entries.length - nextEntry)];
-        Arrays.setAll(names, i -> ChangedNames.nameOf(entries[nextEntry + i]));
-        nextEntry += names.length;
-        rows.prefetcher.prefetch(names, false);
-        for (int name : names) {
-          take(name);
+        int[] rowHashes = new int[Math.min(Store.PREFETCHED_KEYS, entries.length - nextEntry)];
+        Arrays.setAll(rowHashes, i -> ChangedHashes.rowHashOf(entries[nextEntry + i]));
+        nextEntry += rowHashes.length;
+        rows.prefetcher.prefetch(rowHashes, false);
+        for (int rowHash : rowHashes) {
+          take(rowHash);
         }
       } else {
-        entries = generation.names.sorted(nextRange);
+        entries = generation.rowHashes.sorted(nextRange);
         nextRange++;
         nextEntry = 0;
       }
@@ -73,14 +73,14 @@ public final class EndedGeneration {
     note(taken.remove());
   }
 
-  private void take(int name) {
+  private void take(int rowHash) {
     rows.visit(
-        name,
+        rowHash,
         (head, index, place) -> {
           if (head.generation() != generation.number || head.is(Head.TAKEN)) {
             return true;
           }
-          taken.add(new ChangedRow(name, head, generation));
+          taken.add(new ChangedRow(rowHash, head, generation));
           head.set(Head.TAKEN);
           return !head.is(Head.SUPERSEDED);
         });
@@ -89,7 +89,7 @@ public final class EndedGeneration {
   private void note(ChangedRow row) {
     if (row.isRemoved()) {
       removed = removedCount < removed.length ? removed : Arrays.copyOf(removed, 2 * removedCount);
-      removed[removedCount++] = row.name();
+      removed[removedCount++] = row.rowHash();
     } else if (row.elements() != null) {
       withObjects.add(row);
     }
@@ -99,9 +99,9 @@ public final class EndedGeneration {
   void forgetRemoved() {
     Arrays.stream(removed, 0, removedCount)
         .forEach(
-            name ->
+            rowHash ->
                 rows.visit(
-                    name,
+                    rowHash,
                     (head, index, place) ->
                         !head.is(Head.REMOVED) || head.generation() > generation.number));
   }

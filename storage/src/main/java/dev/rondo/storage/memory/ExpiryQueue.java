@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpiryQueue {
   private long[] millis = new long[16];
-  private int[] names = new int[16];
+  private int[] rowHashes = new int[16];
   private int size;
 
-  /** A row's name with its time in the index, in milliseconds since 1970. */
-  record Place(long millis, int name) {}
+  /** A row's hash with its time in the index, in milliseconds since 1970. */
+  record Place(long millis, int rowHash) {}
 
-  synchronized void add(long atMillis, int name) {
+  synchronized void add(long atMillis, int rowHash) {
     if (size == millis.length) {
       millis = Arrays.copyOf(millis, 2 * size);
-      names = Arrays.copyOf(names, 2 * size);
+      rowHashes = Arrays.copyOf(rowHashes, 2 * size);
     }
     int hole = size++;
     while (hole > 0 && millis[(hole - 1) / 2] > atMillis) {
       hole = fill(hole, (hole - 1) / 2);
     }
     millis[hole] = atMillis;
-    names[hole] = name;
+    rowHashes[hole] = rowHash;
   }
 
   /** Removes and returns the earliest place before a time; null if there is none. */
@@ -34,7 +34,7 @@ final class ExpiryQueue {
     if (size == 0 || millis[0] >= beforeMillis) {
       return null;
     }
-    Place first = new Place(millis[0], names[0]);
+    Place first = new Place(millis[0], rowHashes[0]);
     int hole = 0;
     size--;
     for (int child = 1; child < size; child = 2 * hole + 1) {
@@ -51,7 +51,7 @@ final class ExpiryQueue {
   /** Moves a place into a hole, and returns the new hole. */
   private int fill(int hole, int from) {
     millis[hole] = millis[from];
-    names[hole] = names[from];
+    rowHashes[hole] = rowHashes[from];
     return from;
   }
 }

@@ -15,7 +15,7 @@ public final class Generation {
   final int number;
   final RowTable rows;
   final RowEvictor evictor;
-  final ChangedNames names = new ChangedNames();
+  final ChangedHashes rowHashes = new ChangedHashes();
   final ExpiryQueue expiries = new ExpiryQueue();
 
   /** Of the rows that have, had or took a tree. */

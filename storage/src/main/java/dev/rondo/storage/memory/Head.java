@@ -3,6 +3,7 @@ package dev.rondo.storage.memory;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.EntryCodec;
+import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
@@ -92,7 +93,7 @@ final class Head {
     private static final long NOT_DECODED = -1;
 
     Value {
-      if (length > EntryCodec.MAX_HEAD_BYTES) {
+      if (length > HeadCodec.MAX_HEAD_BYTES) {
         throw new IllegalArgumentException("a version of " + length + " bytes");
       }
     }
@@ -102,8 +103,8 @@ final class Head {
         return of(row, REMOVED, new byte[0]);
       }
       return isWhole
-          ? of(row, WHOLE, EntryCodec.encodeShort(row))
-          : of(row, 0, EntryCodec.encodeHead(row));
+          ? of(row, WHOLE, HeadCodec.encodeShortRow(row))
+          : of(row, 0, HeadCodec.encode(row));
     }
 
     /** The value after a change that {@linkplain RowChange#hasValue has one}. */
@@ -113,7 +114,7 @@ final class Head {
 
     /** The rest of a buffer with an encoded short row or head. */
     static Value of(ByteCursor row) {
-      int kind = EntryCodec.isHead(row) ? 0 : WHOLE;
+      int kind = HeadCodec.isHead(row) ? 0 : WHOLE;
 
       return new Value(kind, row.array(), row.position(), row.remaining(), NOT_DECODED);
     }

@@ -21,15 +21,15 @@ final class Prefetcher {
     this.rows = rows;
   }
 
-  /** Prefetches the rows with some names. */
-  void prefetch(int[] names, boolean withBodies) {
+  /** Prefetches the rows with some row hashes. */
+  void prefetch(int[] rowHashes, boolean withBodies) {
     int sum = 0;
-    for (int name : names) {
-      sum += rows.indexOf(name).touch(name);
+    for (int rowHash : rowHashes) {
+      sum += rows.indexOf(rowHash).touch(rowHash);
     }
-    long[] cells = new long[names.length];
-    for (int i = 0; i < names.length; i++) {
-      cells[i] = rows.indexOf(names[i]).guessAddress(names[i]);
+    long[] cells = new long[rowHashes.length];
+    for (int i = 0; i < rowHashes.length; i++) {
+      cells[i] = rows.indexOf(rowHashes[i]).guessAddress(rowHashes[i]);
     }
     sum += rows.heads.touch(cells);
     if (withBodies && findBodies(cells)) {

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * table's writer still needs its old state. The caller holds the key's lock.
  */
 final class RowEditor {
-  private final Watermark written;
+  private final Watermark watermark;
 
-  RowEditor(Watermark written) {
-    this.written = written;
+  RowEditor(Watermark watermark) {
+    this.watermark = watermark;
   }
 
   /**
@@ -26,11 +26,11 @@ final class RowEditor {
    */
   void apply(RowChange change, Generation generation, boolean knowsTable, int nowSecond) {
     RowTable rows = generation.rows;
-    int name = rows.nameOf(change.key());
-    RowIndex index = rows.indexOf(name);
+    int rowHash = rows.rowHashOf(change.key());
+    RowIndex index = rows.indexOf(rowHash);
     index.lock();
     try {
-      int place = rows.placeOf(index, name, change.key());
+      int place = rows.placeOf(index, rowHash, change.key());
       if (place != RowIndex.NOWHERE) {
         Head head = rows.head(index, place);
         if (head.generation() == generation.number && changesOnlyValue(change, head)) {
@@ -40,7 +40,7 @@ final class RowEditor {
           return;
         }
       }
-      replace(change, generation, name, place, knowsTable, nowSecond);
+      replace(change, generation, rowHash, place, knowsTable, nowSecond);
     } finally {
       index.unlock();
     }
@@ -63,16 +63,16 @@ final class RowEditor {
   private void replace(
       RowChange change,
       Generation generation,
-      int name,
+      int rowHash,
       int place,
       boolean knowsTable,
       int nowSecond) {
     RowTable rows = generation.rows;
-    RowIndex index = rows.indexOf(name);
+    RowIndex index = rows.indexOf(rowHash);
     Key key = change.key();
     Head old = place == RowIndex.NOWHERE ? null : rows.head(index, place);
     long contents = old == null ? Contents.NONE : old.contents();
-    change.shown(generation.number, old == null || written.has(old.generation()));
+    change.shown(generation.number, old == null || watermark.has(old.generation()));
     boolean keepsBody = change.keepsBody();
     boolean isFirst = old == null || old.generation() != generation.number;
     ReplacedRow replaced;
@@ -84,7 +84,7 @@ final class RowEditor {
     } else {
       replaced = knowsTable ? ReplacedRow.of(change.before()) : ReplacedRow.UNKNOWN;
       if (old != null && !change.wasWritten() && !old.is(Head.TAKEN)) {
-        contents = supersede(rows, old, keepsBody, name);
+        contents = supersede(rows, old, keepsBody, rowHash);
         keepsOld = true;
       }
     }
@@ -93,40 +93,43 @@ final class RowEditor {
     int bytes = value.headBytes(key, replaced);
     Head head =
         keepsOld
-            ? add(rows, index, name, key, bytes, old)
-            : cellFor(rows, index, name, key, bytes, old);
-    contents = contentsOf(rows, contents, value, after, keepsBody, name);
+            ? add(rows, index, rowHash, key, bytes, old)
+            : cellFor(rows, index, rowHash, key, bytes, old);
+    contents = contentsOf(rows, contents, value, after, keepsBody, rowHash);
     head.write(value, replaced, generation.number, contents, flagsOf(after, generation.number));
     if (old == null || change.changesEntry()) {
       head.lastUse(nowSecond);
     }
     generation.addWeight(weigh(rows, head) - weightBefore);
     if (isFirst) {
-      generation.names.add(ScanPage.cursorAt(head.slot(), key.hash()), name);
+      generation.rowHashes.add(ScanPage.cursorAt(head.slot(), key.hash()), rowHash);
     }
     if (change.addsIndexRow()) {
-      generation.expiries.add(change.after().indexedExpiryMillis(), name);
+      generation.expiries.add(change.after().indexedExpiryMillis(), rowHash);
     }
     noteTrees(change, generation, isFirst);
   }
 
-  /** See {@link RowMemory#restore}. No generation has ended, so every head may change in place. */
-  static void restore(Key key, int name, Head.Value value, Generation generation, int nowSecond) {
+  /**
+   * See {@link MemoryChanges#restore}. No generation has ended, so every head may change in place.
+   */
+  static void restore(
+      Key key, int rowHash, Head.Value value, Generation generation, int nowSecond) {
     RowTable rows = generation.rows;
-    RowIndex index = rows.indexOf(name);
+    RowIndex index = rows.indexOf(rowHash);
     index.lock();
     try {
-      Head old = rows.find(index, name, key);
+      Head old = rows.find(index, rowHash, key);
       ReplacedRow replaced = old == null ? ReplacedRow.UNKNOWN : old.replaced();
       long weightBefore = old == null ? 0 : weigh(rows, old);
       rows.contents.free(old == null ? Contents.NONE : old.contents());
-      Head head = cellFor(rows, index, name, key, value.headBytes(key, replaced), old);
+      Head head = cellFor(rows, index, rowHash, key, value.headBytes(key, replaced), old);
       int flags = value.kind() == Head.WHOLE ? Head.NEW_CONTENTS : 0;
       head.write(value, replaced, generation.number, Contents.NONE, flags);
       head.lastUse(nowSecond);
       generation.addWeight(weigh(rows, head) - weightBefore);
       if (old == null) {
-        generation.names.add(ScanPage.cursorAt(head.slot(), key.hash()), name);
+        generation.rowHashes.add(ScanPage.cursorAt(head.slot(), key.hash()), rowHash);
       }
     } finally {
       index.unlock();
@@ -144,7 +147,7 @@ final class RowEditor {
     return body == null || body.id() != Body.NO_ID
         ? row
         : new StoredRow(
-            row.entry(), row.indexedExpiryMillis(), body.withId(written.bodyId(generation)));
+            row.entry(), row.indexedExpiryMillis(), body.withId(watermark.bodyId(generation)));
   }
 
   private static Head.Value valueOf(StoredRow row) {
@@ -153,11 +156,11 @@ final class RowEditor {
   }
 
   /** Leaves a head to the table's writer, and returns the contents that the row goes on with. */
-  private static long supersede(RowTable rows, Head old, boolean keepsBody, int name) {
+  private static long supersede(RowTable rows, Head old, boolean keepsBody, int rowHash) {
     old.set(Head.SUPERSEDED);
     long contents = old.contents();
     if (old.is(Head.NEW_CONTENTS)) {
-      return keepsBody ? rows.contents.duplicate(contents, name) : Contents.NONE;
+      return keepsBody ? rows.contents.duplicate(contents, rowHash) : Contents.NONE;
     }
     old.contents(Contents.NONE);
     return contents;
@@ -165,39 +168,39 @@ final class RowEditor {
 
   /** A cell in the index that replaces the row's old one, if there is one: the same if it fits. */
   private static Head cellFor(
-      RowTable rows, RowIndex index, int name, Key key, int bytes, @Nullable Head old) {
+      RowTable rows, RowIndex index, int rowHash, Key key, int bytes, @Nullable Head old) {
     if (old == null) {
-      return add(rows, index, name, key, bytes, null);
+      return add(rows, index, rowHash, key, bytes, null);
     } else if (old.fits(bytes)) {
       return old;
     }
-    Head head = rows.allocate(name, key, bytes, old);
-    index.move(name, old.address, head.address);
+    Head head = rows.allocate(rowHash, key, bytes, old);
+    index.move(rowHash, old.address, head.address);
     rows.heads.free(old.address);
     return head;
   }
 
   private static Head add(
-      RowTable rows, RowIndex index, int name, Key key, int bytes, @Nullable Head earlier) {
-    Head head = rows.allocate(name, key, bytes, earlier);
-    index.add(name, head.address);
+      RowTable rows, RowIndex index, int rowHash, Key key, int bytes, @Nullable Head earlier) {
+    Head head = rows.allocate(rowHash, key, bytes, earlier);
+    index.add(rowHash, head.address);
     return head;
   }
 
   private static long contentsOf(
-      RowTable rows, long before, Head.Value value, StoredRow row, boolean keepsBody, int name) {
+      RowTable rows, long before, Head.Value value, StoredRow row, boolean keepsBody, int rowHash) {
     if (value.kind() == Head.WHOLE || value.kind() == Head.REMOVED) {
       rows.contents.free(before);
       return Contents.NONE;
     }
     return keepsBody
-        ? rows.contents.update(before, row, name)
-        : rows.contents.replace(before, row, name);
+        ? rows.contents.update(before, row, rowHash)
+        : rows.contents.replace(before, row, rowHash);
   }
 
   private int flagsOf(StoredRow row, int generation) {
     Body body = row.body();
-    boolean isNew = body == null || (!body.isLogged() && body.id() == written.bodyId(generation));
+    boolean isNew = body == null || (!body.isLogged() && body.id() == watermark.bodyId(generation));
     return isNew ? Head.NEW_CONTENTS : 0;
   }
 
@@ -242,9 +245,9 @@ final class RowEditor {
    */
   void undo(RowChange change, RowTable rows) {
     Key key = change.key();
-    int name = rows.nameOf(key);
+    int rowHash = rows.rowHashOf(key);
     rows.visit(
-        name,
+        rowHash,
         (head, index, place) -> {
           if (!head.isOf(key) || head.generation() < change.generation()) {
             return true;
@@ -253,13 +256,13 @@ final class RowEditor {
             index.isComplete &= change.before().isAbsent();
             return false;
           }
-          undo(change, rows, index, name, head);
+          undo(change, rows, index, rowHash, head);
           return true;
         });
   }
 
   /** The row stays a changed one, because the table may not have its earlier state. */
-  private void undo(RowChange change, RowTable rows, RowIndex index, int name, Head head) {
+  private void undo(RowChange change, RowTable rows, RowIndex index, int rowHash, Head head) {
     StoredRow before = change.before();
     int generation = head.generation();
     int superseded = head.is(Head.SUPERSEDED) ? Head.SUPERSEDED : 0;
@@ -272,20 +275,20 @@ final class RowEditor {
             : ReplacedRow.UNKNOWN;
     long contents =
         hasStoredBody(before) && !(change.keepsBody() && before.entry().isLoaded())
-            ? undoBody(change, rows, head.contents(), name)
-            : contentsOf(rows, head.contents(), value, row, hasStoredBody(before), name);
+            ? undoBody(change, rows, head.contents(), rowHash)
+            : contentsOf(rows, head.contents(), value, row, hasStoredBody(before), rowHash);
     int bytes = value.headBytes(change.key(), replaced);
-    Head cell = cellFor(rows, index, name, change.key(), bytes, head);
+    Head cell = cellFor(rows, index, rowHash, change.key(), bytes, head);
     cell.write(value, replaced, generation, contents, superseded | flagsOf(row, generation));
   }
 
   /** The contents of a row that was not loaded are on the disk; those in memory may be newer. */
-  private static long undoBody(RowChange change, RowTable rows, long present, int name) {
+  private static long undoBody(RowChange change, RowTable rows, long present, int rowHash) {
     rows.contents.free(present);
 
     Entry entry = change.before().entry();
     return entry.isLoaded()
-        ? rows.contents.replaceByObject(Contents.NONE, entry.elements(), name)
+        ? rows.contents.replaceByObject(Contents.NONE, entry.elements(), rowHash)
         : Contents.NONE;
   }
 }

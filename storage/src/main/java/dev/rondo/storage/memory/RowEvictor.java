@@ -29,16 +29,16 @@ final class RowEvictor {
   private final RowTable rows;
   private final Contents contents;
   private final Budget budget;
-  private final Watermark written;
+  private final Watermark watermark;
   private final ReentrantLock lock = new ReentrantLock(true);
   private long draws;
   private boolean isClosed;
 
-  RowEvictor(RowTable rows, Budget budget, Watermark written) {
+  RowEvictor(RowTable rows, Budget budget, Watermark watermark) {
     this.rows = rows;
     this.contents = rows.contents;
     this.budget = budget;
-    this.written = written;
+    this.watermark = watermark;
   }
 
   /** Frees memory until the rows fit the budget, or the work of so many steps is done. */
@@ -101,11 +101,11 @@ final class RowEvictor {
     }
     long draw = Math.floorMod(SplitMix.mix(++draws), all);
     if (draw < cached) {
-      contents.cached.advanceHand(STEP_CELLS, name -> rows.visit(name, this::ageContents));
+      contents.cached.advanceHand(STEP_CELLS, rowHash -> rows.visit(rowHash, this::ageContents));
     } else if (draw < cached + objects) {
-      contents.advanceObjectHand(STEP_OBJECTS, name -> rows.visit(name, this::ageContents));
+      contents.advanceObjectHand(STEP_OBJECTS, rowHash -> rows.visit(rowHash, this::ageContents));
     } else {
-      rows.heads.advanceHand(STEP_CELLS, name -> rows.visit(name, this::ageRow));
+      rows.heads.advanceHand(STEP_CELLS, rowHash -> rows.visit(rowHash, this::ageRow));
     }
     return true;
   }
@@ -133,28 +133,28 @@ final class RowEvictor {
   }
 
   private boolean areContentsWritten(Head head) {
-    if (written.has(head.generation())) {
+    if (watermark.has(head.generation())) {
       return true;
     }
     Body body = head.row().body();
-    return body != null && written.has(body);
+    return body != null && watermark.has(body);
   }
 
   private boolean ageRow(Head head, RowIndex index, int place) {
-    if (head.age() || !written.has(head.generation())) {
+    if (head.age() || !watermark.has(head.generation())) {
       return true;
     }
     index.isComplete &= head.is(Head.REMOVED);
     return false;
   }
 
-  private void relocate(int name) {
+  private void relocate(int rowHash) {
     rows.visit(
-        name,
+        rowHash,
         (head, index, place) -> {
-          head.contents(contents.relocate(head.contents(), name));
+          head.contents(contents.relocate(head.contents(), rowHash));
           if (rows.heads.page(head.address).isDraining) {
-            index.set(place, rows.heads.copy(head.address, head.capacity(), name));
+            index.set(place, rows.heads.copy(head.address, head.capacity(), rowHash));
             rows.heads.free(head.address);
           }
           return true;

@@ -1,9 +1,9 @@
 package dev.rondo.storage.memory;
 
 /**
- * A part of the index of a {@link RowTable}: from the names of rows to the addresses of their
- * heads, by linear probing in an array of numbers. Several rows may have one name. Each part grows
- * by itself, so that growing takes only microseconds.
+ * A part of the index of a {@link RowTable}: from the hashes of rows to the addresses of their
+ * heads, by linear probing in an array of numbers. Several rows may have one row hash. Each part
+ * grows by itself, so that growing takes only microseconds.
  *
  * <p>It is also the {@link Latch} of its rows: it guards the index and their cells. It is held for
  * one copy of a row, never while waiting.
@@ -21,12 +21,12 @@ final class RowIndex extends Latch {
 
   private final Budget budget;
 
-  /** The lower bits of a name, and an address; 0 for none. The upper bits select the part. */
+  /** The lower bits of a row hash, and an address; 0 for none. The upper bits select the part. */
   private long[] entries = EMPTY;
 
   private int size;
 
-  /** Whether every row of the table whose name belongs here is in memory. */
+  /** Whether every row of the table whose row hash belongs here is in memory. */
   boolean isComplete;
 
   RowIndex(Budget budget, boolean isComplete) {
@@ -34,20 +34,20 @@ final class RowIndex extends Latch {
     this.isComplete = isComplete;
   }
 
-  /** The place of the first row with a name, or {@link #NOWHERE}. */
-  int first(int name) {
-    return from(name & (entries.length - 1), name);
+  /** The place of the first row with a row hash, or {@link #NOWHERE}. */
+  int first(int rowHash) {
+    return from(rowHash & (entries.length - 1), rowHash);
   }
 
-  /** The place of the next row with the same name, or {@link #NOWHERE}. */
-  int next(int place, int name) {
-    return from((place + 1) & (entries.length - 1), name);
+  /** The place of the next row with the same row hash, or {@link #NOWHERE}. */
+  int next(int place, int rowHash) {
+    return from((place + 1) & (entries.length - 1), rowHash);
   }
 
   /** As {@link #next}, but beginning with the place itself, whose row was removed. */
-  int from(int start, int name) {
+  int from(int start, int rowHash) {
     long[] all = entries;
-    long wanted = (long) name << Cells.ADDRESS_BITS;
+    long wanted = (long) rowHash << Cells.ADDRESS_BITS;
     for (int place = start; all[place] != 0; place = (place + 1) & (all.length - 1)) {
       if ((all[place] & ~ADDRESS_MASK) == wanted) {
         return place;
@@ -56,18 +56,20 @@ final class RowIndex extends Latch {
     return NOWHERE;
   }
 
-  /** Reads the place at which the search for a name begins; see {@link Prefetcher}. */
-  int touch(int name) {
+  /** Reads the place at which the search for a row hash begins; see {@link Prefetcher}. */
+  int touch(int rowHash) {
     long[] all = entries;
-    return (int) all[name & (all.length - 1)];
+    return (int) all[rowHash & (all.length - 1)];
   }
 
-  /** The likely address of a row with a name, found without the latch; else {@link Cells#NONE}. */
-  long guessAddress(int name) {
+  /**
+   * The likely address of a row with a row hash, found without the latch; else {@link Cells#NONE}.
+   */
+  long guessAddress(int rowHash) {
     long[] all = entries;
-    long wanted = (long) name << Cells.ADDRESS_BITS;
+    long wanted = (long) rowHash << Cells.ADDRESS_BITS;
     for (int step = 0; step < GUESSED_PLACES; step++) {
-      long entry = all[(name + step) & (all.length - 1)];
+      long entry = all[(rowHash + step) & (all.length - 1)];
       if (entry == 0 || (entry & ~ADDRESS_MASK) == wanted) {
         return entry & ADDRESS_MASK;
       }
@@ -84,20 +86,20 @@ final class RowIndex extends Latch {
   }
 
   /** Notes that a row has moved. */
-  void move(int name, long from, long to) {
-    int place = first(name);
+  void move(int rowHash, long from, long to) {
+    int place = first(rowHash);
     while (address(place) != from) {
-      place = next(place, name);
+      place = next(place, rowHash);
     }
     set(place, to);
   }
 
   /** Adds a row; others may change their places. */
-  void add(int name, long address) {
+  void add(int rowHash, long address) {
     if (4L * (size + 1) > 3L * entries.length) {
       resize(Math.max(MIN_CAPACITY, 2 * entries.length));
     }
-    insert((long) name << Cells.ADDRESS_BITS | address);
+    insert((long) rowHash << Cells.ADDRESS_BITS | address);
     size++;
   }
 

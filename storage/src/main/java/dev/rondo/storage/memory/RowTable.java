@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * The rows in memory, by physical key: finds them, and hands out copies. No reader sees a cell
  * outside its latch, so cells may change, move and be used again at any other time.
  *
- * <p>A row's <i>name</i> is a hash of its key with a secret seed, because clients choose the keys.
- * Lists of rows have names, which stay valid when a row moves.
+ * <p>A <i>row hash</i> is a hash of its key with a secret seed, because clients choose the keys.
+ * Lists of rows have row hashes, which stay valid when a row moves.
  */
 final class RowTable {
-  /** The bits of a name; it is never negative. */
-  static final int NAME_BITS = 31;
+  /** The bits of a row hash; it is never negative. */
+  static final int ROW_HASH_BITS = 31;
 
   private static final int MAX_PARTS = 1024;
 
@@ -30,7 +30,7 @@ final class RowTable {
   /** Room for what the first touch adds to a head, so that it need not move then. */
   private static final int SPARE_BYTES = 8;
 
-  /** Spreads the names of one key in several databases. */
+  /** Spreads the hashes of one key in several databases. */
   private static final int GOLDEN_RATIO = 0x9E3779B9;
 
   final Cells heads;
@@ -56,22 +56,22 @@ final class RowTable {
     this.contents = new Contents(budget);
     long count = Long.highestOneBit(budget.maxKeptBytes() / KEPT_BYTES_PER_PART);
     this.parts = new RowIndex[(int) Math.max(MIN_PARTS, Math.min(MAX_PARTS, count))];
-    this.partShift = NAME_BITS - Integer.numberOfTrailingZeros(parts.length);
+    this.partShift = ROW_HASH_BITS - Integer.numberOfTrailingZeros(parts.length);
     Arrays.setAll(parts, i -> new RowIndex(budget, isComplete));
   }
 
-  int nameOf(Key key) {
-    return nameOf(key.database(), key);
+  int rowHashOf(Key key) {
+    return rowHashOf(key.database(), key);
   }
 
-  /** The name of a key in another database than its own. */
-  int nameOf(int database, Key key) {
-    return (hash.of(key) ^ (database * GOLDEN_RATIO)) >>> (Integer.SIZE - NAME_BITS);
+  /** The hash of a key in another database than its own. */
+  int rowHashOf(int database, Key key) {
+    return (hash.of(key) ^ (database * GOLDEN_RATIO)) >>> (Integer.SIZE - ROW_HASH_BITS);
   }
 
-  /** The part of the index with a name, which is the latch of these rows. */
-  RowIndex indexOf(int name) {
-    return parts[name >>> partShift];
+  /** The part of the index with a row hash, which is the latch of these rows. */
+  RowIndex indexOf(int rowHash) {
+    return parts[rowHash >>> partShift];
   }
 
   Head head(RowIndex index, int place) {
@@ -79,10 +79,10 @@ final class RowTable {
   }
 
   /** The place of a key's present state, or {@link RowIndex#NOWHERE}; under the latch. */
-  int placeOf(RowIndex index, int name, Key key) {
-    for (int place = index.first(name);
+  int placeOf(RowIndex index, int rowHash, Key key) {
+    for (int place = index.first(rowHash);
         place != RowIndex.NOWHERE;
-        place = index.next(place, name)) {
+        place = index.next(place, rowHash)) {
       Head head = head(index, place);
       if (head.isOf(key) && !head.is(Head.SUPERSEDED)) {
         return place;
@@ -92,8 +92,8 @@ final class RowTable {
   }
 
   /** That state, or null. Unlike {@link #head}, this always allocates. */
-  @Nullable Head find(RowIndex index, int name, Key key) {
-    int place = placeOf(index, name, key);
+  @Nullable Head find(RowIndex index, int rowHash, Key key) {
+    int place = placeOf(index, rowHash, key);
     return place == RowIndex.NOWHERE ? null : head(index, place);
   }
 
@@ -105,11 +105,11 @@ final class RowTable {
    * @param useSecond when the contents count as used, in seconds since 1970; 0 if they do not
    */
   @Nullable StoredRow get(Key key, boolean needsElements, boolean borrows, int useSecond) {
-    int name = nameOf(key);
-    RowIndex index = indexOf(name);
+    int rowHash = rowHashOf(key);
+    RowIndex index = indexOf(rowHash);
     index.lock();
     try {
-      int place = placeOf(index, name, key);
+      int place = placeOf(index, rowHash, key);
       if (place == RowIndex.NOWHERE) {
         return index.isComplete ? StoredRow.ABSENT : null;
       }
@@ -130,12 +130,12 @@ final class RowTable {
    * @param body see {@link Contents#cache}
    */
   void cache(Key key, StoredRow row, byte @Nullable [] body, int nowSecond) {
-    int name = nameOf(key);
-    RowIndex index = indexOf(name);
+    int rowHash = rowHashOf(key);
+    RowIndex index = indexOf(rowHash);
     Entry entry = row.entry();
     index.lock();
     try {
-      Head head = find(index, name, key);
+      Head head = find(index, rowHash, key);
       if (head == null) {
         boolean isWhole =
             row.body() == null
@@ -144,13 +144,13 @@ final class RowTable {
                 && Body.isShort(entry);
         Head.Value value = Head.Value.of(row, isWhole);
         ReplacedRow itself = ReplacedRow.of(row);
-        head = allocate(name, key, value.headBytes(key, itself), null);
+        head = allocate(rowHash, key, value.headBytes(key, itself), null);
         head.write(value, itself, 0, Contents.NONE, 0);
         head.lastUse(nowSecond);
-        index.add(name, head.address);
+        index.add(rowHash, head.address);
       }
       if (entry.isLoaded() && !head.is(Head.WHOLE) && head.contents() == Contents.NONE) {
-        head.contents(contents.cache(row, body, name));
+        head.contents(contents.cache(row, body, rowHash));
         head.use(true);
         head.lastUse(nowSecond);
       }
@@ -160,27 +160,27 @@ final class RowTable {
   }
 
   /** A new head that is not in the index yet; see {@link Head#begin}. */
-  Head allocate(int name, Key key, int headBytes, @Nullable Head earlier) {
-    Head head = new Head(heads, heads.allocate(headBytes + SPARE_BYTES, name));
+  Head allocate(int rowHash, Key key, int headBytes, @Nullable Head earlier) {
+    Head head = new Head(heads, heads.allocate(headBytes + SPARE_BYTES, rowHash));
     head.begin(key, earlier);
     return head;
   }
 
-  /** Visits all rows with a name, superseded ones included. */
-  void visit(int name, Visitor visitor) {
-    RowIndex index = indexOf(name);
+  /** Visits all rows with a row hash, superseded ones included. */
+  void visit(int rowHash, Visitor visitor) {
+    RowIndex index = indexOf(rowHash);
     index.lock();
     try {
-      int place = index.first(name);
+      int place = index.first(rowHash);
       while (place != RowIndex.NOWHERE) {
         Head head = head(index, place);
         if (visitor.keeps(head, index, place)) {
-          place = index.next(place, name);
+          place = index.next(place, rowHash);
         } else {
           contents.free(head.contents());
           heads.free(head.address);
           index.remove(place);
-          place = index.from(place, name);
+          place = index.from(place, rowHash);
         }
       }
       index.shrink();
@@ -191,11 +191,11 @@ final class RowTable {
 
   /** Applies a function to a key's present state under its latch; null if it is not here. */
   <T> @Nullable T with(Key key, Function<Head, T> work) {
-    int name = nameOf(key);
-    RowIndex index = indexOf(name);
+    int rowHash = rowHashOf(key);
+    RowIndex index = indexOf(rowHash);
     index.lock();
     try {
-      Head head = find(index, name, key);
+      Head head = find(index, rowHash, key);
       return head == null ? null : work.apply(head);
     } finally {
       index.unlock();

@@ -8,13 +8,15 @@
  * visit, however many sessions there are. Readers get copies; one that has finished at once may
  * borrow long values instead.
  *
- * <p><b>A change</b> rewrites the head in place ({@code RowEditor}), and gives it the number of the
- * current {@code Generation}. A generation ends when it is large enough, and the table's writer
- * takes copies of its rows ({@code EndedGeneration}). If a row changes before that, its old head
- * stays for the writer. So the table always gets the rows of one moment.
+ * <p><b>A change</b> ({@code MemoryChanges}) rewrites the head in place ({@code RowEditor}), and
+ * gives it the number of the current {@code Generation}. A generation ends when it is large enough
+ * ({@code Generations}), and the table's writer takes copies of its rows ({@code EndedGeneration}).
+ * If a row changes before that, its old head stays for the writer. So the table always gets the
+ * rows of one moment.
  *
  * <p><b>Eviction</b> ({@code RowEvictor}) takes only what the disk has ({@code Watermark}),
- * contents before heads. The cells of bodies are in memory that is only lent ({@code Budget}).
+ * contents before heads. The cells of bodies are in memory that is only lent ({@code Budget},
+ * {@code MemoryLimiter}).
  *
  * <p>In this module it may use {@code bodies}, {@code bytes}, {@code change}, {@code entry}, {@code
  * key}, {@code store} and {@code tree}.

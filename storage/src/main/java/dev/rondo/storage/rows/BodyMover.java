@@ -38,13 +38,13 @@ public final class BodyMover {
   }
 
   /** What {@link #moves} needs of a key, which would take more memory. */
-  public int nameOf(Key physical) {
-    return memory.nameOf(physical);
+  public int rowHashOf(Key physical) {
+    return memory.rowHashOf(physical);
   }
 
   /** Moves a body if its row still has it; false if it may be needed where it is. */
-  public boolean moves(long position, int length, int name) {
-    BodyRecord cached = memory.bodyAt(position, name);
+  public boolean moves(long position, int length, int rowHash) {
+    BodyRecord cached = memory.bodyAt(position, rowHash);
     BodyRecord record =
         cached != null && cached.bytes().length == length ? cached : readOrNull(position, length);
     return record != null && lookup.whileLocked(record.key(), row -> moves(record, position, row));

@@ -70,7 +70,7 @@ public final class RowPublisher {
         } else if (operation instanceof BatchOperation.MapDatabases mapped) {
           databases.use(mapped.map());
         } else if (operation instanceof BatchOperation.RemoveEverything removal) {
-          removal.shown(memory.removeEverything());
+          removal.shown(memory.generations().removeEverything());
           databases.removedEverything();
         }
       }
@@ -101,7 +101,7 @@ public final class RowPublisher {
   }
 
   private void show(RowChange change) {
-    memory.show(change);
+    memory.changes().apply(change);
     if (!change.keepsBody()) { // a touch does not repair a body
       bodies.release(change.before().body());
       unreadable.forget(change.key());

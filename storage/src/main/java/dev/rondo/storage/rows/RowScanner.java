@@ -28,17 +28,19 @@ public final class RowScanner {
    * @param isOnce whether the rows will not be read again soon, so that they are not cached
    */
   <T> T scan(int lastSlot, boolean isOnce, Function<MergedRows, T> work) {
-    return memory.scan(
-        changed -> {
-          Function<Table.Cursor, T> merged =
-              rows -> work.apply(new MergedRows(changed, rows, unreadable, lastSlot));
-          if (isOnce) {
-            return table.walkOnce(Family.ROWS, merged);
-          }
-          byte[] end = RowKey.firstAt(ScanPage.cursorAt(lastSlot + 1, 0));
-          return lastSlot == Slots.COUNT - 1
-              ? table.walk(Family.ROWS, merged)
-              : table.walkUntil(Family.ROWS, end, merged);
-        });
+    return memory
+        .generations()
+        .scan(
+            changed -> {
+              Function<Table.Cursor, T> merged =
+                  rows -> work.apply(new MergedRows(changed, rows, unreadable, lastSlot));
+              if (isOnce) {
+                return table.walkOnce(Family.ROWS, merged);
+              }
+              byte[] end = RowKey.firstAt(ScanPage.cursorAt(lastSlot + 1, 0));
+              return lastSlot == Slots.COUNT - 1
+                  ? table.walk(Family.ROWS, merged)
+                  : table.walkUntil(Family.ROWS, end, merged);
+            });
   }
 }

@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.RowKey;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ public final class TableRows {
   private StoredRow tryDecode(Key physical, byte[] value, boolean needsElements) {
     if (needsElements || value.length <= SHORT_BYTES) {
       try {
-        return EntryCodec.decodeStored(ByteCursor.wrap(value), id -> pages.now(physical, id));
+        return StoredRowCodec.decode(ByteCursor.wrap(value), id -> pages.now(physical, id));
       } catch (StoreException malformed) {
         if (needsElements) {
           return StoredRow.UNREADABLE;

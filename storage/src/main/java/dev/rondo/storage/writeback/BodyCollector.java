@@ -161,15 +161,15 @@ public final class BodyCollector {
     writer.writeAllThen(() -> cursor.add(table.cursor(Family.ROWS, null, true)));
     try (Table.Cursor heads = cursor.get(0)) {
       RowWalk rows = new RowWalk(heads, unreadable);
-      IntSupplier name =
+      IntSupplier rowHash =
           () -> {
             Key physical = rows.key();
-            return physical == null ? 0 : mover.nameOf(physical);
+            return physical == null ? 0 : mover.rowHashOf(physical);
           };
       for (boolean more = rows.seek(new byte[0]); more && !isCancelled; more = rows.next()) {
         Body body = rows.body();
         if (body != null && body.isLogged()) {
-          files.add(body, name);
+          files.add(body, rowHash);
         }
       }
     }
@@ -218,7 +218,7 @@ public final class BodyCollector {
   private boolean empties(SparseFiles.Sparse file) {
     boolean isEmpty = true;
     for (int i = 0; i < file.count() && !isCancelled; i++) {
-      isEmpty &= mover.moves(file.position(i), file.length(i), file.name(i));
+      isEmpty &= mover.moves(file.position(i), file.length(i), file.rowHash(i));
       if ((i + 1) % STEP_BODIES == 0 || i + 1 == file.count()) {
         commits.commitAndWait();
         if (writer.isBehind()) {

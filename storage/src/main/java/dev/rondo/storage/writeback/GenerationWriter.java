@@ -66,16 +66,16 @@ public final class GenerationWriter {
    * @return the position before which the log is not needed any more
    */
   long write() {
-    if (memory.ended() == null) {
+    if (memory.generations().beingWritten() == null) {
       end();
     }
     // in this order: the table must have nothing that the log could lose
     commits.commitAndWait();
     commits.force();
     meta.write();
-    writeRows(Objects.requireNonNull(memory.ended()));
+    writeRows(Objects.requireNonNull(memory.generations().beingWritten()));
     table.flush();
-    memory.written(locks, pages);
+    memory.generations().markWritten(locks, pages);
     batch.end();
     return end.position();
   }
@@ -88,7 +88,7 @@ public final class GenerationWriter {
       open.append(endOfFile);
       end = endOfFile;
       countsAtEnd = counts.all();
-      memory.end();
+      memory.generations().endCurrent();
     } finally {
       locks.unlockExclusively();
     }

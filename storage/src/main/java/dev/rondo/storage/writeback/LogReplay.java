@@ -9,10 +9,10 @@ import dev.rondo.storage.commit.LogCodec;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
-import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
 import dev.rondo.storage.entry.StringSplice;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
@@ -181,7 +181,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
 
   /** Must precede whatever uses the memory. */
   private void restoreRows() {
-    memory.restore(keys, values);
+    memory.changes().restore(keys, values);
     records += keys.size();
     keys.clear();
     values.clear();
@@ -237,9 +237,11 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
       return;
     }
     Entry entry = change.entry();
-    memory.show(
-        entry == null ? RowChange.purge(key, before) : RowChange.put(key, before, entry, pages),
-        known != null);
+    memory
+        .changes()
+        .apply(
+            entry == null ? RowChange.purge(key, before) : RowChange.put(key, before, entry, pages),
+            known != null);
     records++;
     incomplete.remove(key);
   }
@@ -292,11 +294,11 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   @Override
   public void attach(Key key, ByteCursor row) {
     applyWaiting();
-    Entry entry = EntryCodec.decodeStored(row, id -> pages.now(key, id)).entry();
+    Entry entry = StoredRowCodec.decode(row, id -> pages.now(key, id)).entry();
     long collection = entry.elements().collection();
     if (table.get(Family.META, DraftMarks.key(key, collection)) == null) {
       // the table has this change or a later one, and may have deleted pages of the draft
-      memory.readAgain(key);
+      memory.invalidate(key);
     } else {
       attached.add(collection);
       show(RowChange.attach(key, lookup.find(key, false).row(), entry));
@@ -311,8 +313,8 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
     incomplete.remove(move.target());
     if (move.number() <= lastMoveInTable) {
       // the table has both rows as they were after this move, or later
-      memory.readAgain(move.source());
-      memory.readAgain(move.target());
+      memory.invalidate(move.source());
+      memory.invalidate(move.target());
       return;
     }
     StoredRow source = lookup.find(move.source(), true).row();
@@ -326,7 +328,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   }
 
   private void show(RowChange change) {
-    memory.show(change);
+    memory.changes().apply(change);
     records++;
   }
 
@@ -334,7 +336,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   public void removeEverything() {
     restoreRows();
     waiting.clear();
-    memory.removeEverything().release();
+    memory.generations().removeEverything().release();
     incomplete.clear();
     lastMoveInTable = 0;
   }
@@ -359,7 +361,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
           if (!lookup.find(key, false).row().isUnreadable()) {
             LOG.error("the log has a change of {} that does not fit what is stored", key);
             table.put(Family.ROWS, RowKey.encode(key), bytes);
-            memory.readAgain(key);
+            memory.invalidate(key);
           }
         });
   }

@@ -94,7 +94,7 @@ public final class SpaceReclaimer {
   private Usage usage() {
     Table.Figures figures = table.figures();
     return new Usage(
-        figures.diskBytes() + bodies.diskBytes() + memory.current().replayCost(),
+        figures.diskBytes() + bodies.diskBytes() + memory.generations().current().replayCost(),
         counts.bytes(),
         figures.rows(),
         commits.committedRows());

@@ -25,7 +25,7 @@ final class SparseFiles {
     /** The offset of each body, and then its index in {@link #details}; 32 bits each. */
     private long[] bodies = {};
 
-    /** The name of a body's key, and then its length. */
+    /** The hash of a body's key, and then its length. */
     private long[] details = {};
 
     private int count;
@@ -50,7 +50,7 @@ final class SparseFiles {
       return (int) details[(int) bodies[index]];
     }
 
-    int name(int index) {
+    int rowHash(int index) {
       return (int) (details[(int) bodies[index]] >>> Integer.SIZE);
     }
 
@@ -86,9 +86,9 @@ final class SparseFiles {
   /**
    * A head refers to a body of the log, which may be in a later file.
    *
-   * @param name see {@link BodyMover#nameOf}
+   * @param rowHash see {@link BodyMover#rowHashOf}
    */
-  void add(Body body, IntSupplier name) {
+  void add(Body body, IntSupplier rowHash) {
     int found = Arrays.binarySearch(starts, body.id());
     int index = found >= 0 ? found : -found - 2;
     if (index < 0) {
@@ -112,7 +112,7 @@ final class SparseFiles {
       file.resize(Math.max(8, file.count + file.count / 2));
     }
     file.bodies[file.count] = offset << Integer.SIZE | file.count;
-    file.details[file.count++] = (long) name.getAsInt() << Integer.SIZE | body.recordBytes();
+    file.details[file.count++] = (long) rowHash.getAsInt() << Integer.SIZE | body.recordBytes();
     remembered++;
   }
 

@@ -3,8 +3,8 @@ package dev.rondo.storage.writeback;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
-import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
 import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.memory.ChangedRow;
@@ -138,7 +138,7 @@ public final class TableBatch implements AutoCloseable {
       putIndexRow(row.rowKey(), row.replaced().indexMillis(), row.row().indexedExpiryMillis());
     }
     if (row.elements() instanceof TreeElements) {
-      into.put(Family.ROWS, row.rowKey(), EntryCodec.encodeStored(row.row()));
+      into.put(Family.ROWS, row.rowKey(), StoredRowCodec.encode(row.row()));
     } else if (!row.isRemoved()) {
       into.put(Family.ROWS, row.rowKey(), row.value());
     } else if (row.replaced().exists()) {

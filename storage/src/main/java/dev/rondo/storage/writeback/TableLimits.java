@@ -58,7 +58,8 @@ public record TableLimits(long maxBytes) {
    * @param overdraft the share by which the limit may be exceeded
    */
   static boolean isLogFull(RowMemory rows, double overdraft) {
-    return rows.ended() != null && logRoom(rows) + overdraft * MAX_REPLAY_COST <= 0;
+    return rows.generations().beingWritten() != null
+        && logRoom(rows) + overdraft * MAX_REPLAY_COST <= 0;
   }
 
   /**
@@ -66,18 +67,18 @@ public record TableLimits(long maxBytes) {
    * room while the table gets a value that is longer than a generation.
    */
   private static long logRoom(RowMemory rows) {
-    EndedGeneration ended = rows.ended();
+    EndedGeneration ended = rows.generations().beingWritten();
     long endedCost = ended == null ? 0 : Math.min(ended.generation().replayCost(), MAX_REPLAY_COST);
-    return MAX_REPLAY_COST - endedCost / 2 - rows.current().replayCost();
+    return MAX_REPLAY_COST - endedCost / 2 - rows.generations().current().replayCost();
   }
 
   /** Whether changes have to wait for memory; with an overdraft as above. */
   boolean isFull(RowMemory rows, double overdraft) {
-    return rows.changedBytes() >= (1 + overdraft) * maxBytes;
+    return rows.generations().changedBytes() >= (1 + overdraft) * maxBytes;
   }
 
   /** About how many bytes may be added before changes have to wait for memory or for the table. */
   public long roomBytes(RowMemory rows) {
-    return Math.min(maxBytes - rows.changedBytes(), logRoom(rows));
+    return Math.min(maxBytes - rows.generations().changedBytes(), logRoom(rows));
   }
 }

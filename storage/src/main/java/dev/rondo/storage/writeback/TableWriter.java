@@ -84,7 +84,7 @@ public final class TableWriter implements AutoCloseable {
 
   /** Writes the rows that came from the log, so that it is not read again at the next start. */
   public void start() {
-    if (!memory.current().isEmpty()) {
+    if (!memory.generations().current().isEmpty()) {
       isAsked = true;
       schedule(RETRY_MILLIS); // the rest of the start needs the processors
     }
@@ -101,10 +101,10 @@ public final class TableWriter implements AutoCloseable {
             batch.operations().size() - records.values(),
             records.valueBytes(),
             bodiesEnd - countedBodiesEnd + splicedBytes(records));
-    memory.current().addReplayCost(cost);
+    memory.generations().current().addReplayCost(cost);
     countedBodiesEnd = bodiesEnd;
     countedLogEnd = logEnd;
-    if (!isScheduled.get() && limits.isDue(memory.current())) {
+    if (!isScheduled.get() && limits.isDue(memory.generations().current())) {
       schedule(0);
     }
   }
@@ -162,7 +162,9 @@ public final class TableWriter implements AutoCloseable {
   }
 
   private boolean isDue() {
-    return memory.ended() != null || isAsked || limits.isDue(memory.current());
+    return memory.generations().beingWritten() != null
+        || isAsked
+        || limits.isDue(memory.generations().current());
   }
 
   private void run() {
@@ -185,7 +187,7 @@ public final class TableWriter implements AutoCloseable {
 
   /** Ends a generation or writes one: two tasks, so that the simulator lets rows change between. */
   private void step() {
-    if (memory.ended() != null) {
+    if (memory.generations().beingWritten() != null) {
       writeGeneration();
     } else if (isDue()) {
       generations.end();
@@ -219,13 +221,13 @@ public final class TableWriter implements AutoCloseable {
   public void writeAllThen(Runnable task) {
     tableLock.lock();
     try {
-      if (memory.ended() != null) {
+      if (memory.generations().beingWritten() != null) {
         writeGeneration();
       }
       writeGeneration();
       task.run();
     } catch (StoreException e) {
-      if (memory.ended() != null) {
+      if (memory.generations().beingWritten() != null) {
         schedule(0); // tries again, and reports it
       }
       throw e;
@@ -238,7 +240,7 @@ public final class TableWriter implements AutoCloseable {
   public void writeRemovals() {
     tableLock.lock();
     try {
-      if (memory.replacesTable()) {
+      if (memory.generations().replacesTable()) {
         writeAll();
       }
     } finally {

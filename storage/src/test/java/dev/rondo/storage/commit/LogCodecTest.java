@@ -19,6 +19,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.entry.StoredRowCodec;
 import dev.rondo.storage.entry.StringSplice;
 import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.key.Key;
@@ -332,8 +333,7 @@ class LogCodecTest {
     String root = "0107" + "000000000000000a" + "00" + "1122334455667788" + "010105000002";
     String row = version + "0000000000000005" + root;
     Entry entry =
-        EntryCodec.decodeStored(
-                ByteCursor.wrap(HexFormat.of().parseHex(row)), id -> PageSource.NONE)
+        StoredRowCodec.decode(ByteCursor.wrap(HexFormat.of().parseHex(row)), id -> PageSource.NONE)
             .entry();
     assertThat(written(RowChange.attach(KEY, StoredRow.ABSENT, entry)))
         .isEqualTo("0b03016b" + "00000039" + row + " [attach 3/k 9]");

@@ -162,7 +162,7 @@ class ColdReadTest {
       try (TestStore store = TestStore.reopenCold(warm, settings)) {
         Entry entry = requireNonNull(store.read(key("big")));
         assertThat(entry.stringValue()).hasSize(300_000);
-        assertThat(store.store.parts().memory.weightBytes()).isLessThan(100_000);
+        assertThat(store.store.parts().memory.limiter().weightBytes()).isLessThan(100_000);
         assertThat(store.get("x".repeat(10_000))).isEqualTo("long key");
       }
     }

@@ -321,14 +321,14 @@ class DiskStoreTest {
       store.set("k", "first");
       store.set("gone", "first");
       RowMemory memory = store.store.parts().memory;
-      memory.end();
+      memory.generations().endCurrent();
       store.set("k", "second");
       store.mutate(key("gone"), TestStore.purging());
       assertThat(store.get("k")).isEqualTo("second");
       assertThat(store.get("gone")).isNull();
       store.writeTable();
       store.evict();
-      assertThat(memory.changedBytes()).isZero();
+      assertThat(memory.generations().changedBytes()).isZero();
       assertThat(store.get("k")).isEqualTo("second");
       assertThat(store.get("gone")).isNull();
     }

@@ -174,19 +174,20 @@ class LargeCollectionTest {
     ElementEdits all = new ElementEdits();
     IntStream.range(0, MEMBERS).forEach(i -> all.put(member(i), Scores.encode(i)));
     RowChange first = change(StoredRow.ABSENT, all);
-    rows.show(first);
-    long dueBytes = rows.changedBytes();
-    rows.end();
+    rows.changes().apply(first);
+    long dueBytes = rows.generations().changedBytes();
+    rows.generations().endCurrent();
 
-    rows.show(change(first.after(), new ElementEdits().put(member(MEMBERS), Scores.encode(0))));
+    rows.changes()
+        .apply(change(first.after(), new ElementEdits().put(member(MEMBERS), Scores.encode(0))));
 
-    assertThat(rows.changedBytes()).isLessThan(2 * dueBytes);
-    EndedGeneration ended = Objects.requireNonNull(rows.ended());
+    assertThat(rows.generations().changedBytes()).isLessThan(2 * dueBytes);
+    EndedGeneration ended = Objects.requireNonNull(rows.generations().beingWritten());
     while (ended.peek() != null) {
       ended.advance();
     }
-    rows.written(new StripedLocks(), store.store.parts().pages);
-    assertThat(rows.current().weightBytes()).isGreaterThan(dueBytes);
+    rows.generations().markWritten(new StripedLocks(), store.store.parts().pages);
+    assertThat(rows.generations().current().weightBytes()).isGreaterThan(dueBytes);
   }
 
   private RowChange change(StoredRow before, ElementEdits edits) {

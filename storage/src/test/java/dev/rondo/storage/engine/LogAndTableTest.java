@@ -117,7 +117,7 @@ class LogAndTableTest {
     store.set("k", "v");
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
-    await().until(() -> store.store.parts().memory.ended() != null);
+    await().until(() -> store.store.parts().memory.generations().beingWritten() != null);
     store.mutate(key("k"), TestStore.purging());
     gate.countDown();
     writing.join();
@@ -157,8 +157,12 @@ class LogAndTableTest {
     store.set("k", "v");
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
-    await().until(() -> parts.memory.ended() != null && !parts.locks.isHeldExclusively());
-    parts.memory.current().addReplayCost(TableLimits.replayCost(0, 2_000_000, 0, 0));
+    await()
+        .until(
+            () ->
+                parts.memory.generations().beingWritten() != null
+                    && !parts.locks.isHeldExclusively());
+    parts.memory.generations().current().addReplayCost(TableLimits.replayCost(0, 2_000_000, 0, 0));
     CompletableFuture<Void> set = CompletableFuture.runAsync(() -> store.set("k", "later"));
     await().until(() -> parts.backpressure.parkedEver() > 0);
     gate.countDown();
@@ -174,8 +178,12 @@ class LogAndTableTest {
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
     try {
-      await().until(() -> parts.memory.ended() != null && !parts.locks.isHeldExclusively());
-      parts.memory.current().addReplayCost(160 << 20);
+      await()
+          .until(
+              () ->
+                  parts.memory.generations().beingWritten() != null
+                      && !parts.locks.isHeldExclusively());
+      parts.memory.generations().current().addReplayCost(160 << 20);
       CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> store.set("later", "v"));
 
       await().until(() -> parts.memory.isChanged(parts.databases.physical(key("later"))));
@@ -199,9 +207,13 @@ class LogAndTableTest {
     store.set("k", "v");
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
-    await().until(() -> parts.memory.ended() != null && !parts.locks.isHeldExclusively());
-    parts.memory.ended().generation().addReplayCost(endedMb << 20);
-    parts.memory.current().addReplayCost(currentMb << 20);
+    await()
+        .until(
+            () ->
+                parts.memory.generations().beingWritten() != null
+                    && !parts.locks.isHeldExclusively());
+    parts.memory.generations().beingWritten().generation().addReplayCost(endedMb << 20);
+    parts.memory.generations().current().addReplayCost(currentMb << 20);
     boolean isBehind = parts.writer.isBehind();
     gate.countDown();
     writing.join();

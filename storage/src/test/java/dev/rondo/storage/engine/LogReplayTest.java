@@ -52,7 +52,8 @@ class LogReplayTest {
       store.mutate(key("k"), store.touching(SOON + i));
     }
     store.commit();
-    assertThat(store.store.parts().memory.current().replayCost()).isBetween(20_000L, 50_000L);
+    assertThat(store.store.parts().memory.generations().current().replayCost())
+        .isBetween(20_000L, 50_000L);
   }
 
   @Test
@@ -66,7 +67,7 @@ class LogReplayTest {
     RowMemory memory = store.store.parts().memory;
     assertThat(memory.isChanged(key("k"))).isTrue();
 
-    memory.current().addReplayCost(16 << 20);
+    memory.generations().current().addReplayCost(16 << 20);
 
     await().atMost(Duration.ofSeconds(60)).until(() -> !memory.isChanged(key("k")));
   }

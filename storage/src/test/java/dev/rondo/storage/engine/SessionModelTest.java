@@ -86,7 +86,7 @@ class SessionModelTest {
       assertThat(store.table().rows(family)).as("%s", family).isZero();
     }
     assertThat(store.store.bytes(0)).isZero();
-    assertThat(store.store.parts().memory.heapBytes()).isLessThan(64 << 10);
+    assertThat(store.store.parts().memory.limiter().heapBytes()).isLessThan(64 << 10);
   }
 
   private void step() throws IOException {

@@ -437,9 +437,9 @@ public final class TestStore implements AutoCloseable {
     RowMemory memory = store.parts().memory;
     long before;
     do {
-      before = memory.weightBytes();
-      memory.resize(new RowMemory.Limits(0, 0));
-    } while (memory.weightBytes() < before);
+      before = memory.limiter().weightBytes();
+      memory.limiter().resize(new RowMemory.Limits(0, 0));
+    } while (memory.limiter().weightBytes() < before);
     store.parts().shares.share(memory);
   }
 

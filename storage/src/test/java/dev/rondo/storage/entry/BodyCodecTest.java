@@ -57,7 +57,7 @@ class BodyCodecTest {
   }
 
   private static byte[] head(StoredRow row) {
-    return EntryCodec.encodeHead(row);
+    return HeadCodec.encode(row);
   }
 
   @Test
@@ -88,8 +88,8 @@ class BodyCodecTest {
 
     StoredRow whole = BodyCodec.decode(head, ByteCursor.wrap(HexFormat.of().parseHex(BODY)));
 
-    assertThat(EntryCodec.encodeStored(StoredRow.of(whole.entry())))
-        .isEqualTo(EntryCodec.encodeStored(StoredRow.of(second)));
+    assertThat(StoredRowCodec.encode(StoredRow.of(whole.entry())))
+        .isEqualTo(StoredRowCodec.encode(StoredRow.of(second)));
     assertThat(whole.body()).isEqualTo(patched().body());
   }
 
@@ -103,7 +103,7 @@ class BodyCodecTest {
 
   @Test
   void otherNodesCannotSendAHead() {
-    assertThatThrownBy(() -> EntryCodec.decodeRowOrOffer(head(patched())))
+    assertThatThrownBy(() -> OfferCodec.decodeRowOrOffer(head(patched())))
         .hasMessageContaining("body of another node");
   }
 }

@@ -248,7 +248,7 @@ class EntryCodecTest {
   @Test
   void aStoredRowSaysWhenItWasCreatedAndWhatItWeighs() {
     Entry entry = new Entry(DataType.STRING, ONE, Entry.NO_EXPIRY, 0, 1000, value("hi"));
-    byte[] bytes = EntryCodec.encodeStored(StoredRow.of(entry));
+    byte[] bytes = StoredRowCodec.encode(StoredRow.of(entry));
     assertThat(HexFormat.of().formatHex(bytes)).startsWith("030100" + "e807" + "5a" + "01");
     assertThat(EntryCodec.decodeVersion(ByteCursor.wrap(bytes)))
         .isEqualTo(StoredRow.of(entry).unloaded());

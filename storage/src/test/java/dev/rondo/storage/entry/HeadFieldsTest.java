@@ -45,7 +45,7 @@ class HeadFieldsTest {
   }
 
   private static byte[] head(Entry entry, Body body) {
-    return EntryCodec.encodeHead(new StoredRow(entry, 900, body));
+    return HeadCodec.encode(new StoredRow(entry, 900, body));
   }
 
   private Entry version() {

@@ -90,9 +90,7 @@ class RangeDifferenceTest {
 
   private RangeDifference compare(Entry mine, Entry theirs, RangeLimits limits, boolean flushes) {
     Entry offered =
-        limits.isLarge(theirs)
-            ? EntryCodec.decodeRowOrOffer(EntryCodec.encodeOffer(theirs))
-            : theirs;
+        limits.isLarge(theirs) ? OfferCodec.decodeRowOrOffer(OfferCodec.encode(theirs)) : theirs;
     RangeDifference difference = new RangeDifference(mine, offered, limits);
     while (!difference.isComplete()) {
       if (offered.isLoaded()) {
@@ -111,7 +109,7 @@ class RangeDifferenceTest {
   }
 
   private static byte[] bytes(@Nullable Entry entry) {
-    return EntryCodec.encodeStored(StoredRow.of(Objects.requireNonNull(entry).inMemory()));
+    return StoredRowCodec.encode(StoredRow.of(Objects.requireNonNull(entry).inMemory()));
   }
 
   @Test
@@ -199,7 +197,7 @@ class RangeDifferenceTest {
   void bytesOfAnOffer() {
     assertThat(
             HexFormat.of()
-                .formatHex(EntryCodec.encodeOffer(edited(ABSENT, 7, DataType.LIST, putting(0, 4)))))
+                .formatHex(OfferCodec.encode(edited(ABSENT, 7, DataType.LIST, putting(0, 4)))))
         .isEqualTo("82" + "030200" + "00" + "8008" + "01000000000000000701" + "0000000000000001");
   }
 

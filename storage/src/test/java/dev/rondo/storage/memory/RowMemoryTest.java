@@ -63,7 +63,7 @@ class RowMemoryTest {
   }
 
   private void change(Key key, int bytes) {
-    memory.show(RowChange.put(key, StoredRow.ABSENT, string(bytes), () -> 1));
+    memory.changes().apply(RowChange.put(key, StoredRow.ABSENT, string(bytes), () -> 1));
   }
 
   private boolean hasContents(Key key) {
@@ -105,13 +105,15 @@ class RowMemoryTest {
         new StoredRow(
             first, StoredRow.NOT_INDEXED, Objects.requireNonNull(Body.of(first)).withId(7));
     StoredRow patched = RowChange.put(key, stored, second, () -> 1).after();
-    memory.show(
-        Objects.requireNonNull(
-            RowChange.keepingBody(
-                key,
-                stored.unloaded(),
-                second.unloaded(),
-                Objects.requireNonNull(EntryDelta.between(first, second)))));
+    memory
+        .changes()
+        .apply(
+            Objects.requireNonNull(
+                RowChange.keepingBody(
+                    key,
+                    stored.unloaded(),
+                    second.unloaded(),
+                    Objects.requireNonNull(EntryDelta.between(first, second)))));
     StoredRow head = Objects.requireNonNull(memory.get(key, false));
     Entry changed =
         HeadFields.afterMerge(
@@ -119,10 +121,10 @@ class RowMemoryTest {
     RowChange change = RowChange.put(key, head, Objects.requireNonNull(changed), () -> 1);
 
     memory.cache(key, patched, null);
-    memory.show(change);
+    memory.changes().apply(change);
     assertThat(seenValue(key)).containsExactly(3);
 
-    memory.undo(change);
+    memory.changes().undo(change);
     assertThat(memory.peek(key)).isEqualTo(head);
   }
 
@@ -136,7 +138,7 @@ class RowMemoryTest {
             SingleElement.of(new Dot(1, write, write), digits.getBytes(StandardCharsets.US_ASCII)));
     StoredRow before = Objects.requireNonNullElse(memory.peek(key), StoredRow.ABSENT);
     RowChange change = RowChange.put(key, before, entry, () -> 1);
-    memory.show(change);
+    memory.changes().apply(change);
     return change;
   }
 
@@ -153,9 +155,9 @@ class RowMemoryTest {
     RowChange longer = count(key, "10", Entry.NO_EXPIRY, 3);
     assertThat(valueOf(key)).asString().isEqualTo("10");
 
-    memory.undo(longer);
+    memory.changes().undo(longer);
     assertThat(valueOf(key)).asString().isEqualTo("9");
-    memory.undo(sameLength);
+    memory.changes().undo(sameLength);
     assertThat(valueOf(key)).asString().isEqualTo("8");
   }
 
@@ -164,11 +166,11 @@ class RowMemoryTest {
     Key key = key("k");
     count(key, "1", Entry.NO_EXPIRY, 1);
     RowChange last = count(key, "2", Entry.NO_EXPIRY, 2);
-    memory.end();
+    memory.generations().endCurrent();
 
     count(key, "3", Entry.NO_EXPIRY, 3);
 
-    ChangedRow taken = Objects.requireNonNull(memory.ended()).peek();
+    ChangedRow taken = Objects.requireNonNull(memory.generations().beingWritten()).peek();
     assertThat(Objects.requireNonNull(taken).value()).isEqualTo(last.value());
     assertThat(valueOf(key)).asString().isEqualTo("3");
   }
@@ -180,7 +182,8 @@ class RowMemoryTest {
 
     count(key, "2", 2_000_000, 2);
 
-    assertThat(memory.takeDue(3_000_000, 9)).containsExactly(new RowMemory.Due(2_000_000, key));
+    assertThat(memory.expiries().takeDue(3_000_000, 9))
+        .containsExactly(new PendingExpiries.Due(2_000_000, key));
   }
 
   @Test
@@ -190,17 +193,17 @@ class RowMemoryTest {
     for (Key key : keys("session:000000", 20_000).toList()) {
       RowChange change = RowChange.put(key, StoredRow.ABSENT, string(2000), () -> 1);
       change.logged(Body.logged(1, 2050));
-      large.show(change);
+      large.changes().apply(change);
     }
 
-    assertThat(large.heapBytes() / 20_000).isBetween(2100L, 2250L);
+    assertThat(large.limiter().heapBytes() / 20_000).isBetween(2100L, 2250L);
   }
 
   @Test
   void evictsContentsBeforeHeadsAndStaysWithinItsLimit() {
     keys("k", 20_000).forEach(key -> cache(key, 2000));
 
-    assertThat(memory.weightBytes()).isBetween(15 * MB, 17 * MB);
+    assertThat(memory.limiter().weightBytes()).isBetween(15 * MB, 17 * MB);
     assertThat(keys("k", 20_000)).allMatch(key -> memory.get(key, false) != null);
     assertThat(keys("k", 20_000).filter(this::hasContents).count()).isBetween(5000L, 8000L);
   }
@@ -209,7 +212,7 @@ class RowMemoryTest {
   void evictsHeadsWhenTheyFillTheKeptMemory() {
     keys("k", 200_000).forEach(key -> cache(key, 10));
 
-    assertThat(memory.weightBytes()).isBetween(7 * MB, 9 * MB);
+    assertThat(memory.limiter().weightBytes()).isBetween(7 * MB, 9 * MB);
   }
 
   @Test
@@ -228,7 +231,7 @@ class RowMemoryTest {
   void neverEvictsWhatTheTableDoesNotHave() {
     keys("k", 1000).forEach(key -> change(key, 2000));
 
-    memory.resize(new RowMemory.Limits(0, 0));
+    memory.limiter().resize(new RowMemory.Limits(0, 0));
 
     assertThat(keys("k", 1000)).allMatch(this::hasContents);
   }
@@ -266,11 +269,11 @@ class RowMemoryTest {
 
   @Test
   void removalOfEverythingDoesNotShortenTheLog() {
-    memory.current().addReplayCost(1000);
+    memory.generations().current().addReplayCost(1000);
 
-    memory.removeEverything().release();
+    memory.generations().removeEverything().release();
 
-    assertThat(memory.current().replayCost()).isEqualTo(1000);
+    assertThat(memory.generations().current().replayCost()).isEqualTo(1000);
   }
 
   @Test
@@ -278,9 +281,9 @@ class RowMemoryTest {
     keys("k", 3000).forEach(key -> change(key, key.hash() & 4095));
     cache(key("k".repeat(100_000)), 100_000);
 
-    memory.removeEverything().release();
+    memory.generations().removeEverything().release();
 
-    assertThat(memory.weightBytes()).isZero();
+    assertThat(memory.limiter().weightBytes()).isZero();
     assertThat(memory.get(key("k1"), true)).isEqualTo(StoredRow.ABSENT);
   }
 
@@ -296,12 +299,13 @@ class RowMemoryTest {
     RowTable one = new RowTable(new Budget(MB, MB), 1, true);
     RowTable other = new RowTable(new Budget(MB, MB), 2, true);
 
-    assertThat(keys("session:", 10_000)).allMatch(key -> one.nameOf(key) != other.nameOf(key));
+    assertThat(keys("session:", 10_000))
+        .allMatch(key -> one.rowHashOf(key) != other.rowHashOf(key));
     assertThat(
             keys("session:", 100_000)
                 .collect(
                     Collectors.groupingBy(
-                        key -> one.indexOf(one.nameOf(key)), Collectors.counting()))
+                        key -> one.indexOf(one.rowHashOf(key)), Collectors.counting()))
                 .values())
         .as("each part of the index grows by itself")
         .hasSizeGreaterThan(100)
@@ -313,12 +317,12 @@ class RowMemoryTest {
     RowTable rows = new RowTable(new Budget(MB, MB), 1, true);
     List<Integer> names = new ArrayList<>();
     for (int length = 0; length <= 50; length++) {
-      names.add(rows.nameOf(new Key(0, new byte[length])));
-      names.add(rows.nameOf(new Key(1, new byte[length])));
+      names.add(rows.rowHashOf(new Key(0, new byte[length])));
+      names.add(rows.rowHashOf(new Key(1, new byte[length])));
       for (int at = 0; at < length; at++) {
         byte[] key = new byte[length];
         key[at] = 1;
-        names.add(rows.nameOf(new Key(0, key)));
+        names.add(rows.rowHashOf(new Key(0, key)));
       }
     }
 
@@ -331,8 +335,8 @@ class RowMemoryTest {
         ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN).putLong(-2).putLong(-2).array();
     for (int seed = 0; seed < 50; seed++) {
       RowTable rows = new RowTable(new Budget(MB, MB), seed, true);
-      assertThat(rows.nameOf(new Key(0, negated)))
-          .isNotEqualTo(rows.nameOf(new Key(0, new byte[16])));
+      assertThat(rows.rowHashOf(new Key(0, negated)))
+          .isNotEqualTo(rows.rowHashOf(new Key(0, new byte[16])));
     }
   }
 
@@ -340,21 +344,23 @@ class RowMemoryTest {
   void scansSeeChangedRowsInTheOrderOfTheTable() {
     List<Key> all = Stream.concat(keys("k", 3000), keys("{slot}", 3000)).toList();
     all.subList(0, 4000).forEach(key -> change(key, 10));
-    memory.end();
+    memory.generations().endCurrent();
     all.subList(2000, 6000).forEach(key -> change(key, 20));
     List<Key> expected = all.stream().sorted(RowKey.ORDER).skip(1234).toList();
 
     List<Key> scanned =
-        memory.scan(
-            rows -> {
-              List<Key> keys = new ArrayList<>();
-              rows.seek(RowKey.encode(expected.get(0)), Slots.COUNT - 1);
-              for (ChangedRows.Row row = rows.peek(); row != null; row = rows.peek()) {
-                keys.add(RowKey.decode(ByteCursor.wrap(row.rowKey())));
-                rows.advance();
-              }
-              return keys;
-            });
+        memory
+            .generations()
+            .scan(
+                rows -> {
+                  List<Key> keys = new ArrayList<>();
+                  rows.seek(RowKey.encode(expected.get(0)), Slots.COUNT - 1);
+                  for (ChangedRows.Row row = rows.peek(); row != null; row = rows.peek()) {
+                    keys.add(RowKey.decode(ByteCursor.wrap(row.rowKey())));
+                    rows.advance();
+                  }
+                  return keys;
+                });
 
     assertThat(scanned).isEqualTo(expected);
   }
@@ -369,19 +375,21 @@ class RowMemoryTest {
 
     assertThat(due).hasSize((int) new Random(1).longs(1000, 0, 500).filter(at -> at < 400).count());
     assertThat(due).isSortedAccordingTo(Comparator.comparingLong(ExpiryQueue.Place::millis));
-    assertThat(due).allMatch(place -> place.name() == place.millis() + 1);
+    assertThat(due).allMatch(place -> place.rowHash() == place.millis() + 1);
   }
 
   @Test
   void reportsIdleTime() {
-    assertThat(memory.idleMillis(key("k"))).isEqualTo(-1);
+    assertThat(memory.idleTimes().idleMillis(key("k"))).isEqualTo(-1);
     cache(key("k"), 10);
     clock.advance(5000);
-    assertThat(memory.idleMillis(key("k"))).isEqualTo(5000);
-    assertThat(memory.idleMillis(key("k"))).as("asking is no use").isEqualTo(5000);
+    assertThat(memory.idleTimes().idleMillis(key("k"))).isEqualTo(5000);
+    assertThat(memory.idleTimes().idleMillis(key("k"))).as("asking is no use").isEqualTo(5000);
     var unused = memory.get(key("k"), false);
-    assertThat(memory.idleMillis(key("k"))).as("nor is a look at the version").isEqualTo(5000);
+    assertThat(memory.idleTimes().idleMillis(key("k")))
+        .as("nor is a look at the version")
+        .isEqualTo(5000);
     unused = memory.get(key("k"), true);
-    assertThat(memory.idleMillis(key("k"))).isZero();
+    assertThat(memory.idleTimes().idleMillis(key("k"))).isZero();
   }
 }

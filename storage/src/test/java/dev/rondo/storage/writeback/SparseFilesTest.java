@@ -33,7 +33,7 @@ class SparseFilesTest {
     assertThat(sparse).extracting(file -> file.segment.start()).containsExactly(3001L, 1L);
     SparseFiles.Sparse first = sparse.get(1);
     assertThat(List.of(first.position(0), first.position(1))).containsExactly(1L, 701L);
-    assertThat(List.of(first.length(1), first.name(1))).containsExactly(100, -701);
+    assertThat(List.of(first.length(1), first.rowHash(1))).containsExactly(100, -701);
   }
 
   @Test

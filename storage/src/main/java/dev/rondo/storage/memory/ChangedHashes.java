@@ -8,16 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a generation's rows, in the order of the table: by slot, then by the key's hash.
+ * The hashes of a generation's rows, in the order of the table: by slot, then by the key's hash.
  * Each row is one number in one of some <i>ranges</i> of slots; a range is sorted when it is read.
  * Thread-safe.
  */
-final class ChangedNames {
+final class ChangedHashes {
   static final int RANGES = 1024;
 
   private static final int SLOTS_IN_RANGE = Slots.COUNT / RANGES;
 
-  /** The lowest bits of the key's hash do not fit beside the name. */
+  /** The lowest bits of the key's hash do not fit beside the row hash. */
   private static final int DROPPED_BITS = 4;
 
   private static final long[] NONE = {};
@@ -27,7 +27,7 @@ final class ChangedNames {
   /** Rows that have no range yet. */
   private static final class Chunk {
     final long[] positions = new long[CHUNK_ROWS];
-    final int[] names = new int[CHUNK_ROWS];
+    final int[] rowHashes = new int[CHUNK_ROWS];
     int count;
   }
 
@@ -56,20 +56,20 @@ final class ChangedNames {
   }
 
   static long groupOf(long entry) {
-    return entry >>> RowTable.NAME_BITS;
+    return entry >>> RowTable.ROW_HASH_BITS;
   }
 
-  static int nameOf(long entry) {
+  static int rowHashOf(long entry) {
     return (int) entry & Integer.MAX_VALUE;
   }
 
-  synchronized void add(long position, int name) {
+  synchronized void add(long position, int rowHash) {
     if (fresh.isEmpty() || fresh.get(fresh.size() - 1).count == CHUNK_ROWS) {
       fresh.add(new Chunk());
     }
     Chunk last = fresh.get(fresh.size() - 1);
     last.positions[last.count] = position;
-    last.names[last.count++] = name;
+    last.rowHashes[last.count++] = rowHash;
   }
 
   private synchronized List<Chunk> takeFresh() {
@@ -90,7 +90,7 @@ final class ChangedNames {
         range.added = Arrays.copyOf(range.added, Math.max(8, 2 * range.addedCount));
       }
       range.added[range.addedCount++] =
-          groupAt(chunk.positions[i]) << RowTable.NAME_BITS | chunk.names[i];
+          groupAt(chunk.positions[i]) << RowTable.ROW_HASH_BITS | chunk.rowHashes[i];
     }
   }
 

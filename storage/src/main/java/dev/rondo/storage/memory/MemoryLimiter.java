@@ -1,0 +1,52 @@
+package dev.rondo.storage.memory;
+
+
+/** Keeps the rows in memory within their limits, and reports their size. Thread-safe. */
+public final class MemoryLimiter {
+
+  /** What a thread that adds a row does at most to make room: less than a millisecond. */
+  static final int FEW_STEPS = 8;
+
+  /** The same for regular work: some ten milliseconds. */
+  private static final int MANY_STEPS = 2048;
+
+  /** The memory that a step passes if the cells are small. */
+  private static final int MIN_STEP_BYTES = 8 << 10;
+
+  private final Generations generations;
+  private final Budget budget;
+  private final IdleTimes idleTimes;
+
+  MemoryLimiter(Generations generations, Budget budget, IdleTimes idleTimes) {
+    this.generations = generations;
+    this.budget = budget;
+    this.idleTimes = idleTimes;
+  }
+
+  /** Sets the limits, and frees some of what exceeds them; called regularly, not on event loops. */
+  public void resize(RowMemory.Limits limits) {
+    var unused = idleTimes.nowSecond();
+    budget.resize(limits.keptBytes(), limits.allBytes());
+    // a second turn of the hand over a small memory would only find the same changed rows
+    int steps = (int) Math.min(MANY_STEPS, budget.bytes() / MIN_STEP_BYTES);
+    EndedGeneration writing = generations.beingWritten();
+    if (writing != null && writing.generation().rows != generations.current().rows) {
+      writing.generation().evictor.makeRoom(steps); // rows that were removed go first
+    }
+    RowEvictor evictor = generations.current().evictor;
+    evictor.tidy(MANY_STEPS / 32);
+    evictor.makeRoom(steps);
+    budget.trimSpare();
+  }
+
+  /** What counts against the limits, in bytes. */
+  public long weightBytes() {
+    return budget.bytes();
+  }
+
+  /** The heap memory of all rows with their index, in bytes. */
+  public long heapBytes() {
+    return budget.bytes()
+        - (Contents.OBJECT_FACTOR - 1) * generations.current().rows.contents.objectBytes();
+  }
+}
