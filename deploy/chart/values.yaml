@@ -29,7 +29,7 @@ secret:
   password: ""
   cluster: ""
 
-# Further settings of docs/SETTINGS.md, as strings: {cluster-keep-together: "yes"}
+# Further settings of docs/reference/SETTINGS.md, as strings: {cluster-keep-together: "yes"}
 settings: {}
 # Further variables of the container, as in a pod's "env".
 env: []

@@ -157,8 +157,9 @@ class MembersTest {
     call(node, "GET");
     try (InputStream page =
         URI.create("http://127.0.0.1:" + port(3) + "/metrics").toURL().openStream()) {
-      MonitoringFiles.assertNameOnlyMetricsOf(
-          new String(page.readAllBytes(), StandardCharsets.UTF_8));
+      String metrics = new String(page.readAllBytes(), StandardCharsets.UTF_8);
+      MonitoringFiles.assertNameOnlyMetricsOf(metrics);
+      MonitoringFiles.assertManualListsMetricsOf(metrics);
     }
   }
 

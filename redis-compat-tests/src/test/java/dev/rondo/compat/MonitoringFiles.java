@@ -43,6 +43,17 @@ final class MonitoringFiles {
     }
   }
 
+  /** Demands that the manual lists each of Rondo's metrics on a node's page. */
+  static void assertManualListsMetricsOf(String page) throws IOException {
+    String manual = Files.readString(Path.of("../docs/reference/METRICS.md"));
+    assertThat(SELECTOR.matcher(manual).results().map(match -> match.group(1)))
+        .containsAll(
+            page.lines()
+                .filter(line -> line.startsWith("# TYPE rondo_"))
+                .map(line -> line.split(" ", -1)[2])
+                .toList());
+  }
+
   private static boolean selects(MatchResult selector, String line) {
     String name = selector.group(1);
     return (line.startsWith(name + "{") || line.startsWith(name + " "))

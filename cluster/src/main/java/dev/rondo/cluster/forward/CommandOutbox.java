@@ -16,6 +16,11 @@ import java.util.function.LongSupplier;
  * left before them. The more nodes there are, the smaller are the batches even then. Small ones
  * <i>linger</i> for half as long as those replies took, while the answered clients send again. Used
  * only on its event loop, except for {@link #replied}.
+ *
+ * <p>Lingering pays with five nodes; with three it saves little, and delays pipelines. Lingering
+ * longer, or holding back replies, saves messages but no processor time. The cost: under load a
+ * forwarded command may take two and a half round trips instead of one. A node that stops delays
+ * the commands for other nodes by 3 ms, until it is suspected.
  */
 final class CommandOutbox {
   /** Fewer commands are no load, so none waits for them. */

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A key is never taken from its claim; it passes to the claims that wait, in their order. There
  * is no deadlock, because a claim that has keys waits only for younger claims, and gives way to
  * older ones (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis 1978). Thread-safe.
+ *
+ * <p>Without claims, a script on many busy keys would never end. The store's locks cannot serve:
+ * event loops take them, a script may take seconds, and it does not know all its keys when it
+ * begins.
  */
 public final class Claims {
   /** More requests than this do not wait for one key. */

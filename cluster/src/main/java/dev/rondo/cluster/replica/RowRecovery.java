@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * this node reports the key neither as present nor as absent, and makes no new version of it: one
  * that had not seen the lost version would lose against it, or restore what it had deleted.
  * Thread-safe.
+ *
+ * <p>So the key is unavailable while another of its replicas is unreachable. Nothing about damage
+ * is stored: after a restart the bytes show it again.
  */
 final class RowRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(RowRecovery.class);

@@ -9,6 +9,9 @@ import java.util.Arrays;
 /**
  * The reply to a batch. It leaves when all records have a status, or without the slow ones after a
  * moment. The only record of a batch is never slow. Thread-safe.
+ *
+ * <p>A reply confirms one batch, and not all up to it. So a batch that waits for the disk holds up
+ * no later one, and no number can cover a batch that was lost.
  */
 final class Confirmation {
   /** Long enough for rows from the disk. */

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * connection, and a row may be on the disk, so a later delta of a key can come first. It then waits
  * a moment for the earlier one. Without that, the sender would have to send the whole entry,
  * however large it is. Thread-safe.
+ *
+ * <p>One connection for each slot would keep the order, but needs a hand-over between threads.
  */
 final class EarlyRecords {
   /** An earlier record that takes longer than this is probably lost. */

@@ -21,6 +21,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * so it may overtake that of another loop; see {@link EarlyRecords}.
  *
  * <p>Thread-safe; a loop takes the lock once for an iteration.
+ *
+ * <p>A replica is relied on only if it is in the same data centre, and confirms within 10 ms.
+ * Nothing is deferred for a node whose forwarded commands are open, because its clients scan and
+ * count its own copies. Neither are writes at other levels, without a lease, or of slots that move
+ * or are not settled.
+ *
+ * <p>The cost: the last copy is up to 20 ms late. If the coordinator crashes meanwhile, read repair
+ * or anti-entropy brings it. When the chosen replica stops, the writes under way wait as long for
+ * the other one.
+ *
+ * <p>Fewer batches would do if all slots of a coordinator shared a replica. With five nodes such a
+ * ring saves less than a tenth of the processor time, and it loses that property when a node joins.
  */
 public final class ReplicaQueues {
   /** The load of one such period decides whether the node is busy in the next. */

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * grows with each write of this node. The number of keys is bounded: open writes are, and above
  * {@link #MAX_DOUBTS} failed ones new terms begin, in which every entry is written back anyway.
  * Thread-safe.
+ *
+ * <p>A position in each row would save little time, and this table would remain for failed writes.
  */
 public final class UnconfirmedKeys {
   /** Each takes some 200 bytes. */

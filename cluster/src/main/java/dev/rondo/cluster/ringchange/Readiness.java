@@ -14,7 +14,7 @@ import dev.rondo.cluster.ring.Topology;
 
 /**
  * Whether this node has done what a plan's phase demands, so that the next phase can begin; see
- * {@code docs/INTERNALS.md}. Thread-safe.
+ * {@code docs/internals/INTERNALS.md}. Thread-safe.
  */
 public final class Readiness {
   private final Membership membership;

@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
  * The time that a node uses. It runs on the machine's monotonic clock, so it does not jump when the
  * machine's wall clock is set. It starts with the time of the wall clock, and {@link
  * ClockComparison} corrects it. Thread-safe.
+ *
+ * <p>A machine whose clock is wrong, or jumps, must not hide or shorten sessions. Expired keys are
+ * deleted only once the nodes agree on the time.
  */
 public final class ClusterClock implements InstantSource {
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The rules of {@link Normalization} that depend on the reference's version. Rondo has the commands
- * of Redis 8, and keeps the replies of Redis 7 where they were changed. docs/COMPATIBILITY.md lists
- * the same differences.
+ * of Redis 8, and keeps the replies of Redis 7 where they were changed.
+ * docs/reference/COMPATIBILITY.md lists the same differences.
  */
 record VersionDifferences(double redisVersion) {
   private static final String ZERO_CHECKSUM = "\0".repeat(8);

@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that {@code docs/COMMANDS.md} is up to date. With {@code -Drondo.docs.write=true} the test
- * writes the page instead.
+ * Checks that {@code docs/reference/COMMANDS.md} is up to date. With {@code
+ * -Drondo.docs.write=true} the test writes the page instead.
  */
 class CommandPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "COMMANDS.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "COMMANDS.md");
 
   private static SortedMap<String, Documented> commandsOfRondo() {
     RondoProcess.requirePackaged();

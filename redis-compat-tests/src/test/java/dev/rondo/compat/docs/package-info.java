@@ -1,8 +1,8 @@
 /**
- * Generates the tables of {@code docs/COMMANDS.md} from the commands that a node knows ({@code
- * COMMAND DOCS}), the list of Redis's commands, the differences in {@code differences.txt}, and the
- * tests that use a command. {@link dev.rondo.compat.docs.CommandPageTest} fails when the page is
- * out of date; {@code scripts/command-table} rewrites it.
+ * Generates the tables of {@code docs/reference/COMMANDS.md} from the commands that a node knows
+ * ({@code COMMAND DOCS}), the list of Redis's commands, the differences in {@code differences.txt},
+ * and the tests that use a command. {@link dev.rondo.compat.docs.CommandPageTest} fails when the
+ * page is out of date; {@code scripts/command-table} rewrites it.
  */
 @NullMarked
 package dev.rondo.compat.docs;

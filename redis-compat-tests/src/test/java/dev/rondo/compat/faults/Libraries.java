@@ -34,7 +34,7 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.RedisSentinelClient;
 
-/** Java's client libraries, configured as {@code docs/CLIENTS.md} says. */
+/** Java's client libraries, configured as {@code docs/using/CLIENTS.md} says. */
 record Libraries(List<String> sentinels, Duration timeout) {
   static final String MASTER = "mymaster";
 

@@ -5,8 +5,8 @@
  * with its name, number of arguments, flags, keys, documentation and handler. The {@link
  * dev.rondo.server.command.table.CommandTable} holds all of them. The {@link
  * dev.rondo.server.command.dispatch.Dispatcher}'s checks, the rules for MULTI, {@code COMMAND}, ACL
- * categories, metrics and {@code docs/COMMANDS.md} follow from these declarations; no other code
- * compares names of commands.
+ * categories, metrics and {@code docs/reference/COMMANDS.md} follow from these declarations; no
+ * other code compares names of commands.
  *
  * <p>A handler gets an {@link dev.rondo.server.command.Invocation}. It parses the arguments, passes
  * a pure function to the keyspace, and says how the result is written as a reply. It uses neither

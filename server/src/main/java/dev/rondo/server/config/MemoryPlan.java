@@ -1,8 +1,8 @@
 package dev.rondo.server.config;
 
 /**
- * How the memory of a process is divided, all in bytes. {@code docs/OPERATIONS.md}, "Memory", has
- * the table.
+ * How the memory of a process is divided, all in bytes. {@code docs/operating/OPERATIONS.md},
+ * "Memory", has the table.
  *
  * <p>Most of {@code node-memory} is heap, and most of the heap is for rows. A part of that belongs
  * to them. The rest is lent: it is reserved for large requests and for waiting replies, which are

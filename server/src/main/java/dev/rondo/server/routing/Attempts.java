@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The life of a client's command in a cluster: each attempt asks the {@link Router} where the
  * command runs, and each failure asks the {@link Repetition} whether there is another attempt. No
- * other class sends a write again that may have run. docs/REQUESTS.md shows the whole way.
+ * other class sends a write again that may have run. docs/internals/REQUESTS.md shows the whole
+ * way.
  *
  * <p>One attempt is open at a time. Each begins on the client's event loop, and ends on any thread.
  */

@@ -1,8 +1,8 @@
 /**
  * Runs commands on the right node of a cluster, and combines the keys of all nodes.
  *
- * <p>{@code Attempts} is the life of a command, as {@code docs/REQUESTS.md} shows it: {@code
- * Router} says where it runs, and {@code Repetition} whether it is repeated. {@link
+ * <p>{@code Attempts} is the life of a command, as {@code docs/internals/REQUESTS.md} shows it:
+ * {@code Router} says where it runs, and {@code Repetition} whether it is repeated. {@link
  * dev.rondo.server.routing.ForwardService} runs what other nodes forward to this one, and routes
  * nothing. {@link dev.rondo.server.routing.Peers} sends all other requests: for scans, counts,
  * flushes, published messages and catalogs. {@code server/FORWARD.md} specifies them.

@@ -13,17 +13,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that {@code docs/SETTINGS.md} is up to date. With {@code -Drondo.docs.write=true} the test
- * writes the page instead.
+ * Checks that {@code docs/reference/SETTINGS.md} is up to date. With {@code
+ * -Drondo.docs.write=true} the test writes the page instead.
  */
 class SettingsPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "SETTINGS.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "SETTINGS.md");
 
   private static final String INTRODUCTION =
       """
       # Settings
 
-      <!-- Generated from the declarations: see "A new setting" in HACKING.md. -->
+      <!-- Generated from the declarations: see "A new setting" in docs/internals/HACKING.md. -->
 
       Each setting can be a flag (`--port 7000`), an environment variable (`RONDO_PORT=7000`) or a line of the config
       file (`port 7000`). Flags take precedence over variables, and those over the file. `CONFIG SET` changes the
@@ -53,6 +53,14 @@ class SettingsPageTest {
         List.of(
             new Section("Network and clients", NetworkSettings.ALL),
             new Section("TLS", TlsSettings.ALL),
+            new Section(
+                "Consistency",
+                List.of(
+                    StorageSettings.CONSISTENCY_READ,
+                    StorageSettings.CONSISTENCY_WRITE,
+                    StorageSettings.CONSISTENCY_PATTERN,
+                    StorageSettings.CONSISTENCY_USER,
+                    StorageSettings.READONLY_READS_ONE)),
             new Section("Storage", StorageSettings.ALL),
             new Section("Limits of the data", EvictionSettings.ALL),
             new Section("Cluster", ClusterSettings.ALL),

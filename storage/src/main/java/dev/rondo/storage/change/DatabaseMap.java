@@ -16,6 +16,11 @@ import java.util.BitSet;
  * flushed (8 each, 0 for never). The last byte is the physical id of the {@linkplain
  * Key#HIDDEN_DATABASE hidden database}. Version 1 ends before the events, and version 2 before that
  * id.
+ *
+ * <p>Each logical database has a physical id. FLUSHDB takes a new id and SWAPDB exchanges two, in
+ * constant time and atomically with their transaction. The old rows are purged in the background,
+ * with one range deletion if no other rows exist. The cost: there are 256 ids, and therefore at
+ * most 64 databases.
  */
 public final class DatabaseMap {
   public static final int IDS = 256;

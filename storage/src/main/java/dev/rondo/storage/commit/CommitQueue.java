@@ -29,6 +29,10 @@ import org.slf4j.LoggerFactory;
  * and no changes are accepted until {@link #tryAgain} finds that the log can be written. After the
  * log could not be forced to disk its content is unknown, and no changes are accepted until the
  * store is opened again.
+ *
+ * <p>The system allows one append to a file at a time, and a loop that waits for that serves no
+ * client. Writing is a third of the work for a SET of 2 KB, so SETs alone cannot use more than
+ * three event loops.
  */
 public final class CommitQueue implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitQueue.class);

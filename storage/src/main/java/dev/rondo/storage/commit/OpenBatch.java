@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The batch to which all changes are appended until a commit takes it. Changes that are appended
  * together stay together.
+ *
+ * <p>A node has only one, because changes of one key by two event loops must reach the log in the
+ * order in which they were applied. Every write takes its lock, so small records are encoded before
+ * they enter it.
  */
 public final class OpenBatch {
   /** How many changes may wait for a stopped disk; beyond that, new ones are delayed. */

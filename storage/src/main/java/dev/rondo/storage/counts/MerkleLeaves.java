@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * unknown ones while changes continue.
  *
  * <p>Thread-safe.
+ *
+ * <p>A clean stop saves the leaves; after a crash they are counted again. In a busy cluster all
+ * leaves change between two checkpoints, so saving them more often would not help, and counting a
+ * slot of 3,000 rows takes milliseconds.
  */
 public final class MerkleLeaves {
   /** If so many rows change while their slot is counted, counting is cancelled. */

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields of a hash that are in its row's head, in the patch. A session's field that changes
  * with each request is among them, so that change needs no {@link Body}. Pure.
+ *
+ * <p>HSET and HINCRBY change such a field without the body. So does a replica that has exactly the
+ * version before.
  */
 public final class HeadFields {
   private HeadFields() {}

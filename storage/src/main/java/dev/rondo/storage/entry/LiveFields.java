@@ -1,6 +1,13 @@
 package dev.rondo.storage.entry;
 
-/** The fields of a hash that have not expired. In a tree, only pages with expired ones are read. */
+/**
+ * The fields of a hash that have not expired. In a tree, only pages with expired ones are read.
+ *
+ * <p>When all fields of a hash expire, its version has the time of the last one. EXISTS, SCAN and
+ * the sweeper see that the hash has ended without reading the contents, and no index of fields is
+ * needed. The cost: each read has to skip expired fields. They are removed by the next write that
+ * reads the hash's body; with keyspace notifications, every write does.
+ */
 public final class LiveFields {
   private static final int[] NONE = {};
 

@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * of a part, are zeros; the last part ends where the string ends. An element with an empty key and
  * no value names the write that made the whole string: parts that were written earlier belong to
  * another string, which was written concurrently, and are not visible.
+ *
+ * <p>From 64 KB on, SETBIT, SETRANGE, APPEND and BITFIELD store a string as a collection of parts
+ * of 4 KB. A change writes the parts that it touches. Between 4 and 64 KB the log gets only the
+ * changed bytes ({@code StringSplice}), but other replicas get the whole string: it is one element
+ * with one dot. The cost: GET has to put the parts together. SET stores a string in one piece,
+ * whatever its length.
  */
 public final class StringParts {
   /** How long a part is. */

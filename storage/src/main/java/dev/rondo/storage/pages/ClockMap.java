@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * The map of a cache that evicts by the generalized CLOCK algorithm: a hand walks around the map,
  * lowers the use count of each value, and evicts a value whose count is zero. So a hit takes no
  * lock and reorders no list. Thread-safe.
+ *
+ * <p>A hit changes no list. Reordering a list, as Caffeine does, costs up to a quarter of a GET. A
+ * new page must displace the one that it replaces, however often that was read. The cost: reading
+ * all keys once displaces more of the cache than with W-TinyLFU.
  */
 final class ClockMap<K, V extends ClockMap.Value> {
 

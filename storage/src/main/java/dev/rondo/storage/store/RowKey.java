@@ -10,6 +10,10 @@ import java.util.Comparator;
  * Encodes a key as the key of a row: {@code slot(2) hash(4) db(1) key}, big-endian. So a slot is
  * one contiguous range, and rows are in the order of scan cursors. Specified in {@code
  * storage/FORMAT.md}.
+ *
+ * <p>A slot is one range, and a SCAN cursor is a position in this order: it needs no state on the
+ * server and stays valid after a restart. The cost: the keys of one database are not one range, so
+ * FLUSHDB cannot delete a range.
  */
 public final class RowKey {
   /** The number of bytes before the key itself. */

@@ -7,6 +7,10 @@ import dev.rondo.storage.store.RowKey;
 /**
  * Rows of the expiry index, a column family ordered by time: the key is {@code time(8) row key},
  * the time in milliseconds since 1970, big-endian; there is no value.
+ *
+ * <p>A later expiry does not move the index row. The sweeper moves it when it reaches it. Otherwise
+ * each request of a session with a sliding expiry would write the index. The cost: each row stores
+ * its position in the index, 8 bytes.
  */
 public final class ExpiryIndex {
   private ExpiryIndex() {}

@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A move changes only a head. A file is deleted when the table has the new heads, because the
  * commit log may have older ones until then. Thread-safe; not for event loops.
+ *
+ * <p>A round starts when the garbage has exceeded half the live bodies for a minute. It starts at
+ * once when the garbage is twice the live bodies, or as large as the room on the disk. So the files
+ * take 1.5 times the size of the bodies, or three times under very many writes.
  */
 public final class BodyCollector {
 

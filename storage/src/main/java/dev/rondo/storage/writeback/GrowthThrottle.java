@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A generation that has taken long so far is expected to take twice as long again. A collection
  * may grow at the rate at which the free memory lasts until then. So a quick disk causes no pauses,
  * and neither do small changes. Thread-safe.
+ *
+ * <p>A write pauses for up to 300 ms, and replicas delay their replies in the same way.
+ * Transactions and scripts do not pause.
  */
 public final class GrowthThrottle {
   /** A write may pause on its coordinator and on a replica, and must not time out. */

@@ -7,6 +7,17 @@ import dev.rondo.storage.memory.RowMemory;
 /**
  * Decides when changed rows are written to the table, and when changes have to wait for that.
  *
+ * <p>Changed rows are written to the table after 160 MB of log. A short row or a head counts half,
+ * because replay copies it to the memory without decoding it or reading the table. Any other record
+ * counts 256 bytes more, and a body an eighth of its length. While the table is written, the next
+ * changes may take that limit less half of what is being written. Then writers wait. Within 15 s of
+ * such waiting, this limit and that of memory grow by a quarter in small steps, so writes are slow
+ * and do not time out.
+ *
+ * <p>This bounds the time of a start after a crash. A generation lasts for four million touches, so
+ * RocksDB gets the head of a busy session seldom. The cost: the log takes up to 500 MB of the disk,
+ * if that has the room. After a crash, the table's writer looks up each row that was in the log.
+ *
  * @param maxBytes memory for changed rows; beyond it, changes wait
  */
 public record TableLimits(long maxBytes) {

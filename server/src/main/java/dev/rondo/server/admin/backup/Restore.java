@@ -14,7 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Sends the live keys of a backup to a target, in rate-limited batches. */
+/**
+ * Sends the live keys of a backup to a target, in rate-limited batches.
+ *
+ * <p>Restored keys are new writes of the target, with clocks of its own. This works for a cluster
+ * of any size, after FLUSHALL and after deletions: an entry with its old clock would lose against
+ * them. Repeating a restore changes nothing, because the hybrid time of the present entry decides.
+ * The cost: siblings are settled by a restore, and each key takes the time of a write.
+ */
 public final class Restore {
   private static final int MAX_BATCH_ROWS = 256;
   private static final long MAX_BATCH_BYTES = 1L << 20;

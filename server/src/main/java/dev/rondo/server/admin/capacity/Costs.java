@@ -30,7 +30,7 @@ record Costs(
 
   /**
    * The costs for a machine with the given single-node read and write times. The other costs were
-   * measured with 2 KB values; see "The costs behind rondo plan" in docs/SCALE.md.
+   * measured with 2 KB values; see "The costs behind rondo plan" in docs/operating/SCALE.md.
    */
   static Costs of(double readMicros, double writeMicros, double diskMicros) {
     return new Costs(

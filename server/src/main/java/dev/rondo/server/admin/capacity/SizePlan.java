@@ -30,10 +30,12 @@ public record SizePlan(
   /** Replaced and expired sessions may take as much of the disk as the present ones. */
   public static final int DISK_FACTOR = 2;
 
-  /** The speed of a join; see docs/PERFORMANCE.md. The default move-bandwidth allows it. */
+  /**
+   * The speed of a join; see docs/reference/PERFORMANCE.md. The default move-bandwidth allows it.
+   */
   private static final long MOVE_BYTES_PER_SECOND = 55_000_000;
 
-  /** A topology with more nodes does not fit a gossip packet, see docs/MOVEMENT.md. */
+  /** A topology with more nodes does not fit a gossip packet, see docs/operating/MOVEMENT.md. */
   public static final int MAX_NODES = 300;
 
   private static final double MICROS_A_SECOND = 1e6;

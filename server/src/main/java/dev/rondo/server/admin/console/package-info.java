@@ -5,6 +5,9 @@
  * the rules of access, and {@code Pages} asks the nodes. Nothing here changes the cluster. The
  * files are in this package's directory of the resources; they need no build.
  *
+ * <p>The files build elements with {@code dom.js} and never from markup, which the page's content
+ * security policy enforces.
+ *
  * <p>In this module it may use {@code acl}, {@code command}, {@code config}, {@code doctor}, {@code
  * json} and {@code logbook}.
  */

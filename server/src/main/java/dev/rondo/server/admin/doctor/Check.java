@@ -2,7 +2,10 @@ package dev.rondo.server.admin.doctor;
 
 import dev.rondo.server.support.json.Json;
 
-/** The kinds of findings, the gravest first. {@code docs/DOCTOR.md} has a section for each. */
+/**
+ * The kinds of findings, the gravest first. {@code docs/operating/DOCTOR.md} has a section for
+ * each.
+ */
 public enum Check {
   NO_QUORUM(Severity.CRITICAL),
   DISK_FULL(Severity.CRITICAL),

@@ -31,6 +31,10 @@ import org.slf4j.LoggerFactory;
  * Warms this process up: it runs a {@link SessionLoad} on a scratch cluster of two nodes. These run
  * the same code as the real node, but share no data, statistics or clients with it. They listen on
  * the loopback address, behind a random password.
+ *
+ * <p>Without it, all requests for the node's slots would wait at once while Java loads and compiles
+ * the code. The cost: a restart takes some seconds longer until the node is {@code up}. The
+ * optimizing compiler finishes only under real load.
  */
 public final class Rehearsal implements WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);

@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What EXEC runs: the queued commands, and the keys that must not have changed. Immutable. A
  * command that fails does not undo the others, as in Redis.
+ *
+ * <p>EXEC takes the locks of all keys that the queued commands and WATCH name, and runs the
+ * handlers one after the other. A command without keys (FLUSHALL, KEYS) locks everything. The
+ * records of a transaction are in one batch: after a crash all of them exist or none.
  */
 public final class QueuedTransaction {
   /**

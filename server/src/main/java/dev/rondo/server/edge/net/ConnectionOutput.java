@@ -23,6 +23,11 @@ import org.slf4j.LoggerFactory;
  * much as a SET. So the first ones wait for the rest: they are <i>gathered</i>.
  *
  * <p>Used only on the connection's event loop, except for pushes and {@link #unsentBytes}.
+ *
+ * <p>Gathering ends after 10 ms or 48 KB, and with a blocking command, a pushed message or further
+ * requests. The cost: callers that share a connection wait for each other if their requests arrive
+ * together, as they do with Redis. Replies that wait for a commit on another thread, as with {@code
+ * appendfsync always}, leave as soon as it is done.
  */
 final class ConnectionOutput {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionOutput.class);

@@ -16,7 +16,14 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The threads that serve clients and other nodes. */
+/**
+ * The threads that serve clients and other nodes.
+ *
+ * <p>By default there is one less than processors. The table, the collectors and the system need a
+ * processor, too. With two loops on two cores, one waits for a time slice so often that the slowest
+ * hundredth of the replies takes two to three times as long. The cost: on two cores, a second loop
+ * serves up to half as many pipelined requests again.
+ */
 public final class EventLoops implements AutoCloseable {
   private static final int MAX_QUIET_SECONDS = 5;
 

@@ -8,6 +8,10 @@
  * may be named. {@link dev.rondo.server.edge.sentinel.SentinelClient} is one connection to the
  * port. The package has no threads, clocks or sockets.
  *
+ * <p>Some clients ask several sentinels and follow the last answer, so a node must not simply name
+ * itself. The port is separate because clients subscribe to all its channels, and send it no
+ * password. The cost: all clients of one machine use one node.
+ *
  * <p>In this module it may use {@code command} and {@code syntax}.
  */
 @NullMarked

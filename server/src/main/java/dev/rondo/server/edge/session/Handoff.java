@@ -1,6 +1,11 @@
 package dev.rondo.server.edge.session;
 
-/** The MOVING notification that a client wants before its node stops. */
+/**
+ * The MOVING notification that a client wants before its node stops.
+ *
+ * <p>MOVING is off by default. Clients ask for it by themselves. Behind NAT or a proxy they would
+ * move to an address that they cannot reach.
+ */
 public enum Handoff {
   /** None: it has not asked for one, or has got it. */
   OFF,

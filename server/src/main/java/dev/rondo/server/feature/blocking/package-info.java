@@ -11,6 +11,14 @@
  *
  * <p>Timers and clocks are passed in; nothing here blocks a thread.
  *
+ * <p>A client joins the queues of its keys before it tries, so it misses no change. A wait never
+ * ends during an attempt, so no element is lost.
+ *
+ * <p>A command that consumes nothing, such as XREAD, has its own queue and never waits behind
+ * another client. Clients of XREADGROUP share a queue for each group. A stream is never empty
+ * again, so a poll of a stream names the last known version and is answered when there is another
+ * one.
+ *
  * <p>In this module it may use {@code command} and {@code session}.
  */
 @NullMarked

@@ -15,6 +15,10 @@ import java.util.List;
  *
  * <p>A client has only one script under way for a key, so all members are of different clients, and
  * any order of them is right. One thread at a time.
+ *
+ * <p>Only scripts join that waited before the keys were read: at most 64, for 100 ms, or until they
+ * have written 1 MB. If one of them is slow, is killed or fails, the view is discarded, and that
+ * script runs alone. Scripts that only read, and MULTI, always run alone.
  */
 final class Convoy {
   private static final int MAX_FOLLOWERS = 64;

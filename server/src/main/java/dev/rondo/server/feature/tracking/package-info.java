@@ -9,6 +9,10 @@
  * the node that coordinates the key's writes; see {@code RemoteTracking} in {@code
  * dev.rondo.server.routing}.
  *
+ * <p>An invalidation is sent after all replies that the connection still owes. So no old value
+ * arrives after its invalidation. When another node fails, everything is invalidated, because that
+ * node may not have sent its last records.
+ *
  * <p>In this module it may use {@code acl}, {@code command} and {@code session}.
  */
 @NullMarked

@@ -12,6 +12,14 @@
  * dev.rondo.server.tools.migration.LiveMigration} for each server that has keys, or a {@link
  * dev.rondo.server.tools.migration.FileMigration} for a dump file.
  *
+ * <p>The replication stream serves only as a list of changed keys. A value may be copied any number
+ * of times, and in any order, so an interruption cannot apply an INCR twice. Transactions, scripts,
+ * RENAME and expiries need no rules of their own. The snapshot that replicas get is skipped: if it
+ * were written to the target as it comes, Redis would have to keep all changes in memory meanwhile,
+ * and would disconnect a slow replica. The cost: each key takes the time of a DUMP in the old
+ * server, and a large one that changes often is copied whole each time. {@code --bytes-per-second}
+ * limits that.
+ *
  * <p>In this module it may use {@code backup}, {@code client} and {@code rdb}.
  */
 @NullMarked

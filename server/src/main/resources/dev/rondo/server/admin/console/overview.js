@@ -52,7 +52,7 @@ function finding(verdict, {finding: name, severity, text, remedy, command}) {
   return h('li',
     icon(severity),
     h('div', h('p.found', text), h('p.remedy', remedy, ' ', command && h('code.command', addressed(verdict, command)))),
-    h('span.check', {title: `The manual explains ${name} in DOCTOR.md`}, name));
+    h('span.check', {title: `The manual explains ${name} in docs/operating/DOCTOR.md`}, name));
 }
 
 function groups(items, keyOf) {

@@ -264,7 +264,7 @@ class VerdictTest {
 
   @Test
   void theManualExplainsEveryFinding() throws IOException {
-    String manual = Files.readString(Path.of("../docs/DOCTOR.md"));
+    String manual = Files.readString(Path.of("../docs/operating/DOCTOR.md"));
 
     for (Check check : Check.values()) {
       assertThat(manual).contains("\n### " + Json.name(check) + "\n");
