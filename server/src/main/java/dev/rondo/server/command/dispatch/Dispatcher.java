@@ -326,9 +326,7 @@ public final class Dispatcher {
   public void route(Command command, Session session, Consistency consistency, ReplyTarget target) {
     if (routing != null) {
       routing.route(this, command, session, consistency, target);
-    } else if (scriptLines != null
-        && command.spec().transactionRunner() != null
-        && command.spec().changesData()) {
+    } else if (scriptLines != null && command.spec().isWritingScript()) {
       scriptLines.route(this, command, session, consistency, target);
     } else {
       runHere(command, session, consistency, target);

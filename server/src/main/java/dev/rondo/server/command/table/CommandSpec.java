@@ -466,6 +466,11 @@ public final class CommandSpec {
     return is(CommandFlag.WRITE) || (is(CommandFlag.MAY_REPLICATE) && !is(CommandFlag.READONLY));
   }
 
+  /** Whether the command runs a script or function that may change data. */
+  public boolean isWritingScript() {
+    return transactionRunner != null && changesData();
+  }
+
   /** Whether a call has a place in the order of its client's writes. */
   public boolean takesTurn() {
     return changesData() && hasKeys;

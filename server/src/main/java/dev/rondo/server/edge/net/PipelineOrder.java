@@ -73,8 +73,7 @@ public final class PipelineOrder {
 
   private boolean joinsLine(CommandSpec spec, List<Key> named) {
     return hasLines
-        && spec.transactionRunner() != null
-        && spec.changesData()
+        && spec.isWritingScript()
         && !named.isEmpty()
         && writes == line.size()
         && (line.isEmpty() || line.element().keys().get(0).equals(named.get(0)));
