@@ -4,6 +4,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
@@ -52,6 +53,7 @@ public final class AntiEntropy {
   private final ClusterState state;
   private final HintStore hints;
   private final Requests requests;
+  private final Timers timers;
   private final Scheduler scheduler;
   private final LongSupplier nanoClock;
   private final RepairSettings settings;
@@ -122,6 +124,7 @@ public final class AntiEntropy {
       HintStore hints,
       Replica local,
       Requests requests,
+      Timers timers,
       Scheduler scheduler,
       LongSupplier nanoClock,
       RepairSettings settings,
@@ -131,6 +134,7 @@ public final class AntiEntropy {
     this.state = state;
     this.hints = hints;
     this.requests = requests;
+    this.timers = timers;
     this.scheduler = scheduler;
     this.nanoClock = nanoClock;
     this.settings = settings;
@@ -138,16 +142,25 @@ public final class AntiEntropy {
     this.isMoving = isMoving;
     this.bandwidth = new Bandwidth(settings.bytesPerSecond(), nanoClock, scheduler);
     RepairClient client =
-        new RepairClient(state, local, requests, bandwidth, settings.timeoutMillis(), false);
+        new RepairClient(
+            state, local, requests, timers, bandwidth, settings.timeoutMillis(), false);
     Bandwidth unlimited = new Bandwidth(() -> Long.MAX_VALUE, nanoClock, scheduler);
     this.recoveryClient =
-        new RepairClient(state, local, requests, unlimited, settings.timeoutMillis(), true);
+        new RepairClient(state, local, requests, timers, unlimited, settings.timeoutMillis(), true);
     this.parts =
         new RepairParts(store, local, new LeafPages(store), client, scheduler, settings, null);
     this.purge = new Purge(store, scheduler, local::nowMillis, settings.settleAgeMillis(), marked);
     this.promises =
         new Promises(
-            state, local, hints, requests, client, members, isMoving, settings.settleAgeMillis());
+            state,
+            local,
+            hints,
+            requests,
+            timers,
+            client,
+            members,
+            isMoving,
+            settings.settleAgeMillis());
     this.service = new RepairService(state, store, client, promises, purge);
     this.nextPassNanos = nanoClock.getAsLong() + settings.firstPassMillis() * NANOS_PER_MILLI;
     this.lastBehindNanos = nanoClock.getAsLong() - BEHIND_MILLIS * NANOS_PER_MILLI;

@@ -3,6 +3,7 @@ package dev.rondo.cluster.antientropy;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
@@ -29,6 +30,7 @@ final class Promises {
   private final Replica local;
   private final HintStore hints;
   private final Requests requests;
+  private final Timers timers;
   private final RepairClient client;
   private final Supplier<List<NodeId>> members;
   private final BooleanSupplier isMoving;
@@ -51,6 +53,7 @@ final class Promises {
       Replica local,
       HintStore hints,
       Requests requests,
+      Timers timers,
       RepairClient client,
       Supplier<List<NodeId>> members,
       BooleanSupplier isMoving,
@@ -59,6 +62,7 @@ final class Promises {
     this.local = local;
     this.hints = hints;
     this.requests = requests;
+    this.timers = timers;
     this.client = client;
     this.members = members;
     this.isMoving = isMoving;
@@ -91,7 +95,7 @@ final class Promises {
    */
   void obtain(LongConsumer done) {
     long epoch = state.epoch();
-    long now = requests.deadlineIn(0);
+    long now = timers.nowNanos();
     long known = known(epoch, now);
     if (known != 0) {
       done.accept(known);

@@ -3,6 +3,7 @@ package dev.rondo.cluster.antientropy;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
@@ -35,6 +36,7 @@ final class RepairClient {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
+  private final Timers timers;
 
   private final Bandwidth bandwidth;
   private final long timeoutMillis;
@@ -48,6 +50,7 @@ final class RepairClient {
       ClusterState state,
       Replica local,
       Requests requests,
+      Timers timers,
       Bandwidth bandwidth,
       long timeoutMillis,
       boolean recovers) {
@@ -55,6 +58,7 @@ final class RepairClient {
     this.state = state;
     this.local = local;
     this.requests = requests;
+    this.timers = timers;
 
     this.bandwidth = bandwidth;
     this.timeoutMillis = timeoutMillis;
@@ -118,7 +122,8 @@ final class RepairClient {
           bandwidth.whenFree(next, () -> local.merges().delaysOthers(key));
         };
 
-    new RemoteCopy(state, requests, peer, key, pace).mergeInto(local, sent, settledUpTo, done);
+    new RemoteCopy(state, requests, timers, peer, key, pace)
+        .mergeInto(local, sent, settledUpTo, done);
   }
 
   /** Merges a loaded entry into the other node's copy. */
@@ -183,7 +188,7 @@ final class RepairClient {
                 peer,
                 isWorthWaiting.getAsBoolean() ? state.addressOf(peer) : null,
                 ConnectionClass.BULK,
-                requests.deadlineIn(timeoutMillis),
+                timers.deadlineIn(timeoutMillis),
                 id ->
                     counted(isWrapped ? new Message.Recover(message.apply(id)) : message.apply(id)),
                 new ReplyCallback<>(type, decoding, isWorthWaiting, () -> {})));

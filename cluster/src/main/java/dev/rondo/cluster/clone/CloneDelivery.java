@@ -4,10 +4,10 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
-import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.quorum.Quorum;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
 import dev.rondo.cluster.quorum.Requirement;
@@ -59,7 +59,7 @@ public final class CloneDelivery {
   private static final long NANOS_PER_BYTE = 1000;
 
   private final ClusterState state;
-  private final Requests requests;
+  private final Timers timers;
   private final ReplicaClient client;
   private final Replica local;
 
@@ -71,14 +71,14 @@ public final class CloneDelivery {
 
   public CloneDelivery(
       ClusterState state,
-      Requests requests,
+      Timers timers,
       ReplicaClient client,
       ReplicaAvailability availability,
       WaitPolicy waitPolicy) {
     this.availability = availability;
     this.waitPolicy = waitPolicy;
     this.state = state;
-    this.requests = requests;
+    this.timers = timers;
     this.client = client;
     this.local = client.local();
   }
@@ -182,7 +182,7 @@ public final class CloneDelivery {
                 deliveredTo(node);
                 ended.success(true);
               },
-              cause -> requests.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
+              cause -> timers.later(PAUSE_MILLIS, () -> failed(node, attempt, cause, ended)));
       if (node.equals(state.self())) {
         offer.fetch(local, key, clone, false, fetched);
       } else {

@@ -4,6 +4,7 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.keyspace.MarkedException;
@@ -13,7 +14,6 @@ import dev.rondo.cluster.keyspace.Update;
 import dev.rondo.cluster.keyspace.WriteOrder;
 import dev.rondo.cluster.keyspace.WritePermit;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.WaitPolicy;
@@ -56,7 +56,7 @@ public final class CoordinatedWrites {
 
   private final ClusterState state;
   private final Replica local;
-  private final Requests requests;
+  private final Timers timers;
   private final SlotLeases leases;
   private final UnconfirmedKeys unconfirmed;
   private final WaitPolicy waitPolicy;
@@ -67,7 +67,7 @@ public final class CoordinatedWrites {
 
   public CoordinatedWrites(
       ClusterState state,
-      Requests requests,
+      Timers timers,
       Replica local,
       SlotLeases leases,
       UnconfirmedKeys unconfirmed,
@@ -78,7 +78,7 @@ public final class CoordinatedWrites {
     this.marks = marks;
     this.state = state;
     this.local = local;
-    this.requests = requests;
+    this.timers = timers;
     this.leases = leases;
     this.unconfirmed = unconfirmed;
     this.waitPolicy = waitPolicy;
@@ -247,7 +247,7 @@ public final class CoordinatedWrites {
           }
         });
     if (!isDecided.get()) {
-      requests.later(
+      timers.later(
           MAX_TURN_MILLIS,
           () -> {
             if (isDecided.compareAndSet(false, true)) {

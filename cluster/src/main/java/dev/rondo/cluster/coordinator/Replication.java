@@ -1,5 +1,6 @@
 package dev.rondo.cluster.coordinator;
 
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
@@ -35,6 +36,7 @@ public final class Replication {
   // What the groups use.
   final ClusterState state;
   final Requests requests;
+  final Timers timers;
   final ReplicaClient client;
   final Hints hints;
   final SlotLeases leases;
@@ -56,6 +58,7 @@ public final class Replication {
   public Replication(
       ClusterState state,
       Requests requests,
+      Timers timers,
       Iterations iterations,
       ReplicaClient client,
       Hints hints,
@@ -66,11 +69,13 @@ public final class Replication {
     this.restate = restate;
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.iterations = iterations;
     this.client = client;
     this.hints = hints;
     this.isSloppy = settings.sloppy();
-    this.streams = new ReplicaQueues(state, requests, iterations, client, settings.busyWrites());
+    this.streams =
+        new ReplicaQueues(state, requests, timers, iterations, client, settings.busyWrites());
     this.availability = availability;
     this.leases = leases;
     this.outboxes = new Outbox[iterations.loops()];

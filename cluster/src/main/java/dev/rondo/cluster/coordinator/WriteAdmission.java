@@ -2,11 +2,11 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.forward.MovedException;
 import dev.rondo.cluster.keyspace.LeaseEndedException;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
@@ -31,7 +31,7 @@ public final class WriteAdmission {
   private static final long HANDOVER_MILLIS = 5;
 
   private final ClusterState state;
-  private final Requests requests;
+  private final Timers timers;
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
   private final CoordinatorTakeover takeover;
@@ -40,13 +40,13 @@ public final class WriteAdmission {
 
   public WriteAdmission(
       ClusterState state,
-      Requests requests,
+      Timers timers,
       ReplicaAvailability availability,
       SlotLeases leases,
       CoordinatorTakeover takeover,
       WaitPolicy waitPolicy) {
     this.state = state;
-    this.requests = requests;
+    this.timers = timers;
     this.availability = availability;
     this.leases = leases;
     this.takeover = takeover;
@@ -171,8 +171,8 @@ public final class WriteAdmission {
     }
     open.end();
     if (decision instanceof Decision.Wait wait
-        && requests.deadlineIn(wait.millis()) - request.deadlineNanos() < 0) {
-      requests.later(wait.millis(), () -> run(request, done, write));
+        && timers.deadlineIn(wait.millis()) - request.deadlineNanos() < 0) {
+      timers.later(wait.millis(), () -> run(request, done, write));
     } else {
       done.failure(
           decision instanceof Decision.Wait wait
@@ -216,8 +216,8 @@ public final class WriteAdmission {
       @Override
       public void failure(Throwable cause) {
         if (cause instanceof LeaseEndedException
-            && requests.deadlineIn(HANDOVER_MILLIS) - request.deadlineNanos() < 0) {
-          requests.later(HANDOVER_MILLIS, () -> run(request, done, write));
+            && timers.deadlineIn(HANDOVER_MILLIS) - request.deadlineNanos() < 0) {
+          timers.later(HANDOVER_MILLIS, () -> run(request, done, write));
         } else {
           done.failure(cause);
         }

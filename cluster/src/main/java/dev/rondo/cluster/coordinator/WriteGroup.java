@@ -231,7 +231,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   @Override
   public boolean hasMillisLeft(long millis) {
-    return records.deadlineNanos() - node.requests.deadlineIn(millis) > 0;
+    return records.deadlineNanos() - node.timers.deadlineIn(millis) > 0;
   }
 
   /** With several slots, the oldest of their leases. */
@@ -303,7 +303,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   @Override
   public void pause(NodeId target) {
-    node.requests.later(WriteProgress.PAUSE_MILLIS, () -> on(each -> each.pauseEnded(target)));
+    node.timers.later(WriteProgress.PAUSE_MILLIS, () -> on(each -> each.pauseEnded(target)));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -39,6 +40,7 @@ final class CommandBatch implements Requests.Outcome {
 
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final NodeId node;
   private final int timeoutMillis;
   private final boolean isRead;
@@ -57,12 +59,14 @@ final class CommandBatch implements Requests.Outcome {
   CommandBatch(
       ClusterState state,
       Requests requests,
+      Timers timers,
       NodeId node,
       int timeoutMillis,
       boolean isLong,
       Command first) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.node = node;
     this.timeoutMillis = timeoutMillis;
     this.isLong = isLong;
@@ -105,7 +109,7 @@ final class CommandBatch implements Requests.Outcome {
    */
   void send(Runnable answered) {
     whenAnswered = answered;
-    long sentMillis = requests.monotonicMillis();
+    long sentMillis = timers.monotonicMillis();
     if (needsLiveNode && !state.isLive(node)) {
       failed(Requests.Failure.UNSENT);
     } else if (!requests.hasRoomFor(node)) {
@@ -115,7 +119,7 @@ final class CommandBatch implements Requests.Outcome {
           node,
           state.addressOf(node),
           ConnectionClass.DATA,
-          requests.deadlineIn(timeoutMillis),
+          timers.deadlineIn(timeoutMillis),
           id -> new Message.ForwardBatch(id, sentMillis, timeoutMillis, commands),
           this);
       if (needsLiveNode && !state.isLive(node)) {

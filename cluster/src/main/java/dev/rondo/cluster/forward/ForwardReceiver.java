@@ -1,7 +1,7 @@
 package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /** Runs the commands that other nodes forward to this one, and replies. Thread-safe. */
 public final class ForwardReceiver {
 
-  private final Requests requests;
+  private final Timers timers;
   private final Iterations iterations;
   private final ForwardHandler handler;
 
@@ -25,8 +25,8 @@ public final class ForwardReceiver {
 
   private volatile boolean isRefusing;
 
-  public ForwardReceiver(Requests requests, Iterations iterations, ForwardHandler handler) {
-    this.requests = requests;
+  public ForwardReceiver(Timers timers, Iterations iterations, ForwardHandler handler) {
+    this.timers = timers;
     this.iterations = iterations;
     this.handler = handler;
   }
@@ -38,13 +38,13 @@ public final class ForwardReceiver {
     ReplyBatches replies =
         new ReplyBatches(batch, iterations, reply -> send(reply, reply.parts(), replyTo));
     // not from sentMillis, which is too early for the first batches of a connection
-    long endMillis = requests.monotonicMillis() + batch.timeoutMillis();
+    long endMillis = timers.monotonicMillis() + batch.timeoutMillis();
     for (int i = 0; i < commands.size(); i++) {
       if (i % Store.PREFETCHED_KEYS == 0 && i + 1 < commands.size()) {
         handler.prefetch(commands.subList(i, Math.min(commands.size(), i + Store.PREFETCHED_KEYS)));
       }
       Answer answer = new Answer(i, replies);
-      long nowMillis = requests.monotonicMillis();
+      long nowMillis = timers.monotonicMillis();
       if (nowMillis < endMillis) {
         run(batch, commands.get(i), nowMillis - batch.sentMillis(), answer);
       } else {

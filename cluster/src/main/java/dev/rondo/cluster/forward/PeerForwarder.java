@@ -1,6 +1,7 @@
 package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.Iterations;
@@ -18,6 +19,7 @@ public final class PeerForwarder implements Forwarder {
 
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final Iterations iterations;
   private final int timeoutMillis;
 
@@ -29,14 +31,19 @@ public final class PeerForwarder implements Forwarder {
    * @param timeoutMillis how long another node may take
    */
   public PeerForwarder(
-      ClusterState state, Requests requests, Iterations iterations, long timeoutMillis) {
+      ClusterState state,
+      Requests requests,
+      Timers timers,
+      Iterations iterations,
+      long timeoutMillis) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.iterations = iterations;
     this.timeoutMillis = Math.toIntExact(timeoutMillis);
     for (int loop = 0; loop < iterations.loops(); loop++) {
-      reads.add(new CommandOutbox(iterations, loop, () -> requests.deadlineIn(0)));
-      others.add(new CommandOutbox(iterations, loop, () -> requests.deadlineIn(0)));
+      reads.add(new CommandOutbox(iterations, loop, timers::nowNanos));
+      others.add(new CommandOutbox(iterations, loop, timers::nowNanos));
     }
   }
 
@@ -69,6 +76,6 @@ public final class PeerForwarder implements Forwarder {
 
   private CommandBatch begin(NodeId to, int millis, CommandBatch.Command first) {
     boolean isLong = millis >= LONG_MILLIS;
-    return new CommandBatch(state, requests, to, millis, isLong, first);
+    return new CommandBatch(state, requests, timers, to, millis, isLong, first);
   }
 }

@@ -5,6 +5,8 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.gossip.GossipPacket.State;
 import dev.rondo.cluster.gossip.Gossiper.Outgoing;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.Transport;
@@ -213,5 +215,10 @@ public final class Membership {
               new Message.Gossip(PacketCodec.encode(packet.packet())));
     }
     listeners.deliver();
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(Message.Gossip.class, (from, gossip, replyTo) -> receive(from, gossip));
   }
 }

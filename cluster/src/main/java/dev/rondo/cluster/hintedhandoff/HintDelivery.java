@@ -3,6 +3,7 @@ package dev.rondo.cluster.hintedhandoff;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
@@ -52,6 +53,7 @@ public final class HintDelivery {
   private final Replica local;
   private final HintStore hints;
   private final Requests requests;
+  private final Timers timers;
   private final PeerCopies copies;
   private final long timeoutMillis;
   private final Set<NodeId> underWay = ConcurrentHashMap.newKeySet();
@@ -65,12 +67,18 @@ public final class HintDelivery {
   private record Refusals(long sequence, int times, long untilNanos) {}
 
   public HintDelivery(
-      ClusterState state, Replica local, HintStore hints, Requests requests, long timeoutMillis) {
+      ClusterState state,
+      Replica local,
+      HintStore hints,
+      Requests requests,
+      Timers timers,
+      long timeoutMillis) {
     this.state = state;
     this.local = local;
     this.hints = hints;
     this.requests = requests;
-    this.copies = new PeerCopies(state, local, requests, timeoutMillis);
+    this.timers = timers;
+    this.copies = new PeerCopies(state, local, requests, timers, timeoutMillis);
     this.timeoutMillis = timeoutMillis;
   }
 
@@ -81,7 +89,7 @@ public final class HintDelivery {
 
   /** Starts deliveries that are possible and not under way; called regularly. */
   public void tick() {
-    long now = requests.deadlineIn(0);
+    long now = timers.nowNanos();
     for (long actor : hints.targets()) {
       NodeId target = new NodeId(actor);
       Refusals refused = refusals.get(target);
@@ -126,7 +134,7 @@ public final class HintDelivery {
       refusals.remove(target);
     } else {
       long wait = Math.min(MAX_WAIT_MILLIS, FIRST_WAIT_MILLIS << times);
-      refusals.put(target, new Refusals(sequence, times, requests.deadlineIn(wait)));
+      refusals.put(target, new Refusals(sequence, times, timers.deadlineIn(wait)));
     }
   }
 
@@ -200,7 +208,7 @@ public final class HintDelivery {
         target,
         state.addressOf(target),
         ConnectionClass.BULK,
-        requests.deadlineIn(timeoutMillis),
+        timers.deadlineIn(timeoutMillis),
         id -> new Message.Write(id, state.epoch(), key, row, null),
         new Requests.Outcome() {
           @Override

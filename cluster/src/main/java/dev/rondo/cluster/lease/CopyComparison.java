@@ -2,6 +2,7 @@ package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
@@ -45,6 +46,7 @@ public final class CopyComparison {
   private final ClusterState state;
   private final Leases leases;
   private final Requests requests;
+  private final Timers timers;
   private final MerkleStore store;
   private final LongSupplier nanoClock;
   private final AtomicInteger underWay = new AtomicInteger();
@@ -55,11 +57,13 @@ public final class CopyComparison {
       ClusterState state,
       Leases leases,
       Requests requests,
+      Timers timers,
       MerkleStore store,
       LongSupplier nanoClock) {
     this.state = state;
     this.leases = leases;
     this.requests = requests;
+    this.timers = timers;
     this.store = store;
     this.nanoClock = nanoClock;
     this.nextPassNanos = nanoClock.getAsLong();
@@ -129,7 +133,7 @@ public final class CopyComparison {
           node,
           state.addressOf(node),
           ConnectionClass.BULK,
-          requests.deadlineIn(TIMEOUT_MILLIS),
+          timers.deadlineIn(TIMEOUT_MILLIS),
           id -> new Message.Hashes(id, state.epoch(), false, first, last),
           new ReplyCallback<>(Message.HashesReply.class, done));
     }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.lease;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.ReplyCallback;
@@ -10,6 +11,7 @@ import dev.rondo.cluster.peer.SlotLeases.Lease;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.storage.StoreException;
@@ -50,6 +52,7 @@ public final class Leases implements SlotLeases {
 
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final Replica local;
   private final Store store;
   private final ClusterClock clock;
@@ -103,6 +106,7 @@ public final class Leases implements SlotLeases {
   public Leases(
       ClusterState state,
       Requests requests,
+      Timers timers,
       Replica local,
       Store store,
       ClusterClock clock,
@@ -111,6 +115,7 @@ public final class Leases implements SlotLeases {
       Supplier<BitSet> slotsBeingWritten) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.local = local;
     this.store = store;
     this.clock = clock;
@@ -401,7 +406,7 @@ public final class Leases implements SlotLeases {
         node,
         state.addressOf(node),
         ConnectionClass.GOSSIP, // as heartbeats: clients' requests must not delay it
-        requests.deadlineIn(LeaseTimes.HELD_MILLIS),
+        timers.deadlineIn(LeaseTimes.HELD_MILLIS),
         id -> new Message.LeaseRequest(id, incarnation.getAsLong(), number, answered, runs, terms),
         new ReplyCallback<>(
             Message.LeaseReply.class, reply -> answered(node, round, reply), () -> {}));
@@ -467,5 +472,10 @@ public final class Leases implements SlotLeases {
   /** The number of slots that this node holds the lease of. */
   public synchronized int count() {
     return states.count();
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(Message.LeaseRequest.class, this::answer);
   }
 }

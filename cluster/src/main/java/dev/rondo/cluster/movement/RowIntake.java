@@ -4,6 +4,7 @@ import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Merges;
@@ -42,7 +43,7 @@ final class RowIntake {
 
   RowIntake(SlotReceiver.Dependencies node) {
     this.node = node;
-    this.startedMillis = node.requests().monotonicMillis();
+    this.startedMillis = node.timers().monotonicMillis();
   }
 
   synchronized MoveProgress progress(int slotsDone, int slotsInAll) {
@@ -50,16 +51,17 @@ final class RowIntake {
   }
 
   private long millis() {
-    return node.requests().monotonicMillis() - startedMillis;
+    return node.timers().monotonicMillis() - startedMillis;
   }
 
   void ask(NodeId sender, LongFunction<Message.Request> message, ReplyCallback<?> reply) {
     Requests requests = node.requests();
+    Timers timers = node.timers();
     requests.send(
         sender,
         node.state().addressOf(sender),
         ConnectionClass.BULK,
-        requests.deadlineIn(TIMEOUT_MILLIS),
+        timers.deadlineIn(TIMEOUT_MILLIS),
         message,
         reply);
   }
@@ -91,6 +93,7 @@ final class RowIntake {
     new RemoteCopy(
             node.state(),
             node.requests(),
+            node.timers(),
             sender,
             key,
             (bytes, next) -> {

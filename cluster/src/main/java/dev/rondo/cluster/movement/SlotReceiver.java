@@ -3,6 +3,7 @@ package dev.rondo.cluster.movement;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
@@ -69,6 +70,7 @@ public final class SlotReceiver {
       Store store,
       Replica local,
       Requests requests,
+      Timers timers,
       Scheduler scheduler,
       StateFile file,
       StateFile leftoversFile,

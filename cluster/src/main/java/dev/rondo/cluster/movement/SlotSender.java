@@ -2,9 +2,11 @@ package dev.rondo.cluster.movement;
 
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.ReadService;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
@@ -187,5 +189,12 @@ public final class SlotSender {
     private void send(long cursor) {
       replyTo.send(new Message.FetchRowsReply(pull.id(), Status.OK, cursor, filled.toBytes()));
     }
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table
+        .on(Message.FetchRows.class, (from, pull, replyTo) -> pull(pull, replyTo))
+        .on(Message.FetchBodies.class, (from, pull, replyTo) -> pullBodies(pull, replyTo));
   }
 }

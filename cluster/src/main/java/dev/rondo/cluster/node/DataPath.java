@@ -1,6 +1,7 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.ForwardReceiver;
 import dev.rondo.cluster.forward.PeerForwarder;
@@ -48,16 +49,18 @@ final class DataPath {
     NodeState state = node.state();
     Replica local = node.local();
     Requests requests = node.requests();
+    Timers timers = node.timers();
     RequestSettings settings = node.settings().requests();
     long timeoutMillis = settings.requestTimeoutMillis();
     Hints hints = (target, key, row) -> world.hints().add(target.actor(), key, row);
-    this.forwarder = new PeerForwarder(state, requests, world.iterations(), timeoutMillis);
-    this.forwarded = new ForwardReceiver(requests, world.iterations(), withTransactions(forwards));
+    this.forwarder = new PeerForwarder(state, requests, timers, world.iterations(), timeoutMillis);
+    this.forwarded = new ForwardReceiver(timers, world.iterations(), withTransactions(forwards));
 
     this.leases =
         new Leases(
             state,
             requests,
+            timers,
             local,
             world.store(),
             world.clock(),
@@ -66,12 +69,14 @@ final class DataPath {
             this::slotsInUse);
     this.unconfirmed = new UnconfirmedKeys(leases);
     state.leases(leases);
-    this.copies = new CopyComparison(state, leases, requests, world.store(), world.nanoClock());
+    this.copies =
+        new CopyComparison(state, leases, requests, timers, world.store(), world.nanoClock());
     this.keyspace =
         new ReplicatedKeyspace(
             state,
             local,
             requests,
+            timers,
             world.iterations(),
             forwarder,
             hints,
@@ -79,11 +84,13 @@ final class DataPath {
             node.settings().replicas(),
             leases,
             unconfirmed);
-    local.others(new PeerCopies(state, local, requests, timeoutMillis));
-    this.hintDelivery = new HintDelivery(state, local, world.hints(), requests, timeoutMillis);
+    local.others(new PeerCopies(state, local, requests, timers, timeoutMillis));
+    this.hintDelivery =
+        new HintDelivery(state, local, world.hints(), requests, timers, timeoutMillis);
     this.reads = new ReadService(state, local, leases);
     this.writes =
-        new WriteService(state, local, requests, hints, node.receiver()::writtenEarly, leases);
+        new WriteService(
+            state, local, requests, timers, hints, node.receiver()::writtenEarly, leases);
     this.ranges = new RangeService(local, world.nanoClock());
   }
 
@@ -111,17 +118,15 @@ final class DataPath {
   }
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    reads.addHandlers(table);
+    writes.addHandlers(table);
+    leases.addHandlers(table);
     table
-        .on(Message.Read.class, reads::read)
         .on(
             Message.ReadConfirmed.class,
             (from, read, replyTo) -> keyspace.readConfirmed(read, reads.replying(read, replyTo)))
-        .on(Message.ReadChanges.class, (from, read, replyTo) -> reads.readChanges(read, replyTo))
         .on(Message.ReadRanges.class, this::readRanges)
-        .on(Message.Batch.class, writes::write)
-        .on(Message.Write.class, writes::write)
-        .on(Message.ForwardBatch.class, this::runForwarded)
-        .on(Message.LeaseRequest.class, leases::answer);
+        .on(Message.ForwardBatch.class, this::runForwarded);
   }
 
   private void runForwarded(NodeId from, Message.ForwardBatch batch, ReplyTo replyTo) {

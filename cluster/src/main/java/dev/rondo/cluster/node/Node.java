@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.QuickTimer;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.AntiEntropy;
 import dev.rondo.cluster.forward.ForwardHandler;
 import dev.rondo.cluster.forward.Forwarder;
@@ -78,6 +79,7 @@ public final class Node implements Inbox {
   private final Replica local;
   private final RelayingTransport transport;
   private final Requests requests;
+  private final Timers timers;
   private final Detours detours;
   private final RingHolder rings;
   private final Membership membership;
@@ -102,6 +104,7 @@ public final class Node implements Inbox {
       Replica local,
       Transport transport,
       Requests requests,
+      Timers timers,
       RingHolder rings,
       Membership membership,
       NodeState state,
@@ -183,7 +186,8 @@ public final class Node implements Inbox {
     this.requests =
         new Requests(
             transport, world.nanoClock(), settings.requests().inFlight(), quickTimer::keepRunning);
-    this.detours = new Detours(self, transport, requests);
+    this.timers = new Timers(world.nanoClock(), quickTimer::keepRunning);
+    this.detours = new Detours(self, transport, requests, timers);
 
     for (int database = 0; database < settings.databases(); database++) {
       // every replica would drop a write whose number is lower than the last flush
@@ -195,6 +199,7 @@ public final class Node implements Inbox {
             world.clock(),
             local,
             requests,
+            timers,
             world.nanoClock(),
             membership::view,
             rings::members);
@@ -206,13 +211,24 @@ public final class Node implements Inbox {
                 world.store(),
                 local,
                 requests,
+                timers,
                 world.scheduler(),
                 world.takenFile(),
                 world.leftoversFile(),
                 settings.moveBytesPerSecond()));
     state.beingCleared(receiver::isBeingCleared);
     Core core =
-        new Core(settings, world, local, transport, requests, rings, membership, state, receiver);
+        new Core(
+            settings,
+            world,
+            local,
+            transport,
+            requests,
+            timers,
+            rings,
+            membership,
+            state,
+            receiver);
     this.data = new DataPath(core, forwards);
     this.recovery =
         new Recovery(
@@ -221,6 +237,7 @@ public final class Node implements Inbox {
                 local,
                 world.hints(),
                 requests,
+                timers,
                 world.scheduler(),
                 rings::members,
                 world.marksFile(),
@@ -236,6 +253,7 @@ public final class Node implements Inbox {
             world.hints(),
             local,
             requests,
+            timers,
             world.scheduler(),
             world.nanoClock(),
             settings.repair(),
@@ -252,7 +270,7 @@ public final class Node implements Inbox {
       begin();
       return;
     }
-    new TwinCheck(state.self(), world.transport(), requests, world.scheduler())
+    new TwinCheck(state.self(), world.transport(), requests, timers, world.scheduler())
         .run(
             former,
             isThere -> {
@@ -373,6 +391,7 @@ public final class Node implements Inbox {
     if (!stopped) {
       clocks.watchForJumps();
       data.tick(world.nanoClock().getAsLong());
+      timers.tick();
       requests.tick();
     }
   }
@@ -437,21 +456,15 @@ public final class Node implements Inbox {
 
   private Handlers<Message, NodeId, ReplyTo> handlers() {
     Handlers<Message, NodeId, ReplyTo> table = new Handlers<>(Message.class);
-    RelayService relays = new RelayService(state, requests, transport, this);
+    RelayService relays = new RelayService(state, requests, timers, transport, this);
     data.addHandlers(table);
     ringPart.addHandlers(table);
     repair.addHandlers(table);
-    return table
-        .on(Message.Gossip.class, (from, gossip, replyTo) -> membership.receive(from, gossip))
-        .on(Message.Clock.class, (from, question, replyTo) -> clocks.answer(question, replyTo))
-        .on(Message.Mark.class, recovery::answer)
-        .on(
-            Message.Recover.class,
-            (from, asked, replyTo) -> table.handle(from, asked.request(), replyTo))
-        .on(Message.Relay.class, (from, relay, replyTo) -> relays.receive(relay, replyTo))
-        .on(Message.RelayReply.class, (from, reply, replyTo) -> relays.replied(from, reply))
-        .on(Message.Reply.class, (from, reply, replyTo) -> replied(from, reply))
-        .complete();
+    membership.addHandlers(table);
+    clocks.addHandlers(table);
+    recovery.addHandlers(table);
+    relays.addHandlers(table);
+    return table.on(Message.Reply.class, (from, reply, replyTo) -> replied(from, reply)).complete();
   }
 
   private void replied(NodeId from, Message.Reply reply) {

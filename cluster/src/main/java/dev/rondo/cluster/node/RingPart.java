@@ -84,6 +84,7 @@ final class RingPart {
             membership,
             node.state(),
             node.requests(),
+            node.timers(),
             plans,
             new Readiness(membership, data.keyspace, data.hintDelivery, receiver)::isReady,
             settings.joinTimeoutMillis() * NANOS_PER_MILLI);
@@ -121,11 +122,9 @@ final class RingPart {
   }
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table
-        .on(Message.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(driver.adopt(ring)))
-        .on(Message.FetchRows.class, (from, pull, replyTo) -> sender.pull(pull, replyTo))
-        .on(Message.FetchBodies.class, (from, pull, replyTo) -> sender.pullBodies(pull, replyTo))
-        .on(Message.HintsDelivered.class, (from, notice, replyTo) -> hintsDelivered(from, notice));
+    driver.addHandlers(table);
+    sender.addHandlers(table);
+    table.on(Message.HintsDelivered.class, (from, notice, replyTo) -> hintsDelivered(from, notice));
   }
 
   /** Called several times a second. */

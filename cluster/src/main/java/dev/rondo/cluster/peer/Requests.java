@@ -9,10 +9,8 @@ import dev.rondo.cluster.transport.Transport;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -119,8 +117,6 @@ public final class Requests {
     }
   }
 
-  private final Queue<Delayed> delayed = new ConcurrentLinkedQueue<>();
-
   /** The state of one other node. */
   private static final class Peer {
     final InFlight inFlight;
@@ -156,21 +152,12 @@ public final class Requests {
     this.all = new InFlight(limits.requests(), limits.bytes());
   }
 
-  /** The time of the node's monotonic clock in so many milliseconds. */
-  public long deadlineIn(long millis) {
-    return nanoClock.getAsLong() + millis * NANOS_PER_MILLI;
-  }
-
-  /** The node's monotonic clock in milliseconds, with any origin. */
-  public long monotonicMillis() {
-    return nanoClock.getAsLong() / NANOS_PER_MILLI;
-  }
-
   /**
    * Sends a request.
    *
    * @param address the address of the node; without one the request fails as unsent
-   * @param deadlineNanos the deadline, from {@link #deadlineIn}; after it nothing is sent
+   * @param deadlineNanos the deadline, from {@link dev.rondo.cluster.Timers#deadlineIn}; after it
+   *     nothing is sent
    * @param message creates the request from its id
    */
   public void send(
@@ -323,11 +310,11 @@ public final class Requests {
    * regularly, by one thread.
    */
   public void tick() {
-    if (pending.isEmpty() && delayed.isEmpty()) {
+    if (pending.isEmpty()) {
       return;
     }
     long now = nanoClock.getAsLong();
-    runDelayed(now);
+
     List<Outcome> slow = new ArrayList<>();
     List<Pending> again = new ArrayList<>();
     pending.forEach(
@@ -345,37 +332,6 @@ public final class Requests {
         });
     slow.forEach(Outcome::slow);
     sendAgain(again);
-  }
-
-  /**
-   * Runs a task after some time, rounded to the next {@link #tick}, on its thread. Only for tasks
-   * of recent requests, because each tick visits all of them.
-   */
-  public void later(long delayMillis, Runnable task) {
-    at(deadlineIn(delayMillis), task);
-  }
-
-  /** As {@link #later}, at a deadline. */
-  public void at(long dueNanos, Runnable task) {
-    delayed.add(new Delayed(dueNanos, task));
-    needsTicks.run();
-  }
-
-  private record Delayed(long dueNanos, Runnable task) {}
-
-  private void runDelayed(long now) {
-    for (int i = delayed.size(); i > 0; i--) {
-      Delayed next = delayed.poll();
-      if (next == null) {
-        return;
-      }
-      if (now - next.dueNanos() >= 0) {
-        next.task().run();
-      } else {
-        delayed.add(next);
-        needsTicks.run();
-      }
-    }
   }
 
   /** Skips a node for this round if it accepts nothing. */

@@ -2,8 +2,8 @@ package dev.rondo.cluster.quorum;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Requests;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -19,28 +19,28 @@ public final class WaitPolicy {
   private static final long MAX_MILLIS = 1500;
 
   private final ClusterState state;
-  private final Requests requests;
+  private final Timers timers;
   private final long timeoutMillis;
 
-  public WaitPolicy(ClusterState state, Requests requests, long timeoutMillis) {
+  public WaitPolicy(ClusterState state, Timers timers, long timeoutMillis) {
     this.state = state;
-    this.requests = requests;
+    this.timers = timers;
     this.timeoutMillis = timeoutMillis;
   }
 
   /** The deadline of a request that begins now. */
   public long deadline() {
-    return requests.deadlineIn(timeoutMillis);
+    return timers.deadlineIn(timeoutMillis);
   }
 
-  /** When a request with a {@link #deadline} began, as in {@link Requests#monotonicMillis}. */
+  /** When a request with a {@link #deadline} began, as in {@link Timers#monotonicMillis}. */
   public long startMillis(long deadlineNanos) {
     return TimeUnit.NANOSECONDS.toMillis(deadlineNanos) - timeoutMillis;
   }
 
   /** The deadline of a request that is not to wait for replicas, because an earlier one has. */
   public long deadlineAfterWaiting() {
-    return requests.deadlineIn(leftMillis());
+    return timers.deadlineIn(leftMillis());
   }
 
   private long leftMillis() {
@@ -51,7 +51,7 @@ public final class WaitPolicy {
       ClusterException obstacle, List<NodeId> replicas, long deadlineNanos) {
 
     return obstacle.kind() == ClusterException.Kind.UNAVAILABLE
-        && requests.deadlineIn(leftMillis()) - deadlineNanos < 0
+        && timers.deadlineIn(leftMillis()) - deadlineNanos < 0
         && (obstacle instanceof UnknownTimeException
             || state.isRecovering()
             || replicas.stream()

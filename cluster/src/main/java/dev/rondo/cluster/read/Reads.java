@@ -3,6 +3,7 @@ package dev.rondo.cluster.read;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
@@ -41,6 +42,7 @@ public final class Reads {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
+  private final Timers timers;
   private final ReplicaClient client;
   private final ReplicaAvailability availability;
   private final SlotLeases leases;
@@ -52,6 +54,7 @@ public final class Reads {
       ClusterState state,
       Replica local,
       Requests requests,
+      Timers timers,
       ReplicaClient client,
       ReplicaAvailability availability,
       SlotLeases leases,
@@ -61,6 +64,7 @@ public final class Reads {
     this.state = state;
     this.local = local;
     this.requests = requests;
+    this.timers = timers;
     this.client = client;
     this.availability = availability;
     this.leases = leases;
@@ -161,7 +165,7 @@ public final class Reads {
 
   /** The present moment, for {@link #timeAt}. */
   public long monotonicMillis() {
-    return requests.monotonicMillis();
+    return timers.monotonicMillis();
   }
 
   /** The time of an earlier moment. It is counted back, because the clock may be corrected. */
@@ -238,7 +242,7 @@ public final class Reads {
       ClusterException refusal = availability.readers(level, requirement, replicas, candidates);
       if (refusal != null) {
         if (waitPolicy.isWorthWaiting(refusal, replicas, request.deadlineNanos())) {
-          requests.later(WaitPolicy.RECHECK_MILLIS, this::attempt);
+          timers.later(WaitPolicy.RECHECK_MILLIS, this::attempt);
         } else {
           done.failure(refusal);
         }
@@ -302,7 +306,7 @@ public final class Reads {
 
     @Override
     public void again() {
-      requests.later(1L << repetitions++, this::attempt);
+      timers.later(1L << repetitions++, this::attempt);
     }
 
     @Override
@@ -345,8 +349,8 @@ public final class Reads {
     private void attemptLater() {
       long millis = holderPauseMillis;
       holderPauseMillis = Math.min(2 * millis, WaitPolicy.RECHECK_MILLIS);
-      if (requests.deadlineIn(millis) - request.deadlineNanos() < 0) {
-        requests.later(millis, this::attempt);
+      if (timers.deadlineIn(millis) - request.deadlineNanos() < 0) {
+        timers.later(millis, this::attempt);
       } else {
         done.failure(new TermCheck.UncertainException());
       }

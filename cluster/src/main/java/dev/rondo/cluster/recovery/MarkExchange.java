@@ -1,6 +1,7 @@
 package dev.rondo.cluster.recovery;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
@@ -32,6 +33,7 @@ final class MarkExchange {
 
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final Marks marks;
   private final BiConsumer<NodeId, Message.MarkReply> judge;
   private final Runnable whenAnswered;
@@ -43,11 +45,13 @@ final class MarkExchange {
   MarkExchange(
       ClusterState state,
       Requests requests,
+      Timers timers,
       Marks marks,
       BiConsumer<NodeId, Message.MarkReply> judge,
       Runnable whenAnswered) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.marks = marks;
     this.judge = judge;
     this.whenAnswered = whenAnswered;
@@ -68,7 +72,7 @@ final class MarkExchange {
             member,
             state.addressOf(member),
             ConnectionClass.GOSSIP,
-            requests.deadlineIn(TIMEOUT_MILLIS),
+            timers.deadlineIn(TIMEOUT_MILLIS),
             id -> new Message.Mark(id, marks.toSend(member)),
             new ReplyCallback<>(
                 Message.MarkReply.class,
@@ -84,7 +88,7 @@ final class MarkExchange {
         isNeeded
             || last == null
             || last.mark() < marks.toSend(member)
-            || requests.monotonicMillis() >= peer.raiseMillis;
+            || timers.monotonicMillis() >= peer.raiseMillis;
     boolean begins = isDue && !peer.isAsked;
     peer.isAsked |= begins;
     return begins;
@@ -93,7 +97,7 @@ final class MarkExchange {
   private void answered(NodeId member, Peer peer, Message.MarkReply reply) {
     judge.accept(member, reply);
     synchronized (this) {
-      long now = requests.monotonicMillis();
+      long now = timers.monotonicMillis();
       if (now >= peer.raiseMillis || marks.isUnknown(member, reply.mark())) {
         marks.raise(member, reply.mark());
         peer.raiseMillis = now + RAISE_MILLIS;

@@ -4,11 +4,13 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.antientropy.PullRule;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.NodeAddress;
@@ -63,6 +65,7 @@ public final class Recovery {
       Replica local,
       HintStore hints,
       Requests requests,
+      Timers timers,
       Scheduler scheduler,
       Supplier<List<NodeId>> members,
       StateFile file,
@@ -102,7 +105,8 @@ public final class Recovery {
     this.state = uses.state();
     this.store = uses.local().store();
     this.marks = new Marks(uses.file(), store);
-    this.exchange = new MarkExchange(state, uses.requests(), marks, this::judge, this::answered);
+    this.exchange =
+        new MarkExchange(state, uses.requests(), uses.timers(), marks, this::judge, this::answered);
     this.flushedUpTo = ownFlushes().stream().mapToLong(Long::longValue).toArray();
     this.settledUpTo = store.settledUpTo();
     this.isMerging = store.mayHaveLostWrites() || marks.wentBack();
@@ -193,7 +197,7 @@ public final class Recovery {
   }
 
   private long now() {
-    return uses.requests().monotonicMillis();
+    return uses.timers().monotonicMillis();
   }
 
   /** A member whose rows are still to be merged only confirms the loss that is known. */
@@ -358,5 +362,14 @@ public final class Recovery {
   private void endFailed(Throwable cause) {
     LOG.warn("the merged rows cannot be forced to disk, trying again", cause);
     var unused = uses.scheduler().schedule(PeerMerge.PATIENCE_MILLIS, this::end);
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table
+        .on(Message.Mark.class, this::answer)
+        .on(
+            Message.Recover.class,
+            (from, asked, replyTo) -> table.handle(from, asked.request(), replyTo));
   }
 }

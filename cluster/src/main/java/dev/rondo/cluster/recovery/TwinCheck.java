@@ -3,6 +3,7 @@ package dev.rondo.cluster.recovery;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -18,7 +19,8 @@ import java.util.function.Consumer;
  * another process with the same id. It runs before any gossip, which would draw the twin's traffic
  * to this node.
  */
-public record TwinCheck(NodeId self, Transport transport, Requests requests, Scheduler scheduler) {
+public record TwinCheck(
+    NodeId self, Transport transport, Requests requests, Timers timers, Scheduler scheduler) {
   /** How long a node that has moved waits if its former address is silent. */
   private static final int PATIENCE_MILLIS = 1500;
 
@@ -42,7 +44,7 @@ public record TwinCheck(NodeId self, Transport transport, Requests requests, Sch
         self,
         former,
         ConnectionClass.GOSSIP,
-        requests.deadlineIn(PATIENCE_MILLIS),
+        timers.deadlineIn(PATIENCE_MILLIS),
         Message.Clock::new,
         new ReplyCallback<>(Message.ClockReply.class, Completions.always(decide)));
   }

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.relay;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.peer.ReplyCallback;
@@ -47,6 +48,7 @@ public final class Detours {
   private final RelayingTransport paths;
 
   private final Requests requests;
+  private final Timers timers;
 
   private final Map<NodeId, Watch> watches = new HashMap<>();
 
@@ -63,11 +65,12 @@ public final class Detours {
     }
   }
 
-  public Detours(NodeId self, RelayingTransport paths, Requests requests) {
+  public Detours(NodeId self, RelayingTransport paths, Requests requests, Timers timers) {
     this.self = self;
     this.paths = paths;
 
     this.requests = requests;
+    this.timers = timers;
   }
 
   /** Probes silent nodes, and changes paths. */
@@ -182,7 +185,7 @@ public final class Detours {
         node.id(),
         hop.busAddress(),
         ConnectionClass.GOSSIP,
-        requests.deadlineIn(PROBE_MILLIS),
+        timers.deadlineIn(PROBE_MILLIS),
         id -> paths.wrap(node.id(), ConnectionClass.GOSSIP, new Message.Clock(id), PROBE_MILLIS),
         new ReplyCallback<>(
             Message.Reply.class,

@@ -1,8 +1,10 @@
 package dev.rondo.cluster.relay;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
@@ -15,12 +17,15 @@ public final class RelayService {
 
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final RelayingTransport paths;
   private final Inbox inbox;
 
-  public RelayService(ClusterState state, Requests requests, RelayingTransport paths, Inbox inbox) {
+  public RelayService(
+      ClusterState state, Requests requests, Timers timers, RelayingTransport paths, Inbox inbox) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.paths = paths;
     this.inbox = inbox;
   }
@@ -55,7 +60,7 @@ public final class RelayService {
         relay.to(),
         state.addressOf(relay.to()),
         relay.connectionClass(),
-        requests.deadlineIn(relay.timeoutMillis()),
+        timers.deadlineIn(relay.timeoutMillis()),
         relay::withId,
         new Requests.Outcome() {
           /** The reply to a part may meet a failure, which has answered all parts. */
@@ -103,5 +108,12 @@ public final class RelayService {
     } else {
       requests.lost(relayed.id());
     }
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table
+        .on(Message.Relay.class, (from, relay, replyTo) -> receive(relay, replyTo))
+        .on(Message.RelayReply.class, (from, reply, replyTo) -> replied(from, reply));
   }
 }

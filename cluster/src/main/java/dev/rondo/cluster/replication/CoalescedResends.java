@@ -1,7 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.Timers;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class CoalescedResends {
   private final Map<Target, Waiting> underWay = new ConcurrentHashMap<>();
 
-  private final Requests requests;
+  private final Timers timers;
 
-  CoalescedResends(Requests requests) {
-    this.requests = requests;
+  CoalescedResends(Timers timers) {
+    this.timers = timers;
   }
 
   /** The replica checks only the lease that a transfer names. */
@@ -43,7 +43,7 @@ final class CoalescedResends {
   void write(
       Destination to, Key key, Consumer<Consumer<Written>> transfer, Consumer<Written> outcome) {
     Waiter<Consumer<Written>> waiter = new Waiter<>(outcome);
-    requests.at(to.deadlineNanos(), () -> waiter.end(open -> open.accept(Written.FAILED)));
+    timers.at(to.deadlineNanos(), () -> waiter.end(open -> open.accept(Written.FAILED)));
     Target target = new Target(to.node(), key, to.lease());
     boolean[] isFirst = {false};
     underWay.compute(

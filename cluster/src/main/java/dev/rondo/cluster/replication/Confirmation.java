@@ -1,6 +1,6 @@
 package dev.rondo.cluster.replication;
 
-import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
@@ -48,13 +48,13 @@ final class Confirmation {
   }
 
   /** All records were started. */
-  void started(Requests requests) {
+  void started(Timers timers) {
     synchronized (this) {
       if (isSent || statuses.length == 1) {
         return;
       }
     }
-    requests.later(SLOW_MILLIS, this::send);
+    timers.later(SLOW_MILLIS, this::send);
   }
 
   private void send() {

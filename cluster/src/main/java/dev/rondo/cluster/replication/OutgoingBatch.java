@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.ConnectionClass;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingBatch implements Requests.Outcome {
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final ReplicaClient client;
   private final ReplicaQueue stream;
   private final NodeId node;
@@ -30,11 +32,13 @@ final class OutgoingBatch implements Requests.Outcome {
   OutgoingBatch(
       ClusterState state,
       Requests requests,
+      Timers timers,
       ReplicaClient client,
       ReplicaQueue stream,
       Outgoing first) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.client = client;
     this.stream = stream;
     this.node = stream.node();
@@ -59,7 +63,7 @@ final class OutgoingBatch implements Requests.Outcome {
     if (!state.isLive(node)) {
       failed(Requests.Failure.UNSENT); // the suspicion has ended only the requests that were open
     } else if (travelsApart()) {
-      stream.ended(this, false, requests.deadlineIn(0));
+      stream.ended(this, false, timers.nowNanos());
       groups.forEach(group -> group.split().forEach(this::sendAlone));
     } else {
       boolean isEncoded = before != null && before.bytes.length > 0 && before.groups.equals(groups);
@@ -90,7 +94,7 @@ final class OutgoingBatch implements Requests.Outcome {
   @Override
   public void replied(Message.Reply reply) {
     Status[] statuses = ReplicaClient.statusesIn(reply, records.items().size());
-    stream.ended(this, areOk(statuses, 0, statuses.length), requests.deadlineIn(0));
+    stream.ended(this, areOk(statuses, 0, statuses.length), timers.nowNanos());
     int from = 0;
     for (Outgoing group : groups) {
       int to = from + group.records().items().size();
@@ -126,7 +130,7 @@ final class OutgoingBatch implements Requests.Outcome {
 
   @Override
   public void failed(Requests.Failure failure) {
-    stream.ended(this, false, requests.deadlineIn(0));
+    stream.ended(this, false, timers.nowNanos());
     groups.forEach(group -> group.answered(node, Written.of(failure)));
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.cluster.replication;
 import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.OtherCopies;
@@ -22,12 +23,15 @@ public final class PeerCopies implements OtherCopies {
   private final ClusterState state;
   private final ReplicaClient client;
   private final Requests requests;
+  private final Timers timers;
   private final long timeoutMillis;
 
-  public PeerCopies(ClusterState state, Replica local, Requests requests, long timeoutMillis) {
+  public PeerCopies(
+      ClusterState state, Replica local, Requests requests, Timers timers, long timeoutMillis) {
     this.state = state;
-    this.client = new ReplicaClient(state, local, requests);
+    this.client = new ReplicaClient(state, local, requests, timers);
     this.requests = requests;
+    this.timers = timers;
     this.timeoutMillis = timeoutMillis;
   }
 
@@ -38,7 +42,7 @@ public final class PeerCopies implements OtherCopies {
    *     missing
    */
   public void missing(NodeId node, Key key, Completion<Optional<byte[]>> done) {
-    client.missing(node, key, requests.deadlineIn(timeoutMillis), done);
+    client.missing(node, key, timers.deadlineIn(timeoutMillis), done);
   }
 
   @Override
@@ -55,7 +59,7 @@ public final class PeerCopies implements OtherCopies {
       done.failure(unavailable());
       return;
     }
-    long deadlineNanos = requests.deadlineIn(timeoutMillis);
+    long deadlineNanos = timers.deadlineIn(timeoutMillis);
     Answers.<Optional<Entry>>gather(
         others,
         (node, one) -> client.read(node, key, ReadKind.FULL_OR_OFFER, deadlineNanos, one),

@@ -6,6 +6,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.ReadKind;
@@ -142,5 +143,12 @@ public final class ReadService {
       case FULL_OR_OFFER -> local.encoding().encodeOrOffer(stored);
       case VERSION -> EntryCodec.encodeVersion(stored);
     };
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table
+        .on(Message.Read.class, this::read)
+        .on(Message.ReadChanges.class, (from, read, replyTo) -> readChanges(read, replyTo));
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.cluster.replication;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
@@ -38,15 +39,18 @@ public final class RemoteCopy implements RangeSource {
 
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final NodeId node;
   private final Key key;
   private final Pace pace;
   private final long epoch;
   private long snapshot = Message.ReadRanges.OPEN;
 
-  public RemoteCopy(ClusterState state, Requests requests, NodeId node, Key key, Pace pace) {
+  public RemoteCopy(
+      ClusterState state, Requests requests, Timers timers, NodeId node, Key key, Pace pace) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.node = node;
     this.key = key;
     this.pace = pace;
@@ -131,7 +135,7 @@ public final class RemoteCopy implements RangeSource {
         node,
         state.addressOf(node),
         ConnectionClass.BULK,
-        requests.deadlineIn(timeoutMillis),
+        timers.deadlineIn(timeoutMillis),
         id -> new Message.ReadRanges(id, snapshot, key, ranges),
         new ReplyCallback<>(Message.RangesReply.class, done, () -> state.isLive(node), () -> {}));
   }

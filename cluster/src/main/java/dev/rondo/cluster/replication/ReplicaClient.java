@@ -3,6 +3,7 @@ package dev.rondo.cluster.replication;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.ReplyCallback;
 import dev.rondo.cluster.peer.Requests;
@@ -43,17 +44,19 @@ public final class ReplicaClient {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
+  private final Timers timers;
   private final CoalescedResends shared;
   private final CoalescedResends fetches;
   private final MissedChanges missed;
 
-  public ReplicaClient(ClusterState state, Replica local, Requests requests) {
+  public ReplicaClient(ClusterState state, Replica local, Requests requests, Timers timers) {
     this.missed = new MissedChanges(local);
     this.state = state;
     this.local = local;
     this.requests = requests;
-    this.shared = new CoalescedResends(requests);
-    this.fetches = new CoalescedResends(requests);
+    this.timers = timers;
+    this.shared = new CoalescedResends(timers);
+    this.fetches = new CoalescedResends(timers);
   }
 
   public Replica local() {
@@ -61,7 +64,7 @@ public final class ReplicaClient {
   }
 
   RemoteCopy copy(NodeId node, Key key) {
-    return new RemoteCopy(state, requests, node, key, RemoteCopy.Pace.UNLIMITED);
+    return new RemoteCopy(state, requests, timers, node, key, RemoteCopy.Pace.UNLIMITED);
   }
 
   /** A whole entry as other replicas receive it. */
@@ -250,12 +253,12 @@ public final class ReplicaClient {
         Completions.of(
             merged -> waiter.end(open -> open.success(merged)),
             cause -> waiter.end(open -> open.failure(cause)));
-    requests.at(deadlineNanos, () -> once.failure(unavailable()));
+    timers.at(deadlineNanos, () -> once.failure(unavailable()));
     return once;
   }
 
   private void fetchNow(NodeId node, Key key, long deadlineNanos, Completion<Boolean> done) {
-    Completion<Boolean> once = until(requests.deadlineIn(MAX_FETCH_MILLIS), done);
+    Completion<Boolean> once = until(timers.deadlineIn(MAX_FETCH_MILLIS), done);
     local.stored(
         key,
         false,

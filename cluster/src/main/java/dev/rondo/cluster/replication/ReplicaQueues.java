@@ -1,6 +1,7 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
@@ -47,6 +48,7 @@ public final class ReplicaQueues {
 
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final Iterations iterations;
   private final ReplicaClient client;
   private final int busyWrites;
@@ -68,21 +70,23 @@ public final class ReplicaQueues {
   public ReplicaQueues(
       ClusterState state,
       Requests requests,
+      Timers timers,
       Iterations iterations,
       ReplicaClient client,
       int busyWrites) {
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.iterations = iterations;
     this.client = client;
     this.busyWrites = busyWrites;
-    this.periodBeganNanos = requests.deadlineIn(0);
+    this.periodBeganNanos = timers.nowNanos();
   }
 
   /** Adds the committed records of an iteration, and sends the batches that are due. */
   public void send(List<Shipment> shipments) {
     OutgoingBatch before = null;
-    for (OutgoingBatch batch : append(shipments, requests.deadlineIn(0))) {
+    for (OutgoingBatch batch : append(shipments, timers.nowNanos())) {
       batch.send(before);
       before = batch;
     }
@@ -130,7 +134,7 @@ public final class ReplicaQueues {
     } else {
       open.add(stream);
     }
-    stream.open(new OutgoingBatch(state, requests, client, stream, group), now);
+    stream.open(new OutgoingBatch(state, requests, timers, client, stream, group), now);
   }
 
   /** Makes streams due until enough prompt ones are, or all; first those that serve most writes. */

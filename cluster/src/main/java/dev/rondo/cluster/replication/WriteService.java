@@ -3,12 +3,14 @@ package dev.rondo.cluster.replication;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replica.IncomingRow;
 import dev.rondo.cluster.replica.Merges;
 import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.Message.Status;
@@ -49,6 +51,7 @@ public final class WriteService {
   private final ClusterState state;
   private final Replica local;
   private final Requests requests;
+  private final Timers timers;
   private final Hints hints;
   private final EarlyWrites earlyWrites;
   private final SlotLeases leases;
@@ -59,12 +62,14 @@ public final class WriteService {
       ClusterState state,
       Replica local,
       Requests requests,
+      Timers timers,
       Hints hints,
       EarlyWrites earlyWrites,
       SlotLeases leases) {
     this.state = state;
     this.local = local;
     this.requests = requests;
+    this.timers = timers;
     this.hints = hints;
     this.earlyWrites = earlyWrites;
     this.leases = leases;
@@ -96,7 +101,7 @@ public final class WriteService {
       new Merge(from, batch.epoch(), records.get(i), status -> confirmation.ended(index, status))
           .start(null);
     }
-    confirmation.started(requests);
+    confirmation.started(timers);
   }
 
   private void prefetch(List<IncomingRecord> records) {
@@ -194,7 +199,7 @@ public final class WriteService {
         return;
       }
       RemoteCopy copy =
-          new RemoteCopy(state, requests, sender, row.key(), RemoteCopy.Pace.UNLIMITED);
+          new RemoteCopy(state, requests, timers, sender, row.key(), RemoteCopy.Pace.UNLIMITED);
       Completion<Boolean> merged =
           Completions.then(
               this,
@@ -232,7 +237,7 @@ public final class WriteService {
       Status status = merged ? statusOfLeases() : Status.NEEDS_ENTRY;
       if (merged && pauseMillis > 0) {
         // Slows down the sender for the store. Only the reply waits, so deltas keep their order.
-        requests.later(pauseMillis, () -> answer.accept(status));
+        timers.later(pauseMillis, () -> answer.accept(status));
       } else {
         answer.accept(status);
       }
@@ -263,5 +268,10 @@ public final class WriteService {
       }
       return Status.OK;
     }
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(Message.Batch.class, this::write).on(Message.Write.class, this::write);
   }
 }

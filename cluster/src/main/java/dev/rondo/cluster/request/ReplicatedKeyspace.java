@@ -3,6 +3,7 @@ package dev.rondo.cluster.request;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.CoordinatorTakeover;
@@ -69,6 +70,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   private final Replica local;
 
   private final Requests requests;
+  private final Timers timers;
   private final ReplicaClient client;
   private final int replicas;
   private final ReplicaAvailability availability;
@@ -89,6 +91,7 @@ public final class ReplicatedKeyspace implements Keyspace {
       ClusterState state,
       Replica local,
       Requests requests,
+      Timers timers,
       Iterations iterations,
       Forwarder forwarder,
       Hints hints,
@@ -99,18 +102,20 @@ public final class ReplicatedKeyspace implements Keyspace {
     this.state = state;
     this.local = local;
     this.requests = requests;
+    this.timers = timers;
 
-    this.client = new ReplicaClient(state, local, requests);
+    this.client = new ReplicaClient(state, local, requests, timers);
     this.replicas = replicas;
     this.availability = new ReplicaAvailability(state, requests, settings.sloppy());
     this.leases = leases;
 
-    this.waitPolicy = new WaitPolicy(state, requests, settings.requestTimeoutMillis());
+    this.waitPolicy = new WaitPolicy(state, timers, settings.requestTimeoutMillis());
     this.reads =
         new Reads(
             state,
             local,
             requests,
+            timers,
             client,
             availability,
             leases,
@@ -120,7 +125,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     this.writes =
         new WriteAdmission(
             state,
-            requests,
+            timers,
             availability,
             leases,
             new CoordinatorTakeover(state, local, requests, leases, client, reads::merged),
@@ -129,6 +134,7 @@ public final class ReplicatedKeyspace implements Keyspace {
         new Replication(
             state,
             requests,
+            timers,
             iterations,
             client,
             hints,
@@ -139,7 +145,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     this.coordinated =
         new CoordinatedWrites(
             state,
-            requests,
+            timers,
             local,
             leases,
             unconfirmed,
@@ -147,13 +153,13 @@ public final class ReplicatedKeyspace implements Keyspace {
             writes,
             replication,
             this::awaitMark);
-    this.cloneDelivery = new CloneDelivery(state, requests, client, availability, waitPolicy);
+    this.cloneDelivery = new CloneDelivery(state, timers, client, availability, waitPolicy);
     this.transactions =
         new Transactions(
             new Parts(
                 state,
                 local,
-                requests,
+                timers,
                 forwarder,
                 waitPolicy,
                 availability,
@@ -414,7 +420,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     int had = availability.requirement(writeCopies, replicasOfLevel).total();
     new CopyCount(
             state, key, replicasOfLevel, had, version, wanted, entry -> entry.isExpired(now), done)
-        .start(client, requests.deadlineIn(timeoutMillis));
+        .start(client, timers.deadlineIn(timeoutMillis));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.ringchange;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.Membership;
 import dev.rondo.cluster.gossip.MembershipView;
@@ -14,6 +15,8 @@ import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.ring.TopologyCodec;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
+import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +41,7 @@ public final class PlanDriver {
   private final Membership membership;
   private final ClusterState state;
   private final Requests requests;
+  private final Timers timers;
   private final Plans plans;
   private final Predicate<Topology> isReadyHere;
   private final long joinTimeoutNanos;
@@ -75,6 +79,7 @@ public final class PlanDriver {
       Membership membership,
       ClusterState state,
       Requests requests,
+      Timers timers,
       Plans plans,
       Predicate<Topology> isReadyHere,
       long joinTimeoutNanos) {
@@ -83,6 +88,7 @@ public final class PlanDriver {
     this.membership = membership;
     this.state = state;
     this.requests = requests;
+    this.timers = timers;
     this.plans = plans;
     this.isReadyHere = isReadyHere;
     this.joinTimeoutNanos = joinTimeoutNanos;
@@ -168,7 +174,7 @@ public final class PlanDriver {
    * renewed them since the phase began.
    */
   private boolean leasesHaveEnded() {
-    return requests.deadlineIn(-SlotLeases.LONGEST_MILLIS) - epochSinceNanos >= 0;
+    return timers.deadlineIn(-SlotLeases.LONGEST_MILLIS) - epochSinceNanos >= 0;
   }
 
   private boolean isKeeper(Topology topology) {
@@ -204,7 +210,7 @@ public final class PlanDriver {
         node,
         state.addressOf(node),
         ConnectionClass.BULK,
-        requests.deadlineIn(TIMEOUT_MILLIS),
+        timers.deadlineIn(TIMEOUT_MILLIS),
         id -> new Message.TopologyUpdate(id, bytes),
         new ReplyCallback<>(
             Message.TopologyReply.class,
@@ -255,5 +261,10 @@ public final class PlanDriver {
       }
     }
     return true;
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(Message.TopologyUpdate.class, (from, ring, replyTo) -> replyTo.send(adopt(ring)));
   }
 }

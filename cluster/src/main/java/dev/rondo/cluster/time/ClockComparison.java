@@ -1,6 +1,7 @@
 package dev.rondo.cluster.time;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.gossip.Member;
 import dev.rondo.cluster.gossip.MembershipView;
 import dev.rondo.cluster.peer.ReplyCallback;
@@ -8,6 +9,7 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.time.ClockVote.PeerClock;
 import dev.rondo.cluster.transport.ConnectionClass;
+import dev.rondo.cluster.transport.Handlers;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import java.util.HashSet;
@@ -66,6 +68,7 @@ public final class ClockComparison {
   private final ClusterClock clock;
   private final Replica local;
   private final Requests requests;
+  private final Timers timers;
   private final LongSupplier nanoClock;
   private final Supplier<MembershipView> members;
   private final Supplier<List<NodeId>> ring;
@@ -101,6 +104,7 @@ public final class ClockComparison {
       ClusterClock clock,
       Replica local,
       Requests requests,
+      Timers timers,
       LongSupplier nanoClock,
       Supplier<MembershipView> members,
       Supplier<List<NodeId>> ring) {
@@ -108,6 +112,7 @@ public final class ClockComparison {
     this.clock = clock;
     this.local = local;
     this.requests = requests;
+    this.timers = timers;
     this.nanoClock = nanoClock;
     this.members = members;
     this.ring = ring;
@@ -218,7 +223,7 @@ public final class ClockComparison {
         member.id(),
         member.busAddress(),
         ConnectionClass.GOSSIP,
-        requests.deadlineIn(TIMEOUT_MILLIS),
+        timers.deadlineIn(TIMEOUT_MILLIS),
         Message.Clock::new,
         new ReplyCallback<>(
             Message.ClockReply.class,
@@ -338,5 +343,10 @@ public final class ClockComparison {
 
   private static String seconds(long millis) {
     return "%+.1f s".formatted(millis / 1000.0);
+  }
+
+  /** Registers the messages that this class handles. */
+  public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
+    table.on(Message.Clock.class, (from, question, replyTo) -> answer(question, replyTo));
   }
 }

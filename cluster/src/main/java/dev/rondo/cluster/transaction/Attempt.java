@@ -36,7 +36,7 @@ final class Attempt implements AutoCloseable {
     this.holders = holders;
     this.claimant = claimant;
     this.client = client;
-    this.renewalNanos = node.requests().deadlineIn(RENEWAL_MILLIS);
+    this.renewalNanos = node.timers().deadlineIn(RENEWAL_MILLIS);
   }
 
   /** A node has some keys for this attempt, or is about to. */
@@ -80,7 +80,7 @@ final class Attempt implements AutoCloseable {
       if (isClosed || nowNanos - renewalNanos < 0) {
         return;
       }
-      renewalNanos = node.requests().deadlineIn(RENEWAL_MILLIS);
+      renewalNanos = node.timers().deadlineIn(RENEWAL_MILLIS);
     }
     nodes().forEach(holder -> holders.tell(holder, new HolderRequest.Renew(claimant)));
   }

@@ -144,7 +144,7 @@ final class ClusterTransaction implements OpenTransaction {
       return;
     }
     attempt.nowMillis = node.local().nowMillis();
-    attempt.checkNanos = node.requests().deadlineIn(CHECK_MILLIS);
+    attempt.checkNanos = node.timers().deadlineIn(CHECK_MILLIS);
     done.success(true);
   }
 
@@ -194,12 +194,12 @@ final class ClusterTransaction implements OpenTransaction {
   public boolean isDoomed() {
     Current attempt = current();
     Inputs inputs = attempt.inputs;
-    if (node.requests().deadlineIn(0) - attempt.checkNanos >= 0
+    if (node.timers().nowNanos() - attempt.checkNanos >= 0
         && inputs.moments() > attempt.checkedMoments
         && !claims) {
       attempt.checkedMoments = inputs.moments();
       attempt.checkNanos =
-          node.requests().deadlineIn(CHECK_MILLIS * (1L + attempt.checkedMoments / 16));
+          node.timers().deadlineIn(CHECK_MILLIS * (1L + attempt.checkedMoments / 16));
       inputs.validate(
           inputs.versions(),
           false,
@@ -400,7 +400,7 @@ final class ClusterTransaction implements OpenTransaction {
       done.failure(cause);
     } else if (hasTime() && known.stream().allMatch(key -> maySucceedSoon(key.slot()))) {
       all.counts.repetitions.increment();
-      node.requests().later(Parts.RETRY_MILLIS, again);
+      node.timers().later(Parts.RETRY_MILLIS, again);
     } else {
       // also after a holder's timeout: nothing was changed
       done.failure(ClusterException.unavailable(String.valueOf(failure.getMessage())));

@@ -117,7 +117,7 @@ final class DirectWrites {
             done::success,
             cause -> {
               if (Parts.didNothing(cause) && node.hasTime(deadlineNanos)) {
-                node.requests()
+                node.timers()
                     .later(Parts.RETRY_MILLIS, () -> send(key, write, deadlineNanos, done));
               } else {
                 done.failure(cause);

@@ -68,7 +68,7 @@ final class Holdings {
     }
 
     private void renew() {
-      endNanos = node.requests().deadlineIn(LIFE_MILLIS);
+      endNanos = node.timers().deadlineIn(LIFE_MILLIS);
     }
 
     /** Keeps a tree until its key is released. */

@@ -79,7 +79,7 @@ final class LedgerService {
     finished
         .computeIfAbsent(
             mark.ledgerSlot(),
-            slot -> new Finished(node.requests().deadlineIn(FORGET_MILLIS), new ArrayList<>(1)))
+            slot -> new Finished(node.timers().deadlineIn(FORGET_MILLIS), new ArrayList<>(1)))
         .marks()
         .add(mark);
   }

@@ -43,7 +43,7 @@ final class OpenMarks {
 
   /** As {@link MarkedException.Waiting#await}. */
   void await(MarkedException marked, long deadlineNanos, Completion<Boolean> done) {
-    if (node.requests().deadlineIn(0) - deadlineNanos >= 0) {
+    if (node.timers().nowNanos() - deadlineNanos >= 0) {
       done.failure(marked);
       return;
     }
@@ -65,8 +65,7 @@ final class OpenMarks {
     resolver.resolve(
         key,
         mark,
-        Completions.of(
-            gone -> wake.run(), cause -> node.requests().later(Parts.RETRY_MILLIS, wake)));
+        Completions.of(gone -> wake.run(), cause -> node.timers().later(Parts.RETRY_MILLIS, wake)));
   }
 
   /** A mark has ended, or its end has failed; those that wait may run on this thread. */

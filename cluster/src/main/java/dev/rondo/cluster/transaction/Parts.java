@@ -1,13 +1,13 @@
 package dev.rondo.cluster.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.clone.CloneDelivery;
 import dev.rondo.cluster.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.coordinator.WriteAdmission;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.quorum.ReplicaAvailability;
 import dev.rondo.cluster.quorum.WaitPolicy;
@@ -25,7 +25,7 @@ import java.util.function.Function;
 public record Parts(
     ClusterState state,
     Replica local,
-    Requests requests,
+    Timers timers,
     Forwarder forwarder,
     WaitPolicy waitPolicy,
     ReplicaAvailability availability,
@@ -52,7 +52,7 @@ public record Parts(
 
   /** Whether there is time for a pause and another attempt. */
   boolean hasTime(long deadlineNanos) {
-    return requests.deadlineIn(RETRY_MILLIS) - deadlineNanos < 0;
+    return timers.deadlineIn(RETRY_MILLIS) - deadlineNanos < 0;
   }
 
   /** Divides items by their keys into those that one write can take. */

@@ -181,13 +181,13 @@ final class Resolver {
             },
             cause -> {
               if (node.hasTime(deadlineNanos)) {
-                node.requests()
+                node.timers()
                     .later(Parts.RETRY_MILLIS, () -> insist(mark, step, deadlineNanos, done));
                 return;
               }
               StuckTransaction what =
                   new StuckTransaction(mark, String.valueOf(cause.getMessage()));
-              lastFailure.set(new Failure(what, node.requests().deadlineIn(STUCK_MILLIS)));
+              lastFailure.set(new Failure(what, node.timers().deadlineIn(STUCK_MILLIS)));
               done.failure(cause);
             }));
   }
@@ -195,9 +195,7 @@ final class Resolver {
   /** The last transaction that this node has recently failed to end; null for none. */
   @Nullable StuckTransaction stuck() {
     Failure last = lastFailure.get();
-    return last != null && node.requests().deadlineIn(0) - last.forgetNanos() < 0
-        ? last.what()
-        : null;
+    return last != null && node.timers().nowNanos() - last.forgetNanos() < 0 ? last.what() : null;
   }
 
   /** One that claims nothing. */

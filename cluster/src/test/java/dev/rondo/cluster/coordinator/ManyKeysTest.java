@@ -52,7 +52,7 @@ class ManyKeysTest {
   }
 
   private ReplicaClient client() {
-    return new ReplicaClient(peers, peers.replica, peers.requests);
+    return new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
   }
 
   /** Answers the only message that was sent, and returns its rows. */
@@ -81,9 +81,7 @@ class ManyKeysTest {
     List<Written> outcomes = new ArrayList<>();
     client()
         .write(
-            new Destination(OTHER, null, 5, peers.requests.deadlineIn(1_000)),
-            record,
-            outcomes::add);
+            new Destination(OTHER, null, 5, peers.timers.deadlineIn(1_000)), record, outcomes::add);
     assertThat(answer(Message.Status.NEEDS_ENTRY)).hasSameSizeAs(KEYS);
     assertThat(answer(Message.Status.OK)).hasSameSizeAs(KEYS);
     assertThat(outcomes).containsExactly(Written.YES);

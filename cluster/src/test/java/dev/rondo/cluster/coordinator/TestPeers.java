@@ -1,6 +1,7 @@
 package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.Requests;
@@ -80,6 +81,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public final DiskStore store;
   public final Replica replica;
   public final Requests requests;
+  public final Timers timers;
   public long nowMillis;
   public Iterations iterations = new ImmediateIterations();
 
@@ -103,6 +105,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
             new Random(1));
     replica =
         new Replica(asSeen.apply(store), clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+    timers = new Timers(() -> nowMillis * 1_000_000, () -> {});
     requests = new Requests(this, () -> nowMillis * 1_000_000, limits, () -> {});
   }
 
@@ -171,6 +174,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** Lets time pass. */
   public void pass(long millis) {
     nowMillis += millis;
+    timers.tick();
     requests.tick();
   }
 
@@ -255,7 +259,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** What merges the writes of other nodes here. */
   public WriteService writeService(SlotLeases granted) {
     return new WriteService(
-        this, replica, requests, (target, key, row) -> true, (slot, epoch) -> {}, granted);
+        this, replica, requests, timers, (target, key, row) -> true, (slot, epoch) -> {}, granted);
   }
 
   /** A coordinator on this node, without retries. */
@@ -264,6 +268,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
         this,
         replica,
         requests,
+        timers,
         iterations,
         (to, command, done) -> {
           throw new AssertionError("nothing is claimed here");

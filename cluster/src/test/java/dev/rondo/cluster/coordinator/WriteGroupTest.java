@@ -46,8 +46,9 @@ final class WriteGroupTest {
         new Replication(
             peers,
             peers.requests,
+            peers.timers,
             loop,
-            new ReplicaClient(peers, peers.replica, peers.requests),
+            new ReplicaClient(peers, peers.replica, peers.requests, peers.timers),
             (target, key, row) -> peers.hints.add(target + " " + key),
             RequestSettings.DEFAULT.withSloppy(false).withBusyWrites(0),
             new ReplicaAvailability(peers, peers.requests, false),
@@ -86,7 +87,7 @@ final class WriteGroupTest {
     replication.replicate(
         new AppliedWrite<String>(
             AppliedWrite.Part.all(record),
-            WriteAdmission.Request.of(List.of(key), level, peers.requests.deadlineIn(leftMillis)),
+            WriteAdmission.Request.of(List.of(key), level, peers.timers.deadlineIn(leftMillis)),
             new SlotLeases.Lease(1, 2),
             level.isMajorityOf(3),
             UnconfirmedKeys.UNTRACKED,
@@ -123,7 +124,7 @@ final class WriteGroupTest {
 
   private void confirmAllAfter(long millis) {
     peers.pass(millis);
-    replication.streams().tick(peers.requests.deadlineIn(0));
+    replication.streams().tick(peers.timers.nowNanos());
     peers.takeSent().forEach(batch -> peers.answerWrite(batch, Status.OK));
   }
 

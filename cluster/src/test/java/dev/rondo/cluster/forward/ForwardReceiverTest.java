@@ -40,7 +40,7 @@ final class ForwardReceiverTest {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
     receiver =
         new ForwardReceiver(
-            peers.requests,
+            peers.timers,
             loop,
             (command, timeoutMillis, lateMillis, done) -> run(new String(command, US_ASCII), done));
   }

@@ -45,7 +45,7 @@ final class PeerForwarderTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     peers = new TestPeers(directory, LIMITS);
-    forwarder = new PeerForwarder(peers, peers.requests, loop, TIMEOUT_MILLIS);
+    forwarder = new PeerForwarder(peers, peers.requests, peers.timers, loop, TIMEOUT_MILLIS);
   }
 
   @AfterEach

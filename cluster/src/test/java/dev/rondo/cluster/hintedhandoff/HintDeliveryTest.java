@@ -37,7 +37,7 @@ class HintDeliveryTest {
   void open() {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
     hints = peers.store.hints();
-    replay = new HintDelivery(peers, peers.replica, hints, peers.requests, 2000);
+    replay = new HintDelivery(peers, peers.replica, hints, peers.requests, peers.timers, 2000);
   }
 
   @AfterEach

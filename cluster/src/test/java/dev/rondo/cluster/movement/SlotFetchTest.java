@@ -39,6 +39,7 @@ class SlotFetchTest {
             peers.store,
             peers.replica,
             peers.requests,
+            peers.timers,
             (delayMillis, task) -> {
               task.run();
               return () -> {};

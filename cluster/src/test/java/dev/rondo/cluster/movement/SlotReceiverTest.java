@@ -58,6 +58,7 @@ class SlotReceiverTest {
                 peers.store,
                 peers.replica,
                 peers.requests,
+                peers.timers,
                 (delayMillis, task) -> {
                   throw new AssertionError("nothing is tried again", null);
                 },
@@ -69,6 +70,7 @@ class SlotReceiverTest {
             peers,
             peers.replica,
             peers.requests,
+            peers.timers,
             (target, key, row) -> false,
             receiver::writtenEarly,
             SlotLeases.NONE);

@@ -3,6 +3,7 @@ package dev.rondo.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.Requests.Failure;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.Message;
@@ -26,6 +27,7 @@ class RequestsTest {
   private boolean patient;
   private boolean needsTicks;
   private long nowMillis;
+  private final Timers timers = new Timers(() -> nowMillis * 1_000_000, () -> needsTicks = true);
   private final Requests requests =
       new Requests(
           new Transport() {
@@ -46,7 +48,7 @@ class RequestsTest {
           () -> needsTicks = true);
 
   private void send(NodeId node, @Nullable NodeAddress address) {
-    send(node, address, requests.deadlineIn(100));
+    send(node, address, timers.deadlineIn(100));
   }
 
   private void send(NodeId node, @Nullable NodeAddress address, long deadlineNanos) {
@@ -81,6 +83,7 @@ class RequestsTest {
 
   private boolean needsAnotherTick() {
     needsTicks = false;
+    timers.tick();
     requests.tick();
     return needsTicks;
   }
@@ -97,7 +100,7 @@ class RequestsTest {
 
   @Test
   void asksForTicksUntilADelayedTaskRuns() {
-    requests.later(500, () -> told.add("ran"));
+    timers.later(500, () -> told.add("ran"));
     assertThat(needsTicks).isTrue();
     assertThat(needsAnotherTick()).isTrue();
 
@@ -112,7 +115,7 @@ class RequestsTest {
         ONE,
         ADDRESS,
         ConnectionClass.GOSSIP,
-        requests.deadlineIn(100),
+        timers.deadlineIn(100),
         Message.Clock::new,
         new ReplyCallback<>(Message.Reply.class, reply -> {}, () -> {}));
 
@@ -125,7 +128,7 @@ class RequestsTest {
         node,
         ADDRESS,
         ConnectionClass.DATA,
-        requests.deadlineIn(100),
+        timers.deadlineIn(100),
         id -> new Message.Write(id, 1, KEY, new byte[bytes], null),
         new Requests.Outcome() {
           @Override
@@ -188,12 +191,15 @@ class RequestsTest {
     send(ONE, ADDRESS);
     send(TWO, ADDRESS);
     nowMillis += 8;
+    timers.tick();
     requests.tick();
     assertThat(told).isEmpty();
     nowMillis += 6;
+    timers.tick();
     requests.tick();
     assertThat(told).containsExactly("slow");
     nowMillis += 40;
+    timers.tick();
     requests.tick();
     assertThat(told).containsExactly("slow", "slow");
   }
@@ -250,14 +256,18 @@ class RequestsTest {
     connected = false;
     send(ONE, ADDRESS);
     nowMillis = 5;
+    timers.tick();
     requests.tick();
     connected = true;
     nowMillis = 10;
+    timers.tick();
     requests.tick();
     nowMillis = 15;
+    timers.tick();
     requests.tick();
     assertThat(sent).hasSize(3);
     requests.unsent(1);
+    timers.tick();
     requests.tick();
     assertThat(sent).hasSize(4);
     assertThat(told).isEmpty();
@@ -275,11 +285,13 @@ class RequestsTest {
     requests.disconnected(TWO);
     assertThat(told).containsExactly("BROKEN");
     patient = false; // believed to be gone
+    timers.tick();
     requests.tick();
     assertThat(told).containsExactly("BROKEN", "UNSENT");
     patient = true;
-    send(ONE, ADDRESS, requests.deadlineIn(10));
+    send(ONE, ADDRESS, timers.deadlineIn(10));
     nowMillis = 10;
+    timers.tick();
     requests.tick();
     assertThat(told).containsExactly("BROKEN", "UNSENT", "LATE");
     assertThat(requests.inFlight()).isZero();
@@ -287,7 +299,7 @@ class RequestsTest {
 
   @Test
   void nothingIsSentAfterDeadline() {
-    long deadline = requests.deadlineIn(5);
+    long deadline = timers.deadlineIn(5);
     nowMillis = 5;
     send(ONE, ADDRESS, deadline);
 
@@ -311,6 +323,7 @@ class RequestsTest {
     send(ONE, ADDRESS);
 
     for (nowMillis = 0; nowMillis <= 200; nowMillis += 10) {
+      timers.tick();
       requests.tick();
     }
 

@@ -18,12 +18,12 @@ class CoalescedResendsTest {
   void writeFailsAtItsOwnDeadline(@TempDir Path directory) {
     TestPeers peers = new TestPeers(directory, InFlightLimits.DEFAULT);
     try {
-      CoalescedResends shared = new CoalescedResends(peers.requests);
+      CoalescedResends shared = new CoalescedResends(peers.timers);
       List<Consumer<Written>> transfers = new ArrayList<>();
       List<String> ended = new ArrayList<>();
       for (int millis : new int[] {100, 200, 300}) {
         shared.write(
-            new Destination(new NodeId(1), peers.requests.deadlineIn(millis)),
+            new Destination(new NodeId(1), peers.timers.deadlineIn(millis)),
             TestPeers.key("k"),
             transfers::add,
             Written.to(

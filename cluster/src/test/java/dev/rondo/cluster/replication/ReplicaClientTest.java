@@ -42,12 +42,12 @@ final class ReplicaClientTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
-    client = new ReplicaClient(peers, peers.replica, peers.requests);
+    client = new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
     CompletableFuture<Boolean> merged = new CompletableFuture<>();
     client.mergeHere(
         KEY,
         ENTRY,
-        peers.requests.deadlineIn(1000),
+        peers.timers.deadlineIn(1000),
         Completions.of(merged::complete, merged::completeExceptionally));
     assertThat(merged.join()).isTrue();
   }
@@ -58,7 +58,7 @@ final class ReplicaClientTest {
   }
 
   private void writeOwn(long lease) {
-    Destination to = new Destination(REPLICA, null, lease, peers.requests.deadlineIn(1000));
+    Destination to = new Destination(REPLICA, null, lease, peers.timers.deadlineIn(1000));
     client.writeOwn(to, KEY, result -> results.add(lease + " " + result));
   }
 
@@ -120,7 +120,7 @@ final class ReplicaClientTest {
     client.fetchMissed(
         REPLICA,
         KEY,
-        peers.requests.deadlineIn(1000),
+        peers.timers.deadlineIn(1000),
         Completions.of(fetched::complete, fetched::completeExceptionally));
     Message.ReadChanges question = (Message.ReadChanges) peers.sent.remove(0).message();
     peers.requests.replied(REPLICA, new Message.ReadReply(question.id(), Status.OK, missing));

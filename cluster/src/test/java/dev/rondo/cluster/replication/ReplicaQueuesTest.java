@@ -53,8 +53,8 @@ final class ReplicaQueuesTest {
   void becomeBusy(@TempDir Path directory) {
     peers = new TestPeers(directory, InFlightLimits.DEFAULT);
     peers.far = Set.of(FAR);
-    ReplicaClient client = new ReplicaClient(peers, peers.replica, peers.requests);
-    streams = new ReplicaQueues(peers, peers.requests, loop, client, 1);
+    ReplicaClient client = new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
+    streams = new ReplicaQueues(peers, peers.requests, peers.timers, loop, client, 1);
     assertThat(send(write("x", B, C), write("y", D, FAR))).hasSize(4);
     pass(PERIOD_MILLIS);
   }
@@ -67,8 +67,7 @@ final class ReplicaQueuesTest {
   /** A write that needs one of its replicas. */
   private Shipment write(String key, NodeId... replicas) {
     WriteRecord record = WriteRecord.of(new KeyedRow(TestPeers.key(key), new byte[1]));
-    RecordRun run =
-        new RecordRun(1, peers.requests.deadlineIn(2000), new BatchCodec.Item(1, record));
+    RecordRun run = new RecordRun(1, peers.timers.deadlineIn(2000), new BatchCodec.Item(1, record));
     Consumer<Written> result =
         written -> {
           if (written != Written.YES) {
@@ -85,7 +84,7 @@ final class ReplicaQueuesTest {
 
   private List<String> pass(long millis) {
     peers.pass(millis);
-    streams.tick(peers.requests.deadlineIn(0));
+    streams.tick(peers.timers.nowNanos());
     return answer(Status.OK);
   }
 

@@ -64,10 +64,12 @@ import dev.rondo.server.routing.ClusterWideSettings;
 import dev.rondo.server.routing.EventBroadcast;
 import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
+import dev.rondo.server.routing.KeyspaceService;
 import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
+import dev.rondo.server.routing.SubscriberService;
 import dev.rondo.server.support.catalog.Exchange;
 import dev.rondo.server.support.process.ThreadScheduler;
 import dev.rondo.server.support.process.WholeFile;
@@ -383,17 +385,23 @@ final class ClusterMember implements OtherNodes {
             dispatcher.forOtherNodes(base.replica().keyspace()),
             base.replica(),
             clients.pause(),
-            clients.subscriptions(),
-            awaited,
-            settings.events(),
             remoteTracking,
-            libraries,
-            users,
-            logbook,
             clock,
             config.get(StorageSettings.DATABASES),
             new NetworkConfig(config).requestLimits(),
-            routing);
+            routing,
+            List.of(
+                new KeyspaceService(
+                    base.replica(),
+                    awaited,
+                    clients.pause(),
+                    clock,
+                    config.get(StorageSettings.DATABASES)),
+                new SubscriberService(clients.subscriptions()),
+                settings.events(),
+                libraries,
+                users,
+                logbook));
     bus.start(node);
     node.start();
     beginExpiry();

@@ -8,6 +8,7 @@ import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Each node also asks the others in turn for a newer catalog, at its start and then every second,
  * so a node that was unreachable receives changes.
  */
-public final class CatalogExchange implements Exchange {
+public final class CatalogExchange implements RequestHandlers.Feature, Exchange {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogExchange.class);
   private static final long PAUSE_MILLIS = 1000;
 
@@ -30,6 +31,7 @@ public final class CatalogExchange implements Exchange {
   private final String name;
   private final Function<byte[], ForwardRequest> showing;
   private final Function<String, ForwardRequest> asking;
+  private final BiConsumer<CatalogExchange, RequestHandlers> handlers;
   private final Predicate<NodeId> knowsIt;
   private final Peers peers;
   private final Executor background;
@@ -40,6 +42,7 @@ public final class CatalogExchange implements Exchange {
   /**
    * @param showing the request that sends a catalog
    * @param asking the request that asks for a catalog, given the digest of the local one
+   * @param handlers registers both requests
    * @param knowsIt whether a node knows these requests
    * @param background merges other nodes' catalogs, which writes to the disk
    */
@@ -47,6 +50,7 @@ public final class CatalogExchange implements Exchange {
       String name,
       Function<byte[], ForwardRequest> showing,
       Function<String, ForwardRequest> asking,
+      BiConsumer<CatalogExchange, RequestHandlers> handlers,
       Predicate<NodeId> knowsIt,
       Peers peers,
       Executor background,
@@ -54,6 +58,7 @@ public final class CatalogExchange implements Exchange {
     this.name = name;
     this.showing = showing;
     this.asking = asking;
+    this.handlers = handlers;
     this.knowsIt = knowsIt;
     this.peers = peers;
     this.background = background;
@@ -67,6 +72,12 @@ public final class CatalogExchange implements Exchange {
         "libraries of functions",
         ForwardRequest.Libraries::new,
         ForwardRequest.MissedLibraries::new,
+        (own, table) ->
+            table
+                .on(ForwardRequest.Libraries.class, (at, m, done) -> own.merge(m.catalog(), done))
+                .on(
+                    ForwardRequest.MissedLibraries.class,
+                    (at, m, done) -> done.success(own.missedBy(m.digest()))),
         node -> true,
         peers,
         background,
@@ -79,6 +90,12 @@ public final class CatalogExchange implements Exchange {
         "users",
         ForwardRequest.Users::new,
         ForwardRequest.MissedUsers::new,
+        (own, table) ->
+            table
+                .on(ForwardRequest.Users.class, (at, m, done) -> own.merge(m.catalog(), done))
+                .on(
+                    ForwardRequest.MissedUsers.class,
+                    (at, m, done) -> done.success(own.missedBy(m.digest()))),
         node -> true,
         peers,
         background,
@@ -91,6 +108,12 @@ public final class CatalogExchange implements Exchange {
         "logbook",
         ForwardRequest.Logbook::new,
         ForwardRequest.MissedLogbook::new,
+        (own, table) ->
+            table
+                .on(ForwardRequest.Logbook.class, (at, m, done) -> own.merge(m.catalog(), done))
+                .on(
+                    ForwardRequest.MissedLogbook.class,
+                    (at, m, done) -> done.success(own.missedBy(m.digest()))),
         peers.state()::isUpgraded,
         peers,
         background,
@@ -164,5 +187,10 @@ public final class CatalogExchange implements Exchange {
   /** The whole catalog if another node's digest differs from the local one; otherwise empty. */
   byte[] missedBy(String digest) {
     return digest.equals(catalog.digest()) ? NOTHING : catalog.bytes();
+  }
+
+  @Override
+  public void addHandlers(RequestHandlers table) {
+    handlers.accept(this, table);
   }
 }

@@ -8,7 +8,6 @@ import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.transport.Handlers;
-import dev.rondo.cluster.transport.Handlers.Handler;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;
@@ -29,42 +28,23 @@ import dev.rondo.server.edge.acl.ForeignAccounts;
 import dev.rondo.server.edge.consistency.ConsistencyChoice;
 import dev.rondo.server.edge.session.ClientPause;
 import dev.rondo.server.edge.session.Session;
-import dev.rondo.server.edge.session.Subscriptions;
-import dev.rondo.server.feature.blocking.AwaitedKeys;
-import dev.rondo.server.routing.ForwardRequest.Await;
 import dev.rondo.server.routing.ForwardRequest.Caller;
-import dev.rondo.server.routing.ForwardRequest.Changed;
-import dev.rondo.server.routing.ForwardRequest.Count;
-import dev.rondo.server.routing.ForwardRequest.EventSetting;
-import dev.rondo.server.routing.ForwardRequest.Events;
-import dev.rondo.server.routing.ForwardRequest.Flush;
-import dev.rondo.server.routing.ForwardRequest.Libraries;
 import dev.rondo.server.routing.ForwardRequest.LongRead;
-import dev.rondo.server.routing.ForwardRequest.MissedLibraries;
-import dev.rondo.server.routing.ForwardRequest.MissedUsers;
 import dev.rondo.server.routing.ForwardRequest.NextPart;
 import dev.rondo.server.routing.ForwardRequest.NoLoop;
-import dev.rondo.server.routing.ForwardRequest.Page;
-import dev.rondo.server.routing.ForwardRequest.Publish;
-import dev.rondo.server.routing.ForwardRequest.Subscribers;
-import dev.rondo.server.routing.ForwardRequest.Time;
 import dev.rondo.server.routing.ForwardRequest.Transaction;
-import dev.rondo.server.routing.ForwardRequest.Users;
-import dev.rondo.server.routing.ForwardRequest.Watch;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the requests that other nodes forward to this one. Thread-safe. The transport commits before
- * it sends the reply.
+ * Runs the commands that other nodes forward to this one, and passes other requests to the features
+ * that registered them. Thread-safe. The transport commits before it sends the reply.
  *
  * <p>Neither dispatcher has a routing: a request for another coordinator fails, and names that
  * node. Only commands that a router would forward are accepted.
@@ -85,13 +65,7 @@ public final class ForwardService implements ForwardHandler {
   private final Dispatcher local;
   private final Replica replica;
   private final ClientPause pause;
-  private final Subscriptions subscriptions;
-  private final AwaitedKeys awaited;
-  private final SharedEventSetting eventSetting;
   private final RemoteTracking remoteTracking;
-  private final CatalogExchange libraries;
-  private final CatalogExchange users;
-  private final CatalogExchange logbook;
   private final ForeignAccounts accounts = new ForeignAccounts();
   private final Account unrestricted = Account.unrestricted();
   private final ForwardedOrders orders = new ForwardedOrders();
@@ -100,54 +74,43 @@ public final class ForwardService implements ForwardHandler {
   private final int databases;
   private final Supplier<RequestLimits> limits;
   private final RoutingSettings settings;
-  private final Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers = handlers();
+  private final Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers;
+  private final RequestChecks checks;
 
   /**
    * @param coordinating runs commands on the cluster's keyspace; without routing
    * @param local runs commands on this node's own copies; without routing
    * @param replica this node's own copies
    * @param pause the CLIENT PAUSE state that both dispatchers share
-   * @param subscriptions of this node's clients
-   * @param awaited serves long polls for this node's copies
-   * @param eventSetting receives {@code notify-keyspace-events} from other nodes
    * @param remoteTracking for clients that cache what they read
-   * @param libraries exchanges function libraries
-   * @param users exchanges the changes that commands made to users
    * @param databases how many there are
    * @param limits the size limits of a command, as if it came from a client
+   * @param features answer all requests that are neither commands nor those of {@code
+   *     remoteTracking}
    */
   public ForwardService(
       Dispatcher coordinating,
       Dispatcher local,
       Replica replica,
       ClientPause pause,
-      Subscriptions subscriptions,
-      AwaitedKeys awaited,
-      SharedEventSetting eventSetting,
       RemoteTracking remoteTracking,
-      CatalogExchange libraries,
-      CatalogExchange users,
-      CatalogExchange logbook,
       InstantSource clock,
       int databases,
       Supplier<RequestLimits> limits,
-      RoutingSettings settings) {
+      RoutingSettings settings,
+      List<RequestHandlers.Feature> features) {
     this.coordinating = coordinating;
     this.local = local;
     this.replica = replica;
     this.pause = pause;
-    this.subscriptions = subscriptions;
-    this.awaited = awaited;
-    this.eventSetting = eventSetting;
     this.remoteTracking = remoteTracking;
-    this.libraries = libraries;
-    this.users = users;
-    this.logbook = logbook;
     this.clock = clock;
     this.databases = databases;
     this.limits = limits;
     this.settings = settings;
     this.longReplies = new LongReplies(clock, replica::nextHybridTime);
+    this.checks = new RequestChecks(pause, clock, databases);
+    this.handlers = handlers(features);
   }
 
   /** Ends the long replies that are not read any more; called regularly. */
@@ -183,78 +146,18 @@ public final class ForwardService implements ForwardHandler {
     coordinating.keyspace().prefetch(keys, true);
   }
 
-  /**
-   * @param timeoutMillis after which the sender no longer waits
-   * @param lateMillis how much longer than usual the request took to arrive
-   * @param origin names the changes of a client with NOLOOP; otherwise 0
-   */
-  private record Arrival(long millis, int timeoutMillis, long lateMillis, long origin) {
-    long deadlineMillis() {
-      return millis + timeoutMillis;
-    }
-  }
-
-  private Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers() {
-    return new Handlers<ForwardRequest, Arrival, Completion<byte[]>>(ForwardRequest.class)
+  private Handlers<ForwardRequest, Arrival, Completion<byte[]>> handlers(
+      List<RequestHandlers.Feature> features) {
+    RequestHandlers table = new RequestHandlers();
+    remoteTracking.addHandlers(table);
+    features.forEach(feature -> feature.addHandlers(table));
+    return table
         .on(ForwardRequest.Command.class, this::command)
         .on(Transaction.class, this::transaction)
         .on(NoLoop.class, this::noLoop)
         .on(LongRead.class, this::longRead)
         .on(NextPart.class, (at, next, done) -> longReplies.next(next.number(), done))
-        .on(Page.class, (at, page, done) -> page(page, done))
-        .on(Count.class, number(count -> replica.keyspace().size(checkDatabase(count.database()))))
-        .on(Time.class, number(time -> replica.nextHybridTime()))
-        .on(Flush.class, this::flush)
-        .on(Publish.class, notice(m -> subscriptions.publish(m.kind(), m.channel(), m.message())))
-        .on(Subscribers.class, (at, asked, done) -> subscribers(asked, done))
-        .on(Events.class, notice(m -> m.notifications().forEach(e -> e.publish(subscriptions))))
-        .on(EventSetting.class, notice(m -> eventSetting.heard(m.setting(), m.time())))
-        .on(Watch.class, number(watch -> remoteTracking.watched(watch.watcher()) ? 1 : 0))
-        .on(Changed.class, notice(changed -> remoteTracking.heard(changed.keys())))
-        .on(Await.class, (at, await, done) -> await(await, done))
-        .on(Libraries.class, (at, shown, done) -> libraries.merge(shown.catalog(), done))
-        .on(MissedLibraries.class, (at, m, done) -> done.success(libraries.missedBy(m.digest())))
-        .on(Users.class, (at, shown, done) -> users.merge(shown.catalog(), done))
-        .on(MissedUsers.class, (at, m, done) -> done.success(users.missedBy(m.digest())))
-        .on(ForwardRequest.Logbook.class, (at, shown, done) -> logbook.merge(shown.catalog(), done))
-        .on(
-            ForwardRequest.MissedLogbook.class,
-            (at, m, done) -> done.success(logbook.missedBy(m.digest())))
         .complete();
-  }
-
-  private static <T> Handler<T, Arrival, Completion<byte[]>> number(ToLongFunction<T> answer) {
-    return (at, asked, done) -> done.success(ForwardReplyCodec.number(answer.applyAsLong(asked)));
-  }
-
-  private static <T> Handler<T, Arrival, Completion<byte[]>> notice(Consumer<T> listener) {
-    return (at, notice, done) -> {
-      listener.accept(notice);
-      done.success(NOTHING);
-    };
-  }
-
-  private void page(Page page, Completion<byte[]> done) {
-    ScanRun.read(
-        replica.keyspace(),
-        checkDatabase(page.database()),
-        page.cursor(),
-        page.maxKeys(),
-        page.lastSlot(),
-        Completions.map(done, ForwardReplyCodec::page));
-  }
-
-  private void subscribers(Subscribers asked, Completion<byte[]> done) {
-    done.success(ForwardReplyCodec.counts(subscriptions.subscribers(asked.kind(), asked.names())));
-  }
-
-  private void await(Await await, Completion<byte[]> done) {
-    checkDatabase(await.waitTarget().key().database());
-    awaited.await(
-        await.waitTarget(),
-        await.seen(),
-        await.timeoutMillis(),
-        Completions.map(done, ForwardReplyCodec::number));
   }
 
   private void noLoop(Arrival at, NoLoop noLoop, Completion<byte[]> done) {
@@ -339,25 +242,13 @@ public final class ForwardService implements ForwardHandler {
       if (command.spec().takesTurn()) {
         session.reserveTurn(); // the client's next write may not be held back
       }
-      afterPause(
+      checks.afterPause(
           deadlineMillis,
           () -> dispatch(dispatcher, session, command, caller, deadlineMillis, target, done),
           Completions.after(session::endReservedTurn, done));
     } else {
       session.endReservedTurn(); // a refused command has not taken the turn
     }
-  }
-
-  /** Continues when CLIENT PAUSE ends, unless the request has timed out. */
-  private void afterPause(long deadlineMillis, Runnable goOn, Completion<byte[]> done) {
-    pause.whenOver(
-        () -> {
-          if (clock.millis() > deadlineMillis) {
-            done.failure(unavailable("commands are held back by CLIENT PAUSE"));
-          } else {
-            goOn.run();
-          }
-        });
   }
 
   private ReplyTarget target(Session session, Caller caller, Completion<byte[]> done) {
@@ -435,7 +326,7 @@ public final class ForwardService implements ForwardHandler {
       commands.add(queued);
     }
     for (Key key : request.watched().keys()) {
-      checkDatabase(key.database());
+      checks.checkDatabase(key.database());
     }
     QueuedTransaction transaction =
         new QueuedTransaction(request.caller().database(), commands, request.watched());
@@ -462,7 +353,7 @@ public final class ForwardService implements ForwardHandler {
       Completion<byte[]> done) {
     ClientPause.Mode mode = pause.mode();
     if (mode == ClientPause.Mode.ALL || (mode == ClientPause.Mode.WRITE && writes)) {
-      afterPause(
+      checks.afterPause(
           deadlineMillis,
           () -> run(transaction, writes, session, caller, deadlineMillis, done),
           done);
@@ -501,22 +392,10 @@ public final class ForwardService implements ForwardHandler {
     return ForwardReplyCodec.done(replies.buffer().takeBytes(), replies.lengths());
   }
 
-  // Flushing databases.
-
-  private void flush(Arrival at, Flush request, Completion<byte[]> done) {
-    request.databases().forEach(this::checkDatabase);
-    if (pause.mode() == ClientPause.Mode.NONE) {
-      ClusterFlush.here(
-          replica, request.databases(), request.upTo(), Completions.map(done, flushed -> NOTHING));
-    } else {
-      afterPause(at.deadlineMillis(), () -> flush(at, request, done), done);
-    }
-  }
-
   // Shared helpers.
 
   private Session session(Arrival at, Caller caller) {
-    checkDatabase(caller.database());
+    checks.checkDatabase(caller.database());
     Session session =
         new Session(
             NO_CLIENT_ID,
@@ -547,13 +426,6 @@ public final class ForwardService implements ForwardHandler {
       long since = caller.since() == 0 ? sent : Math.min(sent, caller.since());
       session.retryGuard(new RetryGuard(since, true));
     }
-  }
-
-  private int checkDatabase(int database) {
-    if (database >= databases) {
-      throw new MalformedForwardException("no database " + database);
-    }
-    return database;
   }
 
   /**

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * others when they are live again; the latest one wins. Until then, each node uses its config file.
  * Thread-safe.
  */
-public final class SharedEventSetting {
+public final class SharedEventSetting implements RequestHandlers.Feature {
 
   private final Peers peers;
   private final LongSupplier nextTime;
@@ -94,5 +94,10 @@ public final class SharedEventSetting {
       time = setAt;
     }
     send(fresh, text, time, () -> {});
+  }
+
+  @Override
+  public void addHandlers(RequestHandlers table) {
+    table.notice(ForwardRequest.EventSetting.class, m -> heard(m.setting(), m.time()));
   }
 }

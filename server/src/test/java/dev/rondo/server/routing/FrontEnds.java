@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.peer.ClusterState;
@@ -203,6 +204,7 @@ final class FrontEnds implements AutoCloseable {
     private final DiskStore store;
     final Replica replica;
     private final Requests requests;
+    private final Timers timers;
     private final ReplicatedKeyspace coordinator;
     private final ReadService reads;
     private final WriteService writes;
@@ -219,6 +221,7 @@ final class FrontEnds implements AutoCloseable {
               new Random(number));
       this.id = new NodeId(store.actor());
       this.replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+      this.timers = new Timers(nanos::get, () -> {});
       this.requests = new Requests(this, nanos::get, InFlightLimits.DEFAULT, () -> {});
       this.session = newSession();
       coordinator =
@@ -226,6 +229,7 @@ final class FrontEnds implements AutoCloseable {
               this,
               replica,
               requests,
+              timers,
               iterations,
               this,
               (target, key, row) -> true,
@@ -243,6 +247,7 @@ final class FrontEnds implements AutoCloseable {
               this,
               replica,
               requests,
+              timers,
               (target, key, row) -> true,
               (slot, epoch) -> {},
               SlotLeases.NONE);
@@ -284,20 +289,23 @@ final class FrontEnds implements AutoCloseable {
                   () -> policy),
               replica,
               pause,
-              subscriptions,
-              new AwaitedKeys(this, replica),
-              new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
               new RemoteTracking(peers, 3, PutListener.NONE, () -> {}),
-              CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
-              CatalogExchange.ofUsers(peers, Runnable::run, sharedUsers),
-              CatalogExchange.ofLogbook(
-                  peers,
-                  Runnable::run,
-                  new Logbook(new MemoryFile(), replica::nextHybridTime, peers.state().self())),
               clock,
               DATABASES,
               () -> RequestLimits.DEFAULT,
-              RoutingSettings.DEFAULT);
+              RoutingSettings.DEFAULT,
+              List.of(
+                  new KeyspaceService(
+                      replica, new AwaitedKeys(this, replica), pause, clock, DATABASES),
+                  new SubscriberService(subscriptions),
+                  new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
+                  CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
+                  CatalogExchange.ofUsers(peers, Runnable::run, sharedUsers),
+                  CatalogExchange.ofLogbook(
+                      peers,
+                      Runnable::run,
+                      new Logbook(
+                          new MemoryFile(), replica::nextHybridTime, peers.state().self()))));
     }
 
     Session newSession() {

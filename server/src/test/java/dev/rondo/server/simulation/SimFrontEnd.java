@@ -46,11 +46,13 @@ import dev.rondo.server.routing.CatalogExchange;
 import dev.rondo.server.routing.ClusterRouting;
 import dev.rondo.server.routing.FanOutKeyspace;
 import dev.rondo.server.routing.ForwardService;
+import dev.rondo.server.routing.KeyspaceService;
 import dev.rondo.server.routing.Peers;
 import dev.rondo.server.routing.RemoteKeys;
 import dev.rondo.server.routing.RemoteTracking;
 import dev.rondo.server.routing.RoutingSettings;
 import dev.rondo.server.routing.SharedEventSetting;
+import dev.rondo.server.routing.SubscriberService;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;
 import java.util.List;
@@ -157,20 +159,21 @@ final class SimFrontEnd implements ForwardHandler {
         dispatcher.forOtherNodes(replica.keyspace()),
         replica,
         pause,
-        new Subscriptions(),
-        awaited,
-        new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
         new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {}),
-        CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
-        CatalogExchange.ofUsers(peers, Runnable::run, users),
-        CatalogExchange.ofLogbook(
-            peers,
-            Runnable::run,
-            new Logbook(new MemoryFile(), replica::nextHybridTime, new NodeId(1))),
         clock,
         DATABASES,
         () -> RequestLimits.DEFAULT,
-        RoutingSettings.DEFAULT);
+        RoutingSettings.DEFAULT,
+        List.of(
+            new KeyspaceService(replica, awaited, pause, clock, DATABASES),
+            new SubscriberService(new Subscriptions()),
+            new SharedEventSetting(peers, replica::nextHybridTime, setting -> {}),
+            CatalogExchange.ofLibraries(peers, Runnable::run, libraries),
+            CatalogExchange.ofUsers(peers, Runnable::run, users),
+            CatalogExchange.ofLogbook(
+                peers,
+                Runnable::run,
+                new Logbook(new MemoryFile(), replica::nextHybridTime, new NodeId(1)))));
   }
 
   Dispatcher dispatcher() {

@@ -1,0 +1,69 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.replica.Replica;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.server.feature.blocking.AwaitedKeys;
+import dev.rondo.server.routing.ForwardRequest.Await;
+import dev.rondo.server.routing.ForwardRequest.Count;
+import dev.rondo.server.routing.ForwardRequest.Flush;
+import dev.rondo.server.routing.ForwardRequest.Page;
+import dev.rondo.server.routing.ForwardRequest.Time;
+import dev.rondo.storage.Completion;
+import java.time.InstantSource;
+
+/** Lists, counts, awaits and flushes this node's keys for other nodes. Thread-safe. */
+public final class KeyspaceService implements RequestHandlers.Feature {
+  private final Replica replica;
+  private final AwaitedKeys awaited;
+  private final RequestChecks checks;
+
+  public KeyspaceService(
+      Replica replica, AwaitedKeys awaited, ClientPause pause, InstantSource clock, int databases) {
+    this.replica = replica;
+    this.awaited = awaited;
+    this.checks = new RequestChecks(pause, clock, databases);
+  }
+
+  @Override
+  public void addHandlers(RequestHandlers table) {
+    table
+        .on(Page.class, (at, page, done) -> page(page, done))
+        .number(Count.class, m -> replica.keyspace().size(checks.checkDatabase(m.database())))
+        .number(Time.class, m -> replica.nextHybridTime())
+        .on(Flush.class, this::flush)
+        .on(Await.class, (at, await, done) -> await(await, done));
+  }
+
+  private void page(Page page, Completion<byte[]> done) {
+    ScanRun.read(
+        replica.keyspace(),
+        checks.checkDatabase(page.database()),
+        page.cursor(),
+        page.maxKeys(),
+        page.lastSlot(),
+        Completions.map(done, ForwardReplyCodec::page));
+  }
+
+  private void await(Await await, Completion<byte[]> done) {
+    checks.checkDatabase(await.waitTarget().key().database());
+    awaited.await(
+        await.waitTarget(),
+        await.seen(),
+        await.timeoutMillis(),
+        Completions.map(done, ForwardReplyCodec::number));
+  }
+
+  private void flush(Arrival at, Flush request, Completion<byte[]> done) {
+    request.databases().forEach(checks::checkDatabase);
+    if (checks.pause().mode() == ClientPause.Mode.NONE) {
+      ClusterFlush.here(
+          replica,
+          request.databases(),
+          request.upTo(),
+          Completions.map(done, flushed -> RequestHandlers.NOTHING));
+    } else {
+      checks.afterPause(at.deadlineMillis(), () -> flush(at, request, done), done);
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package dev.rondo.server.routing;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.forward.MalformedForwardException;
+import dev.rondo.server.edge.session.ClientPause;
+import dev.rondo.storage.Completion;
+import java.time.InstantSource;
+
+/** The checks that forwarded requests for keys must pass. */
+record RequestChecks(ClientPause pause, InstantSource clock, int databases) {
+  int checkDatabase(int database) {
+    if (database >= databases) {
+      throw new MalformedForwardException("no database " + database);
+    }
+    return database;
+  }
+
+  /** Continues when CLIENT PAUSE ends, unless the request has timed out. */
+  void afterPause(long deadlineMillis, Runnable goOn, Completion<byte[]> done) {
+    pause.whenOver(
+        () -> {
+          if (clock.millis() > deadlineMillis) {
+            done.failure(
+                new ClusterException(
+                    ClusterException.Kind.UNAVAILABLE, "commands are held back by CLIENT PAUSE"));
+          } else {
+            goOn.run();
+          }
+        });
+  }
+}
